@@ -1,3 +1,6 @@
+// The program's entry point. It sets up the clock, the log, the output streams and the signal
+// handlers, and passes them to the command line, the node and the demo.
+
 import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { homedir, hostname } from "node:os";
 import { builtFile } from "#base/built-file";
@@ -13,12 +16,11 @@ import { runCli } from "#cli/program";
 import type { Config } from "#config/config";
 import type { NodeRunOptions } from "#daemon/service/run-service";
 
-// Starts the program. The clock, the log and the signals are made here and handed to all parts.
-
 const clock: Clock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
 const { version }: { version: string } = JSON.parse(
   readFileSync(builtFile("../../package.json"), "utf8"),
 );
+
 const interrupt = new AbortController();
 let isHungUp = false;
 let isNode = false;
@@ -28,13 +30,15 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     interrupt.abort();
   });
 }
-// The demo that started this node has ended, perhaps by a crash.
+
+// Stop when the demo that started this node ends, even if the demo crashed.
 process.on("disconnect", () => interrupt.abort());
 process.channel?.unref();
+
 process.stdout.on("error", ({ code }: NodeJS.ErrnoException) => {
   // `watercooler rooms | head` closes the pipe early. That is not an error.
   if (code === "EPIPE") process.exit(0);
-  // A node goes on without its output.
+  // A node keeps running even if it can't write its output.
   if (isNode) return;
   stderr(
     `watercooler: Can't write the output (${code}). Check the disk that you are writing to.\n`,
@@ -43,13 +47,13 @@ process.stdout.on("error", ({ code }: NodeJS.ErrnoException) => {
 });
 process.stderr.on("error", () => {});
 
-// All output passes here, so that no text from the network can control the terminal.
+// All output is filtered here, so that text from the network can't control the terminal.
 const colours = process.stdout.isTTY === true ? "on" : "off";
 const stdout = (text: string) => void process.stdout.write(visibleLines(text, colours));
 const stderr = (text: string) => void process.stderr.write(visibleLines(text, "off"));
 const hints = hintsFor({ argv: process.argv, cwd: process.cwd(), env: process.env });
 
-/** `bin` calls this. */
+/** Runs the command in `process.argv`, and exits the process. The launcher in `bin` calls this. */
 export async function main(): Promise<void> {
   process.exitCode = await runCli(process.argv.slice(2), {
     version,
@@ -64,7 +68,8 @@ export async function main(): Promise<void> {
     cwd: process.cwd(),
     signal: interrupt.signal,
     runNode,
-    // Most commands only ask a node. They would start several times slower with its parts.
+    // Import these on demand. Most commands only query a node, and would start several times more
+    // slowly if they loaded the node's code.
     runDemo: async (options) => {
       const { runDemo } = await import("#demo/demo");
       const program = process.argv[1] ?? "";
@@ -83,11 +88,13 @@ export async function main(): Promise<void> {
     restore: async (path, dataDir, over) =>
       orThrow(await (await import("#daemon/backup/restore")).restore(path, dataDir, over)),
   });
-  // On exit, Node.js crashes if the terminal is closed. Ending by the signal avoids that.
+
+  // Node.js crashes on exit if the terminal has been closed. Ending by the signal avoids that.
   if (isHungUp) {
     process.removeAllListeners("SIGHUP");
     process.kill(process.pid, "SIGHUP");
   }
+
   // Writes to a pipe are asynchronous: exiting earlier would cut the output off.
   await new Promise((resolve) => process.stdout.write("", resolve));
   // A handle that a library left open must not keep the process running.
@@ -98,13 +105,15 @@ async function runNode(config: Config, run: NodeRunOptions): Promise<number> {
   isNode = true;
   const { DemoChannel } = await import("#demo/demo-channel");
   const { runService } = await import("#daemon/service/run-service");
+
   const hardware = await openEmulatedBoard(config);
   const channel = DemoChannel.open();
   const demo =
     channel &&
     hardware &&
     (await import("#demo/pi-options")).piOptions(channel, config, clock, hardware);
-  // SIGHUP means that the terminal was closed, or, for a service without one, to reload.
+
+  // SIGHUP normally means that the terminal was closed. Without a terminal, it means "reload".
   const canReload = demo === undefined && !hasTerminal();
   return runService(demo?.config ?? config, run, {
     ...(hardware && { hardware }),
@@ -144,36 +153,42 @@ function hasTerminal(): boolean {
   }
 }
 
-/** Throws an error as an ExitError. */
+/** Returns a result's value, or throws its error as an `ExitError`. */
 function orThrow<T>(result: Result<T>): T {
   if (result.ok) return result.value;
   throw new ExitError(EXIT.failed, oneLine(result.error));
 }
 
-/** Writes log lines to standard error; for journald with the prefix of their level. */
-function createLog(lowest: LogLevel, format: "text" | "json"): Log {
+/** Creates a log that writes to standard error. For journald, lines start with their priority. */
+function createLog(minLevel: LogLevel, format: "text" | "json"): Log {
   const levels: readonly LogLevel[] = ["debug", "info", "warn", "error"];
   const priorities = { debug: 7, info: 6, warn: 4, error: 3 } as const;
   const hasJournal = isJournal();
+
   const write: Log["write"] = (level, message, fields = {}) => {
     if (format === "json") {
       const at = new Date(clock.wallMs()).toISOString();
       stderr(`${visibleJson({ ...fields, at, level, message })}\n`);
       return;
     }
+
     const details = Object.entries(fields).map(([key, value]) => ` ${key}=${oneLine(value)}`);
-    const start = hasJournal ? `<${priorities[level]}>` : `${level.padEnd(5)} `;
-    stderr(`${start}${hints.local(oneLine(message))}${details.join("")}\n`);
+    const prefix = hasJournal ? `<${priorities[level]}>` : `${level.padEnd(5)} `;
+    stderr(`${prefix}${hints.local(oneLine(message))}${details.join("")}\n`);
   };
+
   const limited = new LimitedLog({ write }, systemTimers);
   return {
     write: (level, message, fields) => {
-      if (levels.indexOf(level) >= levels.indexOf(lowest)) limited.write(level, message, fields);
+      if (levels.indexOf(level) >= levels.indexOf(minLevel)) limited.write(level, message, fields);
     },
   };
 }
 
-/** The variable may be inherited from a parent, so it is compared with our own standard error. */
+/**
+ * Whether standard error goes to journald. `JOURNAL_STREAM` may be inherited from a parent process,
+ * so we check that it refers to our own stream.
+ */
 function isJournal(): boolean {
   const { dev, ino } = fstatSync(process.stderr.fd);
   return process.env.JOURNAL_STREAM === `${dev}:${ino}`;

@@ -23,7 +23,12 @@ import type { DiscoveryRules } from "./discoverable.ts";
 import { checkSensorSource } from "./mqtt/settings.ts";
 import { SENSOR_PLATFORMS } from "./sensors/drivers/catalogue.ts";
 import { adviceForChip } from "./sensors/other-chips.ts";
-import { type Completed, commonSettings, complete, type Platform } from "./sensors/platform.ts";
+import {
+  type Completed,
+  commonSettings,
+  completeSensor,
+  type Platform,
+} from "./sensors/platform.ts";
 
 export const PLATFORMS = { ...SENSOR_PLATFORMS, ...ACTUATOR_PLATFORMS };
 type PlatformName = keyof typeof PLATFORMS;
@@ -76,7 +81,7 @@ export const deviceSettings = {
   offsets: optional(
     v.pipe(
       v.record(channel, number, "a mapping such as { temperature: -0.5 }"),
-      v.check((all) => Object.entries(all).every(isLikelyOffset), OFFSET_ALLOWED),
+      v.check((offsets) => Object.entries(offsets).every(isLikelyOffset), OFFSET_ALLOWED),
     ),
     "Corrections to add to the device's readings, such as `{ temperature: -0.5 }`.",
   ),
@@ -120,7 +125,7 @@ export function roleOf(platform: string): DeviceConfig["role"] {
 
 /** Returns a platform's discovery rules, or undefined if it is unknown or has no such rules. */
 export function discoverableOf(platform: unknown): DiscoveryRules | undefined {
-  const name = NAMES.find((one) => one === platform);
+  const name = NAMES.find((candidate) => candidate === platform);
   const described: Platform | ActuatorPlatform | undefined = name && PLATFORMS[name];
   return described?.discoverable;
 }
@@ -135,6 +140,7 @@ function allowedPlatforms(input: unknown): string {
   const product = String(input).toLowerCase();
   const advice = adviceForChip(product);
   if (advice !== undefined) return `another platform. ${advice}`;
+
   const found = NAMES.find((name) => {
     const { products = [] }: Platform | ActuatorPlatform = PLATFORMS[name];
     return products.includes(product);
@@ -174,7 +180,7 @@ export function parseDevice(id: string, settings: unknown): Result<DeviceConfig,
     return err({ ...mistake, detail: `it must be ${allowed}`, ...reasonOfIssue(issue, allowed) });
   }
 
-  const { name, pi, room, offsets, counts_for_room, ...own } = parsed.output;
+  const { name, pi, room, offsets, counts_for_room, ...platformSettings } = parsed.output;
 
   // The schema skips keys such as `__proto__`, but the settings are stored as they were written.
   for (const [field, valid] of Object.entries({ offsets, counts_for_room })) {
@@ -185,11 +191,12 @@ export function parseDevice(id: string, settings: unknown): Result<DeviceConfig,
     return err({ place: [field, skipped], detail: "it must be a kind, such as temperature" });
   }
 
-  const mistake = own.platform === "mqtt_sensor" ? checkSensorSource(own) : undefined;
+  const mistake =
+    platformSettings.platform === "mqtt_sensor" ? checkSensorSource(platformSettings) : undefined;
   if (mistake !== undefined) return err(mistake);
 
-  const role = roleOf(own.platform);
-  const named = { ...own, name: id };
-  const config = role === "actuator" ? completeActuator(named as never) : complete(named);
+  const role = roleOf(platformSettings.platform);
+  const named = { ...platformSettings, name: id };
+  const config = role === "actuator" ? completeActuator(named as never) : completeSensor(named);
   return ok({ name, pi, room, offsets, counts_for_room, role, config } as DeviceConfig);
 }

@@ -1,4 +1,4 @@
-// Types for optional packages that have none.
+// Type declarations for the optional hardware packages, which don't include their own.
 
 declare module "i2c-bus" {
   interface Done {

@@ -1,3 +1,7 @@
+// Runs an API operation once its caller has been authorised. This validates the input, handles
+// ETags, and removes from the result whatever the caller may not see. It is independent of the web
+// server, so that calls from within the node can use it too.
+
 import * as v from "valibot";
 import { toHex, utf8 } from "#base/bytes/bytes";
 import { visibleJson } from "#base/text/visible-text";
@@ -7,7 +11,9 @@ import { type Call, Encoded, Refused } from "#feature/operation";
 import { explainIssue } from "#feature/schema-issue";
 import type { PathParams, Route } from "./http/router.ts";
 
-/** No document of the API is nearly this deep, and code that walks a deeper one can take long. */
+/**
+ * The limit for nesting in a body. Valid bodies are far shallower, and deep ones are slow to walk.
+ */
 const DEPTH_MAX = 32;
 const ETAG_BYTES = 12;
 
@@ -19,18 +25,20 @@ export interface UncheckedInput {
   readonly headers?: Call["headers"];
 }
 
-/** Checks the input of an operation and runs it. Throws `Refused`. Knows nothing of HTTP. */
+/** Returns the operation's result. Throws `Refused` if the input is invalid or `If-Match` fails. */
 export async function callOperation(
   { operation, feature }: Route,
   input: UncheckedInput,
   caller: Caller,
   context: FeatureContext,
 ): Promise<unknown> {
-  // Also without a schema: an ignored filter would make a whole list look like its result.
-  const fields = fieldsOf(input.query, operation.query?.entries ?? {});
-  const params = operation.params && checked(input.params, operation.params);
-  const query = operation.query && checked(fields, operation.query);
-  const body = operation.body && checkedBody(input.body, operation.body);
+  // Reject unknown query parameters even if the operation has no query schema. If we ignored a
+  // filter, the client would mistake the whole list for the filtered result.
+  const fields = parseQuery(input.query, operation.query?.entries ?? {});
+  const params = operation.params && validate(input.params, operation.params);
+  const query = operation.query && validate(fields, operation.query);
+  const body = operation.body && validateBody(input.body, operation.body);
+
   const { headers = {} } = input;
   const call = { params, query, body, headers, caller, context };
   const run = async () => {
@@ -65,9 +73,12 @@ function entityTag(version: unknown, { hash }: FeatureContext): string | undefin
   return `"${toHex(hash(utf8(JSON.stringify(version))).subarray(0, ETAG_BYTES))}"`;
 }
 
-/** Checks `If-Match` (RFC 9110, section 13.1.1). A proxy that compresses makes a tag weak. */
+/**
+ * Checks `If-Match` (RFC 9110, section 13.1.1). We also accept weak tags (`W/`), because a proxy
+ * that compresses responses makes our tags weak.
+ */
 function checkCondition(condition: string, tag: string | undefined): void {
-  const accepted = condition.split(",").map((one) => one.trim().replace(/^W\//, ""));
+  const accepted = condition.split(",").map((candidate) => candidate.trim().replace(/^W\//, ""));
   if (tag !== undefined && (accepted.includes("*") || accepted.includes(tag))) return;
 
   throw new Refused(
@@ -76,8 +87,8 @@ function checkCondition(condition: string, tag: string | undefined): void {
   );
 }
 
-/** An empty value, as in `?room=&kind=`, is left out. */
-function fieldsOf(query: URLSearchParams, entries: object): object {
+/** Rejects unknown and repeated parameters, and omits empty ones, as in `?room=&kind=`. */
+function parseQuery(query: URLSearchParams, entries: object): object {
   for (const key of query.keys()) {
     if (!Object.hasOwn(entries, key)) {
       const known = Object.keys(entries).join(", ");
@@ -93,16 +104,17 @@ function fieldsOf(query: URLSearchParams, entries: object): object {
   return Object.fromEntries([...query].filter(([, text]) => text !== ""));
 }
 
-function checkedBody(body: unknown, schema: v.GenericSchema): unknown {
+function validateBody(body: unknown, schema: v.GenericSchema): unknown {
   if (isDeeper(body, DEPTH_MAX)) {
     throw new Refused(
       422,
       `The request body is nested more than ${DEPTH_MAX} levels deep. Use fewer levels.`,
     );
   }
-  const parsed = checked(body, schema);
+
+  const parsed = validate(body, schema);
   // Valibot accepts a list in place of an object.
-  if (hasLostList(body, parsed))
+  if (hasCoercedArray(body, parsed))
     throw new Refused(
       400,
       "The request body has an array where an object is expected. Send a JSON object instead.",
@@ -116,16 +128,21 @@ function isDeeper(value: unknown, depth: number): boolean {
   return depth === 0 || children.some((inner) => isDeeper(inner, depth - 1));
 }
 
-function hasLostList(sent: unknown, parsed: unknown): boolean {
+/** Whether validation has turned an array into an object, at any depth. */
+function hasCoercedArray(sent: unknown, parsed: unknown): boolean {
   if (typeof sent !== "object" || sent === null || sent === parsed) return false;
   if (typeof parsed !== "object" || parsed === null) return false;
   if (Array.isArray(sent)) {
-    return !Array.isArray(parsed) || sent.some((inner, at) => hasLostList(inner, parsed[at]));
+    return (
+      !Array.isArray(parsed) || sent.some((inner, index) => hasCoercedArray(inner, parsed[index]))
+    );
   }
-  return Object.entries(sent).some(([key, inner]) => hasLostList(inner, Reflect.get(parsed, key)));
+  return Object.entries(sent).some(([key, inner]) =>
+    hasCoercedArray(inner, Reflect.get(parsed, key)),
+  );
 }
 
-function checked(document: unknown, schema: v.GenericSchema): unknown {
+function validate(document: unknown, schema: v.GenericSchema): unknown {
   const parsed = v.safeParse(schema, document, { abortEarly: true });
   if (!parsed.success) throw new Refused(400, explainIssue(parsed.issues[0]));
   return parsed.output;

@@ -1,4 +1,5 @@
-// This file is loaded at the first request for metrics.
+// Formats metrics for Prometheus. This file is only loaded when metrics are first requested.
+
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
 import type { Metric } from "#base/service";
 import { visibleLines } from "#base/text/visible-text";
@@ -8,20 +9,20 @@ import { MINUTE_MS } from "#base/time/time";
 export const METRICS_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
 
 /**
- * promtool refuses gauges that end in `_total`. The statistics of the event loop's lag would need a
- * timer that wakes an idle Pi 100 times a second.
+ * The default metrics that we remove. promtool rejects gauges that end in `_total`, and statistics
+ * about event loop lag would need a timer that wakes an idle Pi 100 times a second.
  */
-const LEFT_OUT = /^nodejs_(?:active_\w+_total|eventloop_lag_\w+_seconds)$/;
+const OMITTED_METRICS = /^nodejs_(?:active_\w+_total|eventloop_lag_\w+_seconds)$/;
 
-const ofProcess = new Registry();
-collectDefaultMetrics({ register: ofProcess, eventLoopMonitoringPrecision: MINUTE_MS });
-for (const { name } of ofProcess.getMetricsAsArray()) {
-  if (LEFT_OUT.test(name)) ofProcess.removeSingleMetric(name);
+const processRegistry = new Registry();
+collectDefaultMetrics({ register: processRegistry, eventLoopMonitoringPrecision: MINUTE_MS });
+for (const { name } of processRegistry.getMetricsAsArray()) {
+  if (OMITTED_METRICS.test(name)) processRegistry.removeSingleMetric(name);
 }
 
 /**
- * These metrics and those of the process, in Prometheus' text format. Of two metrics with the same
- * name, only the first is used. Rejects for a counter that is negative or infinite.
+ * Returns these metrics and those of the Node.js process in Prometheus' text format. If two metrics
+ * have the same name, only the first is used. Rejects if a counter is negative or infinite.
  */
 export async function metricsText(metrics: readonly Metric[]): Promise<string> {
   const registry = new Registry();
@@ -38,5 +39,5 @@ export async function metricsText(metrics: readonly Metric[]): Promise<string> {
   }
 
   // A label must not send control characters to the terminal of somebody who uses curl.
-  return visibleLines(await Registry.merge([registry, ofProcess]).metrics(), "off");
+  return visibleLines(await Registry.merge([registry, processRegistry]).metrics(), "off");
 }

@@ -1,3 +1,6 @@
+// Generates the API's OpenAPI description from the features' operations and Valibot schemas. Only
+// the build runs this file, so a node never has to load the JSON Schema converter.
+
 import { type ConversionConfig, type JsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import * as v from "valibot";
 import type { Need } from "#feature/caller";
@@ -8,13 +11,11 @@ import { BODY_BYTES_MAX } from "./http/body.ts";
 import { apiOperations } from "./operations.ts";
 import * as apiSchemas from "./schemas.ts";
 
-// Only the build loads this file, so that a node starts without the converter.
-
 type Schemas = Record<string, v.GenericSchema>;
 type Convert = (schema: v.GenericSchema) => JsonSchema;
 
-/** Answers that every operation can give. */
-const ANYWHERE: Readonly<Record<number, string>> = {
+/** The error responses that any operation can return. */
+const COMMON_ERRORS: Readonly<Record<number, string>> = {
   400: "The request is invalid. The `detail` field explains why.",
   401: "The token is missing, unknown, revoked or expired.",
   403: "The token's role doesn't allow this request, or the request came from another website.",
@@ -51,31 +52,37 @@ const CONFIG: ConversionConfig = {
   ignoreActions: ["check", "finite", "readonly", "transform"],
   overrideRef: ({ referenceId }) => `#/components/schemas/${referenceId}`,
   overrideSchema: ({ valibotSchema: { type }, jsonSchema }) =>
-    type === "tuple" ? asList(jsonSchema) : undefined,
+    type === "tuple" ? tupleAsArray(jsonSchema) : undefined,
 };
 
-/** An OpenAPI 3.1 document that describes all operations with every answer they can give. */
+/** Returns an OpenAPI 3.1 document that describes every operation and its possible responses. */
 export function openApi(features: readonly Feature[]): object {
   const documents: Schemas = Object.assign(
     namedSchemas(apiSchemas),
     ...features.map(({ schemas = {} }) => namedSchemas(schemas)),
     liveSchemas(features.flatMap(({ live = [] }) => live)),
   );
-  // Inside another schema, a named one becomes a reference.
+
+  // Wrap the schema in an array, because a named schema only becomes a `$ref` when it is nested.
   const convert: Convert = (schema) => {
     const { wrapper } = toJsonSchemaDefs({ ...documents, wrapper: v.array(schema) }, CONFIG);
     return wrapper.items as JsonSchema;
   };
+
   const paths: Record<string, Record<string, object>> = {};
   const tagged = [...features, { tag: "Integrations", operations: apiOperations }].flatMap(
     ({ tag = "Other", operations = [] }) =>
-      operations.map((one: Operation) => ({ tag: one.tag ?? tag, one })),
+      operations.map((operation: Operation) => ({ tag: operation.tag ?? tag, one: operation })),
   );
-  for (const { tag, one } of tagged) {
-    const methods = paths[one.path] ?? {};
-    methods[one.method.toLowerCase()] ??= { tags: [tag], ...describe(one, convert) };
-    paths[one.path] = methods;
+  for (const { tag, one: operation } of tagged) {
+    const methods = paths[operation.path] ?? {};
+    methods[operation.method.toLowerCase()] ??= {
+      tags: [tag],
+      ...describeOperation(operation, convert),
+    };
+    paths[operation.path] = methods;
   }
+
   return {
     openapi: "3.1.0",
     info: {
@@ -102,7 +109,10 @@ export function openApi(features: readonly Feature[]): object {
   };
 }
 
-/** A module's schemas by document name: `roomSchema` is `Room`, and `planBody` is `PlanBody`. */
+/**
+ * Returns a module's schemas by their OpenAPI names. For example, `roomSchema` becomes `Room`, and
+ * `planBody` becomes `PlanBody`.
+ */
 function namedSchemas(module: object): Schemas {
   const named = Object.entries(module).flatMap(([name, schema]) => {
     const document = /^(\w+)Schema$|^(\w+Body)$/.exec(name);
@@ -112,19 +122,21 @@ function namedSchemas(module: object): Schemas {
   return Object.fromEntries(named);
 }
 
-/** The messages of the live socket. */
+/** Returns the schemas of the live socket's messages. */
 function liveSchemas(lists: readonly LiveList[]): Schemas {
   const snapshot: Schemas = {};
   const change: Schemas = {};
   const gone: Schemas = {};
   const show: Schemas = {};
+
   for (const { name, schema, keyOf, canWait, isOptional } of lists) {
-    const all = keyOf === undefined ? schema : v.array(schema);
-    snapshot[name] = isOptional ? v.exactOptional(all) : all;
-    change[name] = v.exactOptional(all);
+    const fieldSchema = keyOf === undefined ? schema : v.array(schema);
+    snapshot[name] = isOptional ? v.exactOptional(fieldSchema) : fieldSchema;
+    change[name] = v.exactOptional(fieldSchema);
     if (keyOf !== undefined) gone[name] = v.exactOptional(v.array(v.string()));
     if (canWait !== undefined) show[name] = v.exactOptional(v.array(v.string()));
   }
+
   change.gone = v.exactOptional(v.object(gone));
   return {
     LiveSnapshot: v.object({ type: v.literal("snapshot"), ...snapshot }),
@@ -133,23 +145,24 @@ function liveSchemas(lists: readonly LiveList[]): Schemas {
   };
 }
 
-/** Many tools for OpenAPI don't know `prefixItems`. */
-function asList({ prefixItems = [], ...rest }: JsonSchema): JsonSchema {
+/** Rewrites a tuple as a plain array, because many OpenAPI tools don't support `prefixItems`. */
+function tupleAsArray({ prefixItems = [], ...rest }: JsonSchema): JsonSchema {
   const kinds = new Set(prefixItems.map((item) => JSON.stringify(item)));
   const items = { anyOf: [...kinds].map((item): JsonSchema => JSON.parse(item)) };
   return { ...rest, items, maxItems: prefixItems.length };
 }
 
-function describe(one: Operation, convert: Convert): object {
-  const { method, path, summary, params, query, body, needs } = one;
+function describeOperation(operation: Operation, convert: Convert): object {
+  const { method, path, summary, params, query, body, needs } = operation;
   const words = path.split(/[^A-Za-z0-9]+/).filter((word) => word !== "" && word !== "v1");
   const parameters = [
     ...Object.entries((params && convert(params).properties) ?? {}).map(([name, schema]) => {
       return { name, in: "path", required: true, schema };
     }),
     ...(query === undefined ? [] : queryParameters(convert(query))),
-    ...(isConditional(one) ? [IF_MATCH] : []),
+    ...(isConditional(operation) ? [IF_MATCH] : []),
   ];
+
   return {
     summary,
     operationId: [method.toLowerCase(), ...words].join("_"),
@@ -157,18 +170,21 @@ function describe(one: Operation, convert: Convert): object {
     ...(needs !== "nothing" && { security: securityOf(needs) }),
     ...(body !== undefined && {
       requestBody: {
-        required: one.bodyOfText === undefined,
+        required: operation.bodyOfText === undefined,
         content: {
           "application/json": { schema: convert(body) },
-          ...(one.bodyOfText && { "text/plain": { schema: { type: "string" } } }),
+          ...(operation.bodyOfText && { "text/plain": { schema: { type: "string" } } }),
         },
       },
     }),
-    responses: responses(one, convert),
+    responses: describeResponses(operation, convert),
   };
 }
 
-/** Visitors need no token to read and use the office, and root needs none on the socket file. */
+/**
+ * Returns an operation's security requirements. The empty one makes the token optional: visitors
+ * need none to view and use the office, and root needs none on the socket file.
+ */
 function securityOf(needs: Need): readonly object[] {
   const token = { token: [needs] };
   return needs === "admin" || needs === "push" ? [token] : [{}, token];
@@ -187,7 +203,7 @@ function queryParameters({ properties = {}, required = [] }: JsonSchema): readon
   });
 }
 
-function responses(one: Operation, convert: Convert): Record<string, object> {
+function describeResponses(operation: Operation, convert: Convert): Record<string, object> {
   const contentOf = (returns: Operation["returns"]) => {
     if (typeof returns === "string") return { [returns]: { schema: { type: "string" } } };
     return returns && { "application/json": { schema: convert(returns) } };
@@ -195,14 +211,20 @@ function responses(one: Operation, convert: Convert): Record<string, object> {
   const error = {
     "application/problem+json": { schema: { $ref: "#/components/schemas/Problem" } },
   };
-  const all = { [one.status]: SUCCESS, ...ANYWHERE, ...refusals(one), ...one.answers };
-  const described = Object.entries(all).map(([status, answer]) => {
+
+  const answersByStatus = {
+    [operation.status]: SUCCESS,
+    ...COMMON_ERRORS,
+    ...listSpecificErrors(operation),
+    ...operation.answers,
+  };
+  const described = Object.entries(answersByStatus).map(([status, answer]) => {
     if (typeof answer !== "string") {
       return [status, { description: answer.says, content: contentOf(answer.returns) }];
     }
     if (Number(status) < 400) {
-      const content = contentOf(one.returns);
-      return [status, { description: answer, headers: successHeaders(one), content }];
+      const content = contentOf(operation.returns);
+      return [status, { description: answer, headers: successHeaders(operation), content }];
     }
 
     const headers = status === "429" ? { "Retry-After": RETRY_AFTER } : undefined;
@@ -216,21 +238,21 @@ function successHeaders({ location, versionOf, returns }: Operation): object | u
   return versionOf !== undefined && returns !== undefined ? { ETag: ETAG } : undefined;
 }
 
-/** Answers that depend on what the operation needs. */
-function refusals(one: Operation): Readonly<Record<number, string>> {
+/** Returns the errors that only apply to writes, conditional requests or requests with a body. */
+function listSpecificErrors(operation: Operation): Readonly<Record<number, string>> {
   return {
-    ...(one.method !== "GET" && {
+    ...(operation.method !== "GET" && {
       409:
         "This Pi can't save changes, because another Pi is using the same identity. This can " +
         "happen if an SD card was copied.",
       507: "The disk is full or read-only.",
     }),
-    ...(isConditional(one) && {
+    ...(isConditional(operation) && {
       412: "The resource has changed, so its ETag no longer matches `If-Match`.",
     }),
-    ...(one.body !== undefined && {
-      413: `The request body is larger than ${(one.bodyBytesMax ?? BODY_BYTES_MAX) / 1024} KiB.`,
-      415: one.bodyOfText
+    ...(operation.body !== undefined && {
+      413: `The request body is larger than ${(operation.bodyBytesMax ?? BODY_BYTES_MAX) / 1024} KiB.`,
+      415: operation.bodyOfText
         ? "The request body is compressed, which isn't supported."
         : "The request body isn't JSON.",
       422: "The JSON in the request body has too many levels of nesting.",

@@ -1,3 +1,6 @@
+// The operations that belong to the API itself rather than to a feature: the live socket, the MCP
+// endpoint, Prometheus metrics and the OpenAPI description.
+
 import { readFile } from "node:fs/promises";
 import * as v from "valibot";
 import { builtFile } from "#base/built-file";
@@ -12,11 +15,11 @@ import { descriptionSchema, mcpBody } from "./schemas.ts";
 
 export const LIVE_PATH = "/v1/live";
 
-/** The API itself, as its own operations see it. */
+/** The parts of the running API that these operations use. */
 export interface RunningApi {
   readonly routes: readonly Route[];
   metrics(): readonly Metric[];
-  /** The document that an admitted caller would get for this request. Throws `Refused`. */
+  /** Runs a request for an authenticated caller, and returns its document. Throws `Refused`. */
   callAs(caller: Caller, method: string, url: string, body?: object): Promise<unknown>;
 }
 
@@ -98,15 +101,22 @@ export const apiOperations: readonly Operation<RunningApi>[] = [
 /** Keeping the encoded description takes less memory than parsing it for each request. */
 const descriptions = new WeakMap<RunningApi, Encoded>();
 
-/** Takes the description that the build has written, and keeps the routes that this Pi has. */
+/** Reads the description that the build generated, and keeps only the paths that this Pi serves. */
 async function describeRoutes(routes: readonly Route[], version: string): Promise<Encoded> {
-  const all = JSON.parse(await readFile(builtFile("openapi.json"), "utf8"));
-  const paths = routes.map(({ operation: { path } }) => [path, all.paths[path]]);
-  const document = { ...all, info: { ...all.info, version }, paths: Object.fromEntries(paths) };
+  const complete = JSON.parse(await readFile(builtFile("openapi.json"), "utf8"));
+  const paths = routes.map(({ operation: { path } }) => [path, complete.paths[path]]);
+  const document = {
+    ...complete,
+    info: { ...complete.info, version },
+    paths: Object.fromEntries(paths),
+  };
   return new Encoded("application/json", Buffer.from(`${JSON.stringify(document)}\n`));
 }
 
-/** Calls operations directly. A request over loopback would lose the caller's permission. */
+/**
+ * Returns an API client that calls operations directly. An HTTP request over loopback would lose
+ * the caller's permissions.
+ */
 function apiOf(caller: Caller, running: RunningApi): CallerApi {
   return {
     get: (path) => running.callAs(caller, "GET", path),

@@ -1,18 +1,26 @@
+// The options with which a node creates its `ApiServer`.
+
 import type { FeatureContext } from "#feature/feature";
 import type { AccessFacts } from "./auth/access-facts.ts";
 import type { RequestGate } from "./http/request-gate.ts";
 
 export interface ApiOptions {
-  /** `host:port`. With port 0 the system chooses one; empty serves only HTTPS. */
+  /**
+   * The `host:port` for HTTP. With port 0, the system chooses a port. An empty string turns plain
+   * HTTP off.
+   */
   readonly listen: string;
   readonly secure?: HttpsListener | undefined;
-  /** Also answers at this port if it may, and no other program does. */
+  /**
+   * An extra HTTP port, so that the dashboard's address needs no port number. It is skipped if it
+   * is in use, or if the process isn't allowed to open it.
+   */
   readonly shortPort?: number | undefined;
-  /** Host names to accept beside the machine's own and `access.host_names`. */
+  /** Host names to accept in addition to the machine's own and those in `access.host_names`. */
   readonly hosts: readonly string[];
-  /** The built dashboard. Without it, `/` says how to build it. */
+  /** The folder of the built dashboard. Without it, `/` explains how to build the dashboard. */
   readonly staticDir?: string | undefined;
-  /** For the socket file of commands on this machine. Without it there is none. */
+  /** The folder in which to create the socket file for local commands. Omit it to create none. */
   readonly dataDir?: string | undefined;
   /** The node with its features, whose operations and live lists the API serves. */
   readonly context: FeatureContext;

@@ -1,7 +1,9 @@
+// The schemas that belong to the API as a whole, such as the format of error responses.
+
 import * as v from "valibot";
 import { described, list, optionalField, wholeNumber } from "#feature/fields";
 
-const mistake = v.object({
+const invalidValue = v.object({
   place: described(
     list(v.string()),
     "The path to the invalid value. For a device, room or setting, the path starts with the " +
@@ -15,15 +17,18 @@ const mistake = v.object({
   ),
 });
 
-/** An error (RFC 9457). */
+/** The body of an error response ("problem details", RFC 9457). */
 export const problemSchema = v.object({
   type: v.literal("about:blank"),
   status: wholeNumber,
   title: v.string(),
   detail: v.pipe(v.string(), v.description("An explanation of what happened and what to do next.")),
-  errors: optionalField(list(mistake), "The first few invalid values, if a change was rejected."),
+  errors: optionalField(
+    list(invalidValue),
+    "The first few invalid values, if a change was rejected.",
+  ),
 });
-export type ProblemDocument = v.InferOutput<typeof problemSchema>;
+export type ErrorResponse = v.InferOutput<typeof problemSchema>;
 
 export const descriptionSchema = v.pipe(
   v.record(v.string(), v.unknown()),

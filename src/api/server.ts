@@ -1,3 +1,9 @@
+// Opens and closes the API's listeners: HTTP, HTTPS, the "short port" that lets people leave the
+// port number out of the address, and a Unix socket for local commands.
+//
+// This file handles connections, with their limits and timeouts. All listeners pass their requests
+// to the same `ApiApp`.
+
 import { once } from "node:events";
 import { chmodSync, rmSync } from "node:fs";
 import { createServer, IncomingMessage, type Server } from "node:http";
@@ -18,7 +24,7 @@ import { rootSocket } from "./http/root-socket.ts";
 import type { Live } from "./live/live.ts";
 import type { ApiOptions, HttpsListener } from "./options.ts";
 
-/** The default of Node.js. Browsers also send the cookies of other sites in a company's domain. */
+/** Node.js's default. It leaves room for the cookies of other sites in a company's domain. */
 const HEADER_BYTES_MAX = 16 * 1024;
 const HEADERS_MS_MAX = 5_000;
 const REQUEST_MS_MAX = 10_000;
@@ -29,67 +35,74 @@ const SOCKET_IDLE_MS_MAX = 30_000;
 const SLOW_CHECK_MS = 1_000;
 /** How long to wait for open responses and closing sockets when stopping. */
 const STOP_MS_MAX = 500;
-/** A node tells the others this many at most. */
+/** The maximum number of URLs that a node announces to the other nodes. */
 const URLS_MAX = 16;
 
 const TOO_MANY_CONNECTIONS =
   "There are too many connections from this address. Close some dashboards or scripts, or " +
   "use another Pi. Everyone behind the same router or proxy shares this limit.";
 
-/** Serves the HTTP API, the live socket and the dashboard, on one port and one more for HTTPS. */
+/** Serves the HTTP API, the live socket and the dashboard. */
 export class ApiServer implements Service {
   private readonly ownNames: OwnNamesReader;
   private readonly limits: ClientLimits;
   private readonly sockets = new Set<Socket>();
   private readonly servers: Server[] = [];
   private live: Live | undefined;
-  private plain: Address | undefined;
-  private encrypted: Address | undefined;
-  private short: Address | undefined;
+  private httpAddress: Address | undefined;
+  private httpsAddress: Address | undefined;
+  private shortPortAddress: Address | undefined;
 
   constructor(private readonly options: ApiOptions) {
     this.ownNames = new OwnNamesReader(options.context.clock);
     this.limits = new ClientLimits(options.context.clock, new Clients(options.facts));
   }
 
-  /** Where the API answers over HTTP now. The addresses follow the network. */
+  /** Returns the API's current HTTP addresses, which change when the machine's addresses do. */
   addresses(): readonly Address[] {
-    return this.reachable(this.plain);
+    return this.reachable(this.httpAddress);
   }
 
-  /** Where the API answers over HTTPS now. */
-  secured(): readonly Address[] {
-    return this.reachable(this.encrypted);
+  /** Returns the API's current HTTPS addresses. */
+  httpsAddresses(): readonly Address[] {
+    return this.reachable(this.httpsAddress);
   }
 
-  /** The URLs of the API: HTTP, then HTTPS, then one at the short port. */
+  /** Returns the API's URLs: first HTTP, then HTTPS, and finally one with the short port. */
   urls(): readonly string[] {
     const plain = this.addresses().map((address) => `http://${address}`);
-    const secure = this.secured().map((address) => `https://${address}`);
-    const short = this.reachable(this.short).map((address) => `http://${address}`);
-    // A machine can have many IPv6 addresses. They must not displace HTTPS.
+    const secure = this.httpsAddresses().map((address) => `https://${address}`);
+    const short = this.reachable(this.shortPortAddress).map((address) => `http://${address}`);
+
+    // A machine can have many IPv6 addresses, so reserve some of the list for HTTPS.
     const plainMax = URLS_MAX - 1 - Math.min(secure.length, URLS_MAX / 2);
     const both = [...plain.slice(0, plainMax), ...secure];
     return [...both.slice(0, URLS_MAX - 1), ...short.slice(0, 1)];
   }
 
-  /** Rejects with one line that says what to do, for example if the port is in use. */
+  /** Opens all listeners. If a port is unavailable, it rejects with a line that says what to do. */
   async start(): Promise<void> {
     const { options, ownNames, limits, sockets } = this;
     const { listen, secure } = options;
     if (listen === "" && secure === undefined) return;
+
     const app = new ApiApp(options, ownNames, limits);
     this.live = app.live;
     try {
       await app.prepare();
       if (listen !== "") {
-        this.plain = await this.open(bareServer(sockets, limits), listen, app, "api.listen");
+        this.httpAddress = await this.open(
+          createHttpServer(sockets, limits),
+          listen,
+          app,
+          "api.listen",
+        );
       }
       if (secure !== undefined) {
-        const server = secureServer(secure, sockets, limits);
-        this.encrypted = await this.open(server, secure.listen, app, "api.https.listen");
+        const server = createHttpsServer(secure, sockets, limits);
+        this.httpsAddress = await this.open(server, secure.listen, app, "api.https.listen");
       }
-      await this.openPrivate(app);
+      await this.openRootSocket(app);
       await this.openShortPort(app);
     } catch (error) {
       await this.stop();
@@ -97,39 +110,47 @@ export class ApiServer implements Service {
     }
   }
 
-  /** Ends within STOP_MS_MAX, even with open sockets. */
+  /** Closes all listeners. It finishes within `STOP_MS_MAX`, even if connections are still open. */
   async stop(): Promise<void> {
     const { live } = this;
     this.live = undefined;
     this.ownNames.close();
     const servers = this.servers.splice(0);
     if (live === undefined) return;
+
     const closed = servers.map((server) => new Promise((end) => server.close(end)));
     live.stop();
     for (const server of servers) server.closeIdleConnections();
+
     const destroyAll = () => {
       for (const socket of this.sockets) socket.destroy();
     };
     const timer = setTimeout(destroyAll, STOP_MS_MAX);
     await Promise.all(closed);
     clearTimeout(timer);
+
     // The server no longer tracks sockets that became WebSockets.
     destroyAll();
   }
 
-  /** Closes the live sockets for good, so that open dashboards turn to another Pi. */
+  /** Closes the live sockets permanently, so that open dashboards switch to another Pi. */
   stopLiveUpdates(): void {
     this.live?.stop();
   }
 
-  /** Opens the socket file for commands, for this user only. The node also works without it. */
-  private async openPrivate(app: ApiApp): Promise<void> {
+  /**
+   * Opens the socket file for local commands, which only this user and root can access. A failure
+   * is only logged, because the node also works without the file.
+   */
+  private async openRootSocket(app: ApiApp): Promise<void> {
     const { dataDir, context } = this.options;
     if (dataDir === undefined) return;
-    const { port } = splitListen(this.plain ?? this.encrypted ?? "");
+
+    const { port } = splitListen(this.httpAddress ?? this.httpsAddress ?? "");
     const path = rootSocket(dataDir, port);
-    const server = privateServer(this.sockets);
+    const server = createRootServer(this.sockets);
     attach(server, app);
+
     try {
       // Replaces the file of an earlier run.
       rmSync(path, { force: true });
@@ -147,10 +168,11 @@ export class ApiServer implements Service {
   private async openShortPort(app: ApiApp): Promise<void> {
     const { shortPort: port, listen, context } = this.options;
     if (port === undefined || listen === "") return;
-    const server = bareServer(this.sockets, this.limits);
+
+    const server = createHttpServer(this.sockets, this.limits);
     const address = addressOf(splitListen(listen).host, port);
     try {
-      this.short = await this.open(server, address, app, "api.listen");
+      this.shortPortAddress = await this.open(server, address, app, "api.listen");
     } catch (error) {
       const { cause } = error as { cause?: { code?: string } };
       const message = `can't use port ${port}, so the dashboard's address needs a port number`;
@@ -173,17 +195,20 @@ export class ApiServer implements Service {
     return bound;
   }
 
-  private reachable(at: Address | undefined): readonly Address[] {
-    if (at === undefined) return [];
-    const real = reachableAt(at, this.ownNames.current().addresses);
+  private reachable(bound: Address | undefined): readonly Address[] {
+    if (bound === undefined) return [];
+    const external = reachableAt(bound, this.ownNames.current().addresses);
     // Without a network, only this machine can open the page.
-    return real.length > 0 ? real : [addressOf("127.0.0.1", splitListen(at).port)];
+    return external.length > 0 ? external : [addressOf("127.0.0.1", splitListen(bound).port)];
   }
 }
 
 /**
- * Node.js takes every offer of an upgrade away from the routes, with its body. Java and curl offer
- * HTTP/2 that way, and expect a plain answer. Node.js 20 has no `shouldUpgradeCallback`.
+ * A request that ignores every `Upgrade` header except the one for WebSockets.
+ *
+ * Node.js diverts any request with that header, including its body, away from the normal routes.
+ * But Java and curl use the header to offer HTTP/2, and expect an ordinary response.
+ * `shouldUpgradeCallback` would solve this, but Node.js 20 doesn't have it.
  */
 class UpgradingOnlyToWebSocket extends IncomingMessage {
   declare private offersUpgrade: boolean;
@@ -207,8 +232,8 @@ const SERVER_OPTIONS = {
   requireHostHeader: false,
 };
 
-function bareServer(sockets: Set<Socket>, limits: ClientLimits): Server {
-  return limited(createServer(SERVER_OPTIONS), sockets, (socket) => {
+function createHttpServer(sockets: Set<Socket>, limits: ClientLimits): Server {
+  return limitConnections(createServer(SERVER_OPTIONS), sockets, (socket) => {
     if (limits.countConnection(socket)) return true;
     socket.on("error", () => {});
     closeWithProblem(socket, 429, TOO_MANY_CONNECTIONS);
@@ -216,7 +241,11 @@ function bareServer(sockets: Set<Socket>, limits: ClientLimits): Server {
   });
 }
 
-function secureServer(secure: HttpsListener, sockets: Set<Socket>, limits: ClientLimits): Server {
+function createHttpsServer(
+  secure: HttpsListener,
+  sockets: Set<Socket>,
+  limits: ClientLimits,
+): Server {
   const handshakeTimeout = HEADERS_MS_MAX;
   const server = createSecureServer({ ...SERVER_OPTIONS, ...secure.credentials, handshakeTimeout });
   gateConnections(server, (socket, startTls) =>
@@ -231,16 +260,20 @@ function secureServer(secure: HttpsListener, sockets: Set<Socket>, limits: Clien
     }),
   );
 
-  return limited(server, sockets, (socket) => {
+  return limitConnections(server, sockets, (socket) => {
     if (limits.countHandshake(socket) && limits.countConnection(socket)) return true;
-    // An explanation would need the handshake.
+    // We can't send an error message without the TLS handshake that we are refusing.
     socket.destroy();
     return false;
   });
 }
 
-function limited(server: Server, sockets: Set<Socket>, admit: (one: Socket) => boolean): Server {
-  // For the network, and for this machine.
+function limitConnections(
+  server: Server,
+  sockets: Set<Socket>,
+  admit: (socket: Socket) => boolean,
+): Server {
+  // Clients on the network and clients on this machine each have their own quota.
   server.maxConnections = 2 * CONNECTIONS_MAX;
   server.timeout = SOCKET_IDLE_MS_MAX;
   server.on("connection", (socket) => {
@@ -254,8 +287,8 @@ function track(sockets: Set<Socket>, socket: Socket): void {
   socket.on("close", () => sockets.delete(socket));
 }
 
-/** Answers on a socket file. Requests that come through it are root's, and never too many. */
-function privateServer(sockets: Set<Socket>): Server {
+/** Creates the server for the socket file. Its requests count as root's, and aren't limited. */
+function createRootServer(sockets: Set<Socket>): Server {
   const server = createServer(SERVER_OPTIONS);
   server.on("connection", (socket) => {
     markAsRoot(socket);
@@ -274,19 +307,21 @@ function attach(server: Server, { fastify }: ApiApp): void {
       return;
     }
 
-    // A connection is not idle while its answer is computed. A first report can take a minute.
+    // Don't treat a connection as idle while we are computing its response. The first request for a
+    // report can take a minute.
     response.on("timeout", () => {
       if (response.headersSent || !request.complete) request.socket.destroy();
     });
     handleInTurn(request, response, () => fastify.routing(request, response));
   });
   server.on("upgrade", (request, socket, head) => {
-    // Node.js no longer watches this connection. An open WebSocket turns the timeout off.
+    // Node.js stops watching a connection that is being upgraded, so set our own timeout. The
+    // WebSocket turns it off once it is open.
     request.socket.setTimeout(REQUEST_MS_MAX, () => socket.destroy());
     fastify.server.emit("upgrade", request, socket, head);
   });
   server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
-    // Also called for failed handshakes, when nothing can be sent.
+    // This event also fires for failed TLS handshakes, where no response can be sent.
     if (error.code === "ECONNRESET" || /^ERR_(SSL|TLS)/.test(error.code ?? "")) socket.destroy();
     else if (error.code === "HPE_HEADER_OVERFLOW") {
       const detail =

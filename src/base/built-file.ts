@@ -1,3 +1,5 @@
+// Finds the files that the build generates, such as the OpenAPI description.
+
 import { readFile } from "node:fs/promises";
 
 /**
@@ -9,7 +11,7 @@ export function builtFile(path: string): string {
   return decodeURIComponent(new URL(path, bundle).pathname);
 }
 
-/** The text of such a file. */
+/** Reads a file in `dist/app` as text. */
 export function readBuiltFile(path: string): Promise<string> {
   return readFile(builtFile(path), "utf8");
 }

@@ -1,3 +1,5 @@
+// The type in which features describe changes to the office's shared state.
+
 /** A write to one row of an LWW map. Operations describe what they store as a list of these. */
 export interface Change {
   /** The key of the entry, such as `target/lab/temperature`. */

@@ -1,13 +1,18 @@
+// Keeps track of things that happen too often to be logged every time.
+
 import type { Log, LogLevel } from "./log.ts";
 import type { Fault } from "./problems/fault.ts";
 import { problemSentence } from "./problems/sentence.ts";
 import { counter, type Metric, samplesBy } from "./service.ts";
 import { type Clock, MINUTE_MS, type Millis } from "./time/time.ts";
 
-/** Different messages that are rate-limited. A hostile peer can't cause more memory use. */
+/** The most distinct warnings that are tracked, so that a hostile peer can't fill the memory. */
 const WARNINGS_MAX = 64;
 
-/** Longer than the pause between two readings, so that a lasting cause shows without a break. */
+/**
+ * How long a reached limit is reported as a fault. This is longer than the interval between two
+ * readings, so that a lasting cause is shown without interruption.
+ */
 const LIMIT_SHOWN_MS = 6 * MINUTE_MS;
 
 interface Warning {
@@ -36,15 +41,17 @@ export class Counters {
   /** Logs a problem with input from outside: at once, then once a minute with the count. */
   warn(message: string, detail: string, level: LogLevel = "warn"): void {
     const nowMs = this.clock.monotonicMs();
-    const known = this.warnings.get(message) ?? { count: 0, loggedMs: Number.NEGATIVE_INFINITY };
-    known.count += 1;
-    if (nowMs - known.loggedMs >= MINUTE_MS) {
-      this.log.write(level, message, { detail, times: known.count });
-      known.count = 0;
-      known.loggedMs = nowMs;
+    const warning = this.warnings.get(message) ?? { count: 0, loggedMs: Number.NEGATIVE_INFINITY };
+    warning.count += 1;
+
+    if (nowMs - warning.loggedMs >= MINUTE_MS) {
+      this.log.write(level, message, { detail, times: warning.count });
+      warning.count = 0;
+      warning.loggedMs = nowMs;
     }
+
     if (this.warnings.size < WARNINGS_MAX || this.warnings.has(message)) {
-      this.warnings.set(message, known);
+      this.warnings.set(message, warning);
     }
   }
 
@@ -54,7 +61,7 @@ export class Counters {
     this.limits.set(fault.type, { fault, untilMs: this.clock.monotonicMs() + forMs });
   }
 
-  /** The limits that were reached lately. */
+  /** Returns a fault for each limit that was reached recently. */
   faults(): readonly Fault[] {
     const nowMs = this.clock.monotonicMs();
     return [...this.limits.values()].flatMap(({ fault, untilMs }) =>
@@ -62,11 +69,12 @@ export class Counters {
     );
   }
 
-  /** The sum of a counter over all its labels. */
+  /** Returns the sum of a counter over all values of its label. */
   total(name: string): number {
     return [...(this.values.get(name)?.values() ?? [])].reduce((sum, value) => sum + value, 0);
   }
 
+  /** Returns a counter as a Prometheus metric. `label` is the name of its label. */
   metric(name: string, label: string, help: string): Metric {
     return counter(name, help, samplesBy(label, this.values.get(name) ?? []));
   }

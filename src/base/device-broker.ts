@@ -1,27 +1,33 @@
+// The interface through which device drivers use the office's MQTT broker. All drivers on a Pi
+// share one connection.
+
 /**
- * A share in this Pi's connection to the office's MQTT broker. If the broker fails, calls reject
- * with a `FaultError` of the type "device-without-broker".
+ * One driver's handle on the shared connection. If the broker fails, calls reject with a
+ * `FaultError` of the type "device-without-broker".
  */
 export interface DeviceBroker {
-  /** Connects if necessary, and resolves when the present topics are subscribed. */
+  /** Connects if necessary, and resolves once the current topics have been subscribed to. */
   connect(): Promise<unknown>;
   /** Resolves when the broker has acknowledged the message. */
   publish(topic: string, text: string): Promise<void>;
-  /** The connection ends with its last share. */
+  /** Releases this handle. The connection closes when its last handle is released. */
   close(): void;
 }
 
 export interface BrokerText {
   readonly topic: string;
   readonly text: string;
-  /** It was published before this Pi subscribed, perhaps long ago. */
+  /** Whether the message was published before this Pi subscribed, perhaps long ago. */
   readonly isRetained: boolean;
 }
 
 export interface Subscription {
-  /** Asked at each `connect`, with the broker and its prefix for Home Assistant's discovery. */
+  /**
+   * Returns the topics to subscribe to. It is called on every `connect`, with the broker's URL and
+   * the topic prefix for Home Assistant's discovery.
+   */
   topics(url: string, discoveryPrefix: string): ReadonlySet<string>;
-  /** Gets the messages of all shares, and undefined when the connection is lost. */
+  /** Receives the messages for all handles, and undefined when the connection is lost. */
   hear(message: BrokerText | undefined): void;
 }
 

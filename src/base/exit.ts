@@ -1,3 +1,5 @@
+// Defines how commands and the daemon report failure to the program that started them.
+
 /** The exit codes of the program. Scripts and systemd rely on them. */
 export const EXIT = {
   done: 0,

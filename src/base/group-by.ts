@@ -1,4 +1,6 @@
-/** The items by key, in their order. `Map.groupBy` needs Node 21. */
+// A substitute for `Map.groupBy`, which needs Node.js 21.
+
+/** Groups items by key. The items in each group keep their order. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {

@@ -1,3 +1,6 @@
+// A small HTTP client for devices and integrations. It limits the duration of a request and the
+// size of the reply, and turns network errors into short reasons that can be shown to users.
+
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request as open } from "node:http";
 import { urlToHttpOptions } from "node:url";
 import { fromUtf8 } from "./bytes/bytes.ts";
@@ -8,9 +11,9 @@ export interface HttpRequest {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** For the whole request, with the DNS lookup. Default: 10 s. */
+  /** The time limit for the whole request, including the DNS lookup. The default is 10 seconds. */
   readonly timeoutMs?: Millis;
-  /** "direct" is for devices, which no proxy can reach. Default: HTTPS follows `https_proxy`. */
+  /** Use "direct" for devices, which a proxy can't reach. By default, HTTPS uses `https_proxy`. */
   readonly route?: "direct";
 }
 
@@ -49,7 +52,10 @@ const REASONS: readonly (readonly [code: RegExp, reason: string])[] = [
   [/^ERR_SSL_|^EPROTO$/, "the TLS handshake failed, so this port may not use TLS"],
 ];
 
-/** Some devices give these a length all the same, and undici then misses the body. */
+/**
+ * The statuses that never have a body. Some devices send a `Content-Length` with them anyway, so
+ * undici would complain that the body is missing.
+ */
 const WITHOUT_BODY: readonly number[] = [204, 304];
 
 /** Unlike Node's global agent, this one keeps no connections open and never uses a proxy. */
@@ -67,26 +73,29 @@ interface Outgoing extends Omit<HttpRequest, "url" | "timeoutMs"> {
 export async function request(options: HttpRequest): Promise<HttpReply> {
   const { timeoutMs = REQUEST_MS_MAX } = options;
   const send = /^http:/i.test(options.url) ? sendPlain : await loadTlsSender();
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), timeoutMs);
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), timeoutMs);
 
   try {
     const url = new URL(options.url);
     const headers = { "User-Agent": "watercooler", ...loginHeader(url), ...options.headers };
-    const reply = await send(url, { ...options, headers, signal: late.signal });
+    const reply = await send(url, { ...options, headers, signal: timeout.signal });
 
     // A body without a length seems complete when the time limit closes its connection.
-    late.signal.throwIfAborted();
+    timeout.signal.throwIfAborted();
     return reply;
   } catch (error) {
-    const isLate = late.signal.aborted;
-    throw new Error(isLate ? `no answer in ${timeoutMs / SECOND_MS} s` : reasonOf(error));
+    const hasTimedOut = timeout.signal.aborted;
+    throw new Error(hasTimedOut ? `no answer in ${timeoutMs / SECOND_MS} s` : reasonOf(error));
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** Plain HTTP needs no proxy, so a Pi that only talks to plugs saves the memory for undici. */
+/**
+ * Sends plain HTTP with Node.js's own client. Such requests never use a proxy, so a Pi that only
+ * talks to smart plugs saves the memory that undici would need.
+ */
 async function sendPlain(url: URL, outgoing: Outgoing): Promise<HttpReply> {
   const { method, headers, body, signal } = outgoing;
   const sent = open(url, { method, headers, signal, agent: plainAgent });
@@ -106,7 +115,7 @@ async function sendPlain(url: URL, outgoing: Outgoing): Promise<HttpReply> {
   }
 }
 
-/** Loads undici at first use, because many offices send nothing out. */
+/** Loads undici on first use, because many offices never make an HTTPS request. */
 async function loadTlsSender(): Promise<typeof sendPlain> {
   const { createDispatcher } = await import("./network/dispatcher.ts");
 
@@ -127,23 +136,23 @@ async function readReply(
   headers: NodeJS.Dict<string | string[]>,
   body: AsyncIterable<Buffer>,
 ): Promise<HttpReply> {
-  const text = WITHOUT_BODY.includes(status) ? "" : await limitedText(body);
-  return { status, headers: joined(headers), body: text };
+  const text = WITHOUT_BODY.includes(status) ? "" : await readLimitedText(body);
+  return { status, headers: joinHeaders(headers), body: text };
 }
 
-/** The header for the `user:password@` of a URL, which undici ignores. */
+/** Returns the `Authorization` header for a URL's `user:password@` part, which undici ignores. */
 export function loginHeader(url: URL): Record<string, string> {
   const { auth } = urlToHttpOptions(url);
   return auth ? { Authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};
 }
 
-/** A repeated header arrives as a list, and callers expect a text. */
-function joined(headers: NodeJS.Dict<string | string[]>): IncomingHttpHeaders {
+/** Joins the values of repeated headers, which arrive as arrays, because callers expect strings. */
+function joinHeaders(headers: NodeJS.Dict<string | string[]>): IncomingHttpHeaders {
   const pairs = Object.entries(headers).map(([name, value]) => [name, [value].flat().join(", ")]);
   return Object.fromEntries(pairs);
 }
 
-async function limitedText(body: AsyncIterable<Buffer>): Promise<string> {
+async function readLimitedText(body: AsyncIterable<Buffer>): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of body) {
@@ -154,7 +163,7 @@ async function limitedText(body: AsyncIterable<Buffer>): Promise<string> {
   return fromUtf8(Buffer.concat(chunks)) ?? "";
 }
 
-/** The reason of a failure in one line, without the address, which can contain a secret. */
+/** Returns a one-line reason for a failure. It omits the address, which can contain a secret. */
 export function reasonOf(error: unknown): string {
   const { name, code, message, cause } = error as NodeJS.ErrnoException;
   if (cause instanceof Error) return reasonOf(cause);

@@ -1,3 +1,6 @@
+// Node IDs and network addresses. Both are branded strings, so the compiler doesn't accept an
+// unchecked string in their place.
+
 import { base58 } from "@scure/base";
 import { tryDecode } from "./bytes/bytes.ts";
 
@@ -11,12 +14,12 @@ export type NodeId = Branded<"NodeId">;
 export type Address = Branded<"Address">;
 
 const PREFIX = "did:key:z";
-/** Checked first, because the time to decode grows with the square of the length. */
+/** The length is checked before decoding, because decoding base 58 takes quadratic time. */
 const ID_LENGTH = 56;
 const ED25519_MULTICODEC = [0xed, 0x01] as const;
 export const PUBLIC_KEY_BYTES = 32;
 
-/** The identity of a 32-byte Ed25519 public key. */
+/** Returns the node ID for a 32-byte Ed25519 public key. */
 export function nodeIdOfKey(publicKey: Uint8Array): NodeId {
   const prefixed = new Uint8Array(PUBLIC_KEY_BYTES + 2);
   prefixed.set(ED25519_MULTICODEC);
@@ -24,9 +27,10 @@ export function nodeIdOfKey(publicKey: Uint8Array): NodeId {
   return (PREFIX + base58.encode(prefixed)) as NodeId;
 }
 
-/** The public key of an identity, or undefined if the text is not an Ed25519 `did:key`. */
+/** Returns the public key in a node ID, or undefined if the text isn't an Ed25519 `did:key`. */
 export function keyOfNodeId(id: string): Uint8Array | undefined {
   if (id.length !== ID_LENGTH || !id.startsWith(PREFIX)) return undefined;
+
   const bytes = tryDecode(base58, id.slice(PREFIX.length));
   if (bytes?.length !== PUBLIC_KEY_BYTES + 2) return undefined;
   if (bytes[0] !== ED25519_MULTICODEC[0] || bytes[1] !== ED25519_MULTICODEC[1]) return undefined;
@@ -37,7 +41,9 @@ export function parseNodeId(text: string): NodeId | undefined {
   return keyOfNodeId(text) === undefined ? undefined : (text as NodeId);
 }
 
-/** The last eight characters, for people. Not unique enough for decisions. */
+/**
+ * Returns an ID's last eight characters, for display. They aren't unique enough for comparisons.
+ */
 export function shortId(id: string): string {
   return id.slice(-8);
 }
@@ -48,12 +54,12 @@ export function parseAddress(text: string): Address | undefined {
   return parts === undefined ? undefined : (text as Address);
 }
 
-/** Adds the square brackets around an IPv6 host. */
+/** Joins a host and a port, with square brackets around an IPv6 host. */
 export function addressOf(host: string, port: number): Address {
   return (host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`) as Address;
 }
 
-/** Host (without brackets) and port (1 to 65535) of an address. */
+/** Returns an address's host (without brackets) and port, or undefined if it is invalid. */
 export function splitAddress(text: string): { host: string; port: number } | undefined {
   const match = /^(?:\[([0-9a-fA-F:.]+(?:%[\w.-]+)?)\]|([\w.-]+)):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];
@@ -62,7 +68,10 @@ export function splitAddress(text: string): { host: string; port: number } | und
   return { host, port };
 }
 
-/** Host (without brackets) and port of a checked `listen` setting. Both can be empty: "" and 0. */
+/**
+ * Splits a validated `listen` setting into its host (without brackets) and port. An empty setting
+ * gives "" and 0.
+ */
 export function splitListen(listen: string): { host: string; port: number } {
   const [, host = "", port = 0] = /^\[?(.*?)\]?:(\d+)$/.exec(listen) ?? [];
   return { host, port: Number(port) };

@@ -1,31 +1,36 @@
-// IP addresses and subnets of both families, as texts. Only this file gives a text to `ipaddr.js`,
-// because that also reads `010.1`, `0x7f.1` and `1::2:` as addresses.
+// Helpers for IPv4 and IPv6 addresses and subnets, which are passed around as strings. No other
+// file should give a string to `ipaddr.js`, because that library also accepts `010.1`, `0x7f.1` and
+// `1::2:` as addresses.
 
 import ipaddr from "ipaddr.js";
 
-/** An address in one spelling: RFC 5952 without a zone, and IPv4-mapped IPv6 as IPv4. */
+/**
+ * Returns the canonical spelling of an address. IPv6 follows RFC 5952 and loses its zone, and an
+ * IPv4-mapped address becomes plain IPv4.
+ */
 export function canonicalAddress(address: string): string {
   const [bare = ""] = address.toLowerCase().split("%");
   const url = `http://[${bare}]/`;
   if (!/^[0-9a-f]*:[0-9a-f:.]*$/.test(bare) || !URL.canParse(url)) return bare;
 
-  // A URL has only hexadecimal groups. The library would take `::127.0.0.1` for `127.0.0.1`.
+  // Let `URL` rewrite the address in hexadecimal groups first. Otherwise, the library would mistake
+  // `::127.0.0.1` for `127.0.0.1`.
   return ipaddr.process(new URL(url).hostname.slice(1, -1)).toString();
 }
 
-/** Whether a valid address is one of IPv4. */
+/** Whether an address is IPv4. The address must already be known to be valid. */
 export function isIpv4(ip: string): boolean {
   return !ip.includes(":");
 }
 
-/** The kind of an address, such as `private` or `loopback`. Undefined if it is invalid. */
+/** Returns an address's range, such as `private` or `loopback`, or undefined if it is invalid. */
 export function addressRange(ip: string) {
   return parseIp(ip)?.range();
 }
 
-/** Whether no router passes an address on (RFC 3927, RFC 4291). */
+/** Whether an address is link-local, so that routers don't forward it (RFC 3927, RFC 4291). */
 export function isLinkLocal(ip: string): boolean {
-  // Loops over all hosts ask this, and parsing takes 17 times as long.
+  // This is called in loops over all hosts, and parsing the address would take 17 times as long.
   return /^(?:169\.254\.|fe[89ab][0-9a-f]:)/i.test(ip);
 }
 
@@ -40,7 +45,10 @@ export function isInSubnet(ip: string, subnet: string): boolean {
   return /^\d{1,3}$/.test(prefix) && bits <= bitsOf(ip) && address.match(network, bits);
 }
 
-/** The first address of the subnet of `ip`, with all its zeros. Undefined if it is invalid. */
+/**
+ * Returns the first address of the subnet that contains `ip`, without the `::` shorthand. Returns
+ * undefined if the address or the prefix length is invalid.
+ */
 export function firstAddress(ip: string, prefix: number): string | undefined {
   const address = parseIp(ip);
   if (address === undefined || !(prefix <= bitsOf(ip))) return undefined;
@@ -53,7 +61,10 @@ function bitsOf(ip: string): number {
   return isIpv4(ip) ? 32 : 128;
 }
 
-/** Reads only the usual spellings. No device is reported with IPv6 that ends in IPv4. */
+/**
+ * Parses only the usual spellings of an address. IPv6 addresses that end in dotted IPv4 are
+ * rejected, because no host is reported in that form.
+ */
 function parseIp(ip: string): ipaddr.IPv4 | ipaddr.IPv6 | undefined {
   if (isIpv4(ip)) return ipaddr.IPv4.isValidFourPartDecimal(ip) ? ipaddr.IPv4.parse(ip) : undefined;
 

@@ -1,3 +1,5 @@
+// The interface through which all code writes to the system log.
+
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
 /** The message of the lines that repeat the audit log. Those lines are never held back. */

@@ -1,17 +1,19 @@
-/** Calls `compute` only once for each object, which must not change. */
+// Memoises functions of immutable objects, using the object's identity as the cache key.
+
+/** Wraps `compute` so that it runs only once for each object. The objects must not change. */
 export function oncePer<K extends object, T>(compute: (object: K) => T): (object: K) => T {
-  const known = new WeakMap<K, { readonly result: T }>();
+  const cache = new WeakMap<K, { readonly result: T }>();
   return (object) => {
-    let kept = known.get(object);
-    if (kept === undefined) {
-      kept = { result: compute(object) };
-      known.set(object, kept);
+    let cached = cache.get(object);
+    if (cached === undefined) {
+      cached = { result: compute(object) };
+      cache.set(object, cached);
     }
-    return kept.result;
+    return cached.result;
   };
 }
 
-/** The functions that empty the caches of `brieflyPer` which hold results now. */
+/** For each cache of `brieflyPer` that currently holds results, the function that empties it. */
 const filledCaches = new Set<() => void>();
 
 /**
@@ -22,17 +24,17 @@ const filledCaches = new Set<() => void>();
  */
 export function brieflyPer<K extends object, T>(compute: (object: K) => T): (object: K) => T {
   // A WeakMap would cost the garbage collector more, and these keys are released soon anyway.
-  let known: Map<K, T> | undefined;
+  let cache: Map<K, T> | undefined;
   const empty = () => {
-    known = undefined;
+    cache = undefined;
   };
 
   return (object) => {
-    if (known?.has(object)) return known.get(object) as T;
+    if (cache?.has(object)) return cache.get(object) as T;
 
     const result = compute(object);
-    known ??= new Map();
-    known.set(object, result);
+    cache ??= new Map();
+    cache.set(object, result);
     filledCaches.add(empty);
     return result;
   };

@@ -1,7 +1,8 @@
-// For files whose absence is no error, such as those of /proc, or those of another user.
+// Reads files that may be missing or unreadable, such as those in /proc or those of another user.
+
 import { readFileSync, type Stats, statSync } from "node:fs";
 
-/** Empty if the file is missing or can't be read. */
+/** Returns a file's text, or an empty string if the file is missing or can't be read. */
 export function textOrEmpty(path: string): string {
   try {
     return readFileSync(path, "utf8");
@@ -10,7 +11,7 @@ export function textOrEmpty(path: string): string {
   }
 }
 
-/** Undefined if the file is missing, or its folder can't be read. */
+/** Returns a file's metadata, or undefined if the file is missing or its folder can't be read. */
 export function statOf(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });

@@ -1,12 +1,14 @@
+// Random numbers that can be reproduced from a seed, and helpers for making random choices.
+
 /** A source of random numbers. Tests and the simulator pass in a seeded one. */
 export interface Random {
-  /** A number in [0, 1). */
+  /** Returns a number in [0, 1). */
   next(): number;
 }
 
 /**
- * A small seeded generator (sfc32) with equal results on all machines. For choosing peers and for
- * jitter, never for keys.
+ * A small seeded generator (sfc32) that gives the same results on all machines. Use it for choosing
+ * peers and for jitter, but never for keys.
  */
 export class SeededRandom implements Random {
   private a: number;
@@ -30,13 +32,13 @@ export class SeededRandom implements Random {
     return (sum >>> 0) / 2 ** 32;
   }
 
-  /** Creates a separate generator, so that two users do not change each other's numbers. */
+  /** Creates a separate generator, so that two consumers don't affect each other's numbers. */
   fork(): SeededRandom {
     return new SeededRandom(Math.floor(this.next() * 2 ** 32) + this.next() * 2 ** 32 * 2 ** 20);
   }
 }
 
-/** A whole number in [0, below). */
+/** Returns a whole number in [0, below). */
 export function randomInt(random: Random, below: number): number {
   return Math.floor(random.next() * below);
 }
@@ -45,18 +47,18 @@ export function pick<T>(random: Random, items: readonly T[]): T | undefined {
   return items[randomInt(random, items.length)];
 }
 
-/** Up to `count` items in random order (a partial Fisher-Yates shuffle). */
+/** Returns up to `count` items in random order, using a partial Fisher-Yates shuffle. */
 export function sample<T>(random: Random, items: readonly T[], count: number): T[] {
   const pool = [...items];
   const size = Math.min(count, pool.length);
-  for (let at = 0; at < size; at++) {
-    const from = at + randomInt(random, pool.length - at);
-    [pool[at], pool[from]] = [pool[from] as T, pool[at] as T];
+  for (let index = 0; index < size; index++) {
+    const from = index + randomInt(random, pool.length - index);
+    [pool[index], pool[from]] = [pool[from] as T, pool[index] as T];
   }
   return pool.slice(0, size);
 }
 
-/** Varies `span` by up to `share`, so that nodes do not act at the same time. */
+/** Varies `span` by a fraction of up to ±`share`, so that nodes don't all act at the same time. */
 export function jittered(random: Random, span: number, share: number): number {
   return span * (1 + share * (2 * random.next() - 1));
 }

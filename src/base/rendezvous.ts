@@ -1,15 +1,17 @@
+// Rendezvous hashing (Thaler and Ravishankar 1998) lets nodes agree on which of them is responsible
+// for a task, without exchanging messages. Nodes that know the same candidates compute the same
+// order. When a node fails, only its own tasks move to other nodes.
+
 import { utf8 } from "./bytes/bytes.ts";
 import type { NodeId } from "./id.ts";
 
-/** SHA-256. */
+/** A function that computes SHA-256. */
 export type Hash = (bytes: Uint8Array) => Uint8Array;
 
 /**
- * Orders nodes for a task by the hash of both, highest first (rendezvous hashing; Thaler and
- * Ravishankar 1998). All nodes that know the same nodes get the same order. When one dies, only its
- * tasks move to another.
+ * Ranks the nodes for a task by the hash of node and task, with the highest first.
  *
- * A caller that asks often passes the same `weights` for each call about one task.
+ * `weights` caches the hashes. If you call this often, pass the same map for the same task.
  */
 export function rendezvous(
   task: string,
@@ -25,7 +27,7 @@ export function rendezvous(
   );
 }
 
-/** The first 48 bits of the hash, which a number holds exactly. */
+/** Returns the first 48 bits of the hash, which a JavaScript number can hold exactly. */
 function weigh(task: string, node: NodeId, hash: Hash): number {
   const bytes = hash(utf8(`${node} ${task}`)).subarray(0, 6);
   return bytes.reduce((weight, byte) => weight * 256 + byte, 0);

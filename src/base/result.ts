@@ -1,3 +1,5 @@
+// Lets a function return an error instead of throwing it.
+
 /** A value or an expected error, such as invalid input. The caller has to check which. */
 export type Result<T, E = string> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };

@@ -1,8 +1,11 @@
+// The interface of the services that make up a running node, and the types in which they report
+// metrics, refusals and changes.
+
 import type { Audience } from "./problems/audience.ts";
 import type { Fault } from "./problems/fault.ts";
 import type { InputMistake } from "./settings/mistake.ts";
 
-/** A metric under its Prometheus name, which ends in its base unit. */
+/** A Prometheus metric. By convention, its name ends in its base unit, such as `_seconds`. */
 export interface Metric {
   readonly name: string;
   readonly help: string;
@@ -23,19 +26,19 @@ const metricOf =
 export const gauge = metricOf("gauge");
 export const counter = metricOf("counter");
 
-/** One sample for each value of a label. All of them also have the labels in `common`. */
+/** Returns one sample for each value of a label. Every sample also gets the labels in `common`. */
 export function samplesBy(label: string, values: Iterable<readonly [string, number]>, common = {}) {
   return [...values].map(([text, value]) => ({ labels: { ...common, [label]: text }, value }));
 }
 
-/** "own": without the readings of other nodes. */
+/** Whether metrics include only this node's readings ("own"), or those of all nodes ("mesh"). */
 export type MetricScope = "own" | "mesh";
 
 /** One part of a running node. Services start in order, and stop in reverse. */
 export interface Service {
   start?(): void | Promise<void>;
   stop?(): void | Promise<void>;
-  /** The faults of this Pi or of the office that it sees now. All Pis list them as problems. */
+  /** Returns the current faults of this Pi or of the office. All Pis list them as problems. */
   faults?(): readonly Fault[];
   metrics?(scope: MetricScope, reader: Audience): readonly Metric[];
 }
@@ -44,9 +47,12 @@ export interface Service {
 export interface WriteRefusal {
   readonly status: 400 | 403 | 404 | 409 | 422 | 503 | 507;
   readonly detail: string;
-  /** The wrong values. Each place begins with the parts of the key of its change. */
+  /** The invalid values. Each `place` starts with the parts of the refused change's key. */
   readonly errors?: readonly InputMistake[];
 }
 
-/** "routine": only slow values such as temperatures, or signs of life. Nobody waits for these. */
+/**
+ * How soon a change should be shown. A change is "routine" if nobody is waiting for it, because it
+ * only concerns heartbeats or slowly changing values such as temperatures.
+ */
 export type Urgency = "routine" | "urgent";

@@ -1,4 +1,6 @@
-/** Sets a key as the newest of a map, and deletes the oldest if there are more than `max`. */
+// Uses a `Map` as a cache of limited size, relying on its insertion order.
+
+/** Sets a key as the map's newest entry, and deletes the oldest if there are more than `max`. */
 export function setNewest<K, V>(map: Map<K, V>, key: K, value: V, max: number): void {
   map.delete(key);
   map.set(key, value);

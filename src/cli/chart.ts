@@ -1,25 +1,30 @@
+// Draws bar charts in the terminal with Unicode block characters.
+
 import type { CliDeps } from "./deps.ts";
 
-/** One value for each step; undefined for steps without readings. */
+/** One value for each time step, or undefined for a step without readings. */
 export type TerminalSeries = readonly (number | undefined)[];
 
 /** Cells filled from below in eighths: the block elements U+2581 to U+2588. */
 const EIGHTHS = " ▁▂▃▄▅▆▇█";
-/** The height of the lowest value, so that it is visible. */
-const FOOT_CELLS = 1 / 8;
+/** The height of the lowest value's bar, in cells. It isn't zero, so that the bar is visible. */
+const HEIGHT_CELLS_MIN = 1 / 8;
 
-/** Marks steps without readings, which differ from zero. */
+/** Marks a step without readings, so that it can't be mistaken for zero. */
 const GAP = "·";
 
 /**
- * Draws one column for each step, top row first. Equal values are drawn at half height, steps
- * without readings as dots at the bottom.
+ * Draws one bar for each step, and returns the lines from top to bottom. If all values are equal,
+ * the bars have half the height. Steps without readings are dots on the bottom line.
  */
-export function blocks(series: TerminalSeries, rows: number): string[] {
+export function drawBars(series: TerminalSeries, rows: number): string[] {
   const { min, max } = boundsOf(series);
   const full = EIGHTHS.length - 1;
   const height = (value: number) =>
-    max === min ? rows / 2 : FOOT_CELLS + ((value - min) / (max - min)) * (rows - FOOT_CELLS);
+    max === min
+      ? rows / 2
+      : HEIGHT_CELLS_MIN + ((value - min) / (max - min)) * (rows - HEIGHT_CELLS_MIN);
+
   const lines: string[] = [];
   for (let row = rows - 1; row >= 0; row--) {
     const cells = series.map((value) => {
@@ -38,12 +43,15 @@ function boundsOf(series: TerminalSeries): { readonly min: number; readonly max:
   return { min: Math.min(...values), max: Math.max(...values) };
 }
 
-/** Merges steps into their mean if there are more steps than columns. */
-export function squeezed(series: TerminalSeries, columns: number): TerminalSeries {
+/** Averages neighbouring steps if there are more steps than columns. */
+export function downsample(series: TerminalSeries, columns: number): TerminalSeries {
   if (series.length <= columns) return series;
-  const per = Math.ceil(series.length / columns);
-  return Array.from({ length: Math.ceil(series.length / per) }, (_, at) => {
-    const part = series.slice(at * per, (at + 1) * per).filter((value) => value !== undefined);
+
+  const stepsPerColumn = Math.ceil(series.length / columns);
+  return Array.from({ length: Math.ceil(series.length / stepsPerColumn) }, (_, column) => {
+    const part = series
+      .slice(column * stepsPerColumn, (column + 1) * stepsPerColumn)
+      .filter((value) => value !== undefined);
     if (part.length === 0) return undefined;
     return part.reduce((sum, value) => sum + value, 0) / part.length;
   });
@@ -52,15 +60,18 @@ export function squeezed(series: TerminalSeries, columns: number): TerminalSerie
 /** The width of a chart in a file or pipe. */
 const COLUMNS_DEFAULT = 80;
 const COLUMNS_MIN = 20;
-/** A line below the chart can have the label "on". */
+/** Leaves room for the label "on", which a line below the chart can have. */
 const LABEL_COLUMNS_MIN = 2;
 
-/** The columns that a chart and its labels may fill. */
+/** Returns the number of columns that a chart and its labels may fill. */
 export function chartWidth({ isTty, columns }: CliDeps): number {
   return Math.max(COLUMNS_MIN, isTty && columns > 0 ? columns : COLUMNS_DEFAULT);
 }
 
-/** The lines of a chart with its highest and lowest value on the left, `margin` columns wide. */
+/**
+ * Draws a chart with its highest and lowest value as labels on the left. Returns its lines, the
+ * width of the labels (`margin`), and the width of the bars (`columns`).
+ */
 export function labelledChart(
   series: TerminalSeries,
   { rows, text }: { readonly rows: number; text(value: number): string },
@@ -70,10 +81,11 @@ export function labelledChart(
   const top = text(max);
   const bottom = text(min);
   const margin = Math.max(top.length, bottom.length, LABEL_COLUMNS_MIN) + 1;
-  const shown = squeezed(series, chartWidth(cli) - margin);
+  const shown = downsample(series, chartWidth(cli) - margin);
+
   // A flat line is drawn at half height.
   const labels = min === max ? { [Math.floor(rows / 2)]: top } : { 0: top, [rows - 1]: bottom };
-  const lines = blocks(shown, rows).map((line, row) =>
+  const lines = drawBars(shown, rows).map((line, row) =>
     `${(labels[row] ?? "").padStart(margin - 1)} ${line}`.trimEnd(),
   );
   return { lines, margin, columns: shown.length };

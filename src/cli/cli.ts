@@ -1,3 +1,5 @@
+// The `Cli` object that every command receives, with an API client and helpers for output.
+
 import type { Degrees } from "#base/language/degrees";
 import { visibleJson } from "#base/text/visible-text";
 import { selfSchema } from "#office/status/schemas";
@@ -6,23 +8,23 @@ import { apiClient, type NodeApiOptions } from "./connect.ts";
 import type { CliDeps } from "./deps.ts";
 import { type Cell, type TerminalColumn, table, terminalOf } from "./table.ts";
 
-/** One run of a command: the program's surroundings, and what its common options ask for. */
+/** The context of one run of a command: the process's environment and the common options. */
 export interface Cli extends CliDeps {
   /** Whether to print JSON instead of text. */
   readonly json: boolean;
-  /** The node to ask. Throws an ExitError if its address is wrong. */
+  /** The client for the Pi's API. Reading this throws an `ExitError` if the address is invalid. */
   readonly api: NodeClient;
-  /** Prints data, such as CSV or YAML, as it is. `stdout` respells the commands in a text. */
+  /** Prints data such as CSV or YAML unchanged, whereas `stdout` adapts any suggested commands. */
   printData(text: string): void;
   printJson(document: unknown): void;
-  /** Prints the document with `--json`, else the text. */
+  /** Prints the document if `--json` was given, and otherwise the text. */
   report(document: unknown, text: string): void;
-  /** A table with a row for each item, which fits the terminal. */
+  /** Returns a table with a row for each item, fitted to the terminal's width. */
   table<T>(
     items: readonly T[],
     columns: readonly (TerminalColumn & { cell(item: T): Cell })[],
   ): string;
-  /** The unit that the office chose for temperatures. */
+  /** Returns the office's temperature unit. */
   degrees(): Promise<Degrees>;
 }
 
@@ -44,7 +46,7 @@ export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
       return table(columns, rows, terminalOf(deps));
     },
     async degrees() {
-      // A command that has its data does not fail because of the unit.
+      // Fall back to °C, so that a command that already has its data doesn't fail over the unit.
       const self = await cli.api.get("/v1/node", selfSchema).catch(() => undefined);
       return self?.temperature_unit === "F" ? "F" : "C";
     },

@@ -1,3 +1,6 @@
+// The HTTP client with which commands call a Pi's API. It uses the Pi's socket file if it can,
+// which needs no token. Every failure becomes an `ExitError` that tells the user what to do.
+
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
@@ -14,9 +17,9 @@ import { visibleDocument } from "#base/text/visible-text";
 import { type AccessDocument, accessSchema } from "#office/access/schemas";
 import { PinnedAddress } from "./pinned-address.ts";
 
-/** Enough for a Pi under load. */
+/** The default time limit for a response, which is enough for a Pi under load. */
 const ANSWER_MS_MAX = 10_000;
-/** These take longer, because a Pi reads or stores a lot, or has passwords to check. */
+/** Longer limits for requests that read or store a lot of data, or that check passwords. */
 const SLOW_ANSWER_MS_MAX: Readonly<Record<string, number>> = {
   "/v1/administrators": 60_000,
   "/v1/installer": 60_000,
@@ -25,7 +28,7 @@ const SLOW_ANSWER_MS_MAX: Readonly<Record<string, number>> = {
   "/v1/office-file": 120_000,
   "/v1/sessions": 30_000,
 };
-/** Larger than any answer of a mesh with 200 nodes. */
+/** The size limit for a response. No response is this large, even with 200 nodes. */
 const ANSWER_MB_MAX = 32;
 
 /** The node answered with an HTTP error. */
@@ -33,7 +36,7 @@ export class ApiError extends ExitError {
   constructor(
     readonly status: number,
     detail: string,
-    /** For refused changes: the wrong values. */
+    /** The invalid values, if a change was rejected. */
     readonly errors: readonly InputMistake[] = [],
   ) {
     super(status === 401 || status === 403 ? EXIT.notAllowed : EXIT.failed, detail);
@@ -45,7 +48,9 @@ function errorsIn(document: unknown): readonly InputMistake[] {
   return parsed.success ? (parsed.output.errors ?? []) : [];
 }
 
-/** For lists that the caller may not read. */
+/**
+ * A `catch` handler that returns an empty list, for lists that the user may not be able to read.
+ */
 export function emptyIfFailed(error: unknown): [] {
   if (error instanceof ExitError) return [];
   throw error;
@@ -58,7 +63,7 @@ interface ClientOptions {
   readonly login?: { readonly office: string; readonly token: string } | undefined;
   /** The path of the Pi's socket file, if the Pi runs on this machine. */
   readonly socket?: string | undefined;
-  /** The status line of a Pi on this machine that waits to join an office. */
+  /** Returns the status line of a Pi on this machine, if it is waiting to join an office. */
   waitsFor?(): string | undefined;
 }
 
@@ -76,7 +81,7 @@ interface Answer {
   readonly text: string;
 }
 
-/** A client for the API of one node. Every failure is an ExitError. */
+/** A client for the API of one node. */
 export class NodeClient {
   private token: Promise<string | undefined> | undefined;
 
@@ -87,13 +92,13 @@ export class NodeClient {
     readonly address = new PinnedAddress(),
   ) {}
 
-  /** The path of the Pi's socket file, if this user can open it. */
+  /** Returns the path of the Pi's socket file, if this user can open it. */
   async rootSocket(): Promise<string | undefined> {
     const { socket } = this.options;
-    return socket !== undefined && (await isOpen(socket)) ? socket : undefined;
+    return socket !== undefined && (await canConnect(socket)) ? socket : undefined;
   }
 
-  /** A client for the same Pi with another token, or without one. It ignores the saved login. */
+  /** Returns a client for the same Pi with another token or none. It ignores the saved login. */
   withToken(token: string | undefined): NodeClient {
     const options = { ...this.options, token, login: undefined };
     return new NodeClient(this.base, this.signal, options, this.address);
@@ -103,7 +108,7 @@ export class NodeClient {
     return this.get("/v1/access", accessSchema);
   }
 
-  /** The `Authorization` header of all requests. It is undefined without a token. */
+  /** Returns the `Authorization` header for all requests, or undefined if there is no token. */
   async authorization(): Promise<string | undefined> {
     this.token ??= this.findToken();
     const token = await this.token;
@@ -112,7 +117,7 @@ export class NodeClient {
 
   private async findToken(): Promise<string | undefined> {
     const { token, login } = this.options;
-    // Root needs no login, and one that has expired must not get in its way.
+    // Root needs no token on the socket file, and sending an expired one would fail the request.
     if (token !== undefined || login === undefined || (await this.rootSocket())) return token;
 
     // On another network, the same address can belong to another office.
@@ -120,7 +125,7 @@ export class NodeClient {
     return office === login.office ? login.token : undefined;
   }
 
-  /** The unchecked answer, for `--json`. Sends a POST request if there is a body. */
+  /** Returns a response without validating it, for `--json`. Uses POST if there is a body. */
   raw(path: string, body?: object): Promise<unknown> {
     return this.send(body === undefined ? "GET" : "POST", path, body);
   }
@@ -133,10 +138,11 @@ export class NodeClient {
     return this.checked(path, await this.raw(path, body), schema);
   }
 
-  /** The answer; undefined if it has no content. */
+  /** Sends a request, and returns the parsed response, or undefined if it has no content. */
   async send(method: Method, path: string, body?: object): Promise<unknown> {
     const { status, text } = await this.exchange({ path, method, body: JSON.stringify(body) });
     const document = parseJson(text);
+
     // A degraded Pi answers with 503 and its problems.
     const isHealth = path === "/v1/health" && Object(document).problems !== undefined;
     const isAnswer = (status >= 200 && status < 300) || (status === 503 && isHealth);
@@ -151,14 +157,16 @@ export class NodeClient {
     return text;
   }
 
-  /** The document, without hidden characters in its texts. */
+  /**
+   * Validates a response against a schema, after replacing any hidden characters in its strings.
+   */
   checked<const S extends v.GenericSchema>(path: string, document: unknown, schema: S) {
     const parsed = v.safeParse(schema, visibleDocument(document));
     if (!parsed.success) throw this.unexpected(path);
     return parsed.output as v.InferOutput<S>;
   }
 
-  /** The error for an answer with this status. `document` is its parsed body. */
+  /** Creates the error for a response with this status. `document` is its parsed body. */
   refusal(path: string, status: number, document: unknown): ApiError {
     const needsLogin =
       status === 401 && this.options.token === undefined && path !== "/v1/sessions";
@@ -172,6 +180,7 @@ export class NodeClient {
       detail?: unknown;
       title?: unknown;
     };
+
     if (typeof detail === "string" && detail !== "") return detail;
     if (typeof title === "string" && title !== "") return `${title} (HTTP ${status})`;
     if (GATEWAY_ERRORS.includes(status)) {
@@ -200,15 +209,17 @@ export class NodeClient {
   private async exchange(exchange: Exchange): Promise<Answer> {
     const { path, method, body, accept = "application/json" } = exchange;
     const authorization = await this.authorization();
+
     const socketPath = await this.rootSocket();
     const url = new URL(this.base + path);
     const isSecure = url.protocol === "https:" && socketPath === undefined;
     const { request } = isSecure ? await import("node:https") : await import("node:http");
+
     const resource = path.split(/[/?]/, 3).join("/");
-    const late = AbortSignal.timeout(SLOW_ANSWER_MS_MAX[resource] ?? ANSWER_MS_MAX);
+    const timeout = AbortSignal.timeout(SLOW_ANSWER_MS_MAX[resource] ?? ANSWER_MS_MAX);
     const options: RequestOptions = {
       ...(socketPath === undefined ? {} : { protocol: "http:", socketPath }),
-      signal: AbortSignal.any([late, this.signal]),
+      signal: AbortSignal.any([timeout, this.signal]),
       method,
       headers: {
         accept,
@@ -219,6 +230,7 @@ export class NodeClient {
       agent: false,
       lookup: this.address.lookup,
     };
+
     return new Promise((resolve, reject) => {
       const call = request(url, options, (response) => {
         this.address.pin(response.socket.remoteAddress);
@@ -231,7 +243,7 @@ export class NodeClient {
         if (error instanceof ExitError) reject(error);
         else if (this.signal.aborted)
           reject(new ExitError(EXIT.failed, "The command was interrupted."));
-        else reject(this.unreachable(late.aborted ? "ETIMEDOUT" : failureCode(error)));
+        else reject(this.unreachable(timeout.aborted ? "ETIMEDOUT" : failureCode(error)));
       };
       call.on("error", fail);
       call.end(body);
@@ -244,8 +256,8 @@ const GATEWAY_ERRORS = [502, 504];
 const SIGN_IN_HINT =
   'To sign in, run "watercooler login". You can also set WATERCOOLER_TOKEN, or use sudo on a Pi.';
 
-/** False for the socket file of another user, and for one that a killed process has left. */
-function isOpen(path: string): Promise<boolean> {
+/** Returns false if a socket file belongs to another user, or was left by a killed process. */
+function canConnect(path: string): Promise<boolean> {
   const socket = connect(path);
   return once(socket, "connect")
     .then(
@@ -264,8 +276,10 @@ export const PACKAGE_UNIT = "/usr/lib/systemd/system/watercooler.service";
 const THIS_MACHINE = /^https?:\/\/(?:localhost|127\.|\[::1\])/;
 
 /**
- * The error for a node that does not answer. `code` is a result of `failureCode`. A new Pi
- * does not answer until it is admitted, and a second node on it would only confuse.
+ * Creates the error for a Pi that doesn't respond. `code` is a result of `failureCode`.
+ *
+ * If Watercooler is installed as a service, the message doesn't suggest starting it by hand. A new
+ * Pi doesn't respond until it has joined an office, and a second node would only cause confusion.
  */
 export function unreachable(
   base: string,
@@ -301,7 +315,7 @@ function destinationOf(base: string) {
   return { host, port: Number(port) || usualPort, service: "api" } as const;
 }
 
-/** Codes of OpenSSL's X509_verify_cert and of Node.js. */
+/** Recognises the error codes of OpenSSL's X509_verify_cert and of Node.js's certificate checks. */
 function isCertificateError(code: string): boolean {
   return /CERT|SELF_SIGNED|VERIFY_LEAF|ISSUER|ALTNAME|^UNSPECIFIED$/.test(code);
 }

@@ -1,13 +1,16 @@
+// Lists all top-level commands with their descriptions. A command's own file is loaded on demand,
+// so running one command doesn't load the others.
+
 import type { DefineCommand } from "./options.ts";
 
 interface ListedCommand {
   readonly name: string;
   readonly description: string;
-  /** Loads the command's file, which has its arguments, its options and its work. */
+  /** Loads the command's file, which defines its arguments, its options and its action. */
   load(): Promise<DefineCommand>;
 }
 
-/** All commands under their headings in the help. Only the file of the one that runs is loaded. */
+/** The commands, grouped by their headings in the help. */
 export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> = {
   Run: [
     inFile(() => import("./commands/machine/up.ts"), {
@@ -99,6 +102,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
   ],
 };
 
+/** Lists the commands of one file. The compiler checks that each of them has a description. */
 function inFile<Name extends string>(
   file: () => Promise<{ readonly commands: Readonly<Record<Name, DefineCommand>> }>,
   descriptions: Readonly<Record<NoInfer<Name>, string>>,

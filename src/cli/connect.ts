@@ -1,4 +1,4 @@
-// Decides which Pi a command asks, and as whom.
+// Decides which Pi a command connects to, and which credentials it uses.
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ import { NodeClient } from "./client.ts";
 import type { CliDeps } from "./deps.ts";
 import { NODE_DEFAULT, nodeUrl } from "./node-url.ts";
 
-/** Options of every command that asks a Pi. */
+/** The options of every command that calls a Pi's API. */
 export interface NodeApiOptions {
   readonly node?: string;
   readonly json?: true;
@@ -28,7 +28,7 @@ export interface NodeApiOptions {
 /** Tokens and share links are much shorter. */
 const TOKEN_FILE_BYTES_MAX = 4_096;
 
-/** The file of `watercooler login`. Its token is only ever sent to this address and this office. */
+/** The file in which a login is saved. Its token is only sent to this address and this office. */
 const loginSchema = v.object({ node: v.string(), office: v.string(), token: v.string() });
 export type SavedLogin = v.InferOutput<typeof loginSchema>;
 
@@ -36,15 +36,21 @@ export function loginFile({ env, homedir }: CliDeps): string {
   return join(env.XDG_CONFIG_HOME || join(homedir, ".config"), "watercooler", "login.json");
 }
 
-/** A client for the Pi that the options name, else the environment or the login, else this one. */
+/**
+ * Creates the API client for a command. The Pi's address comes from the first of these that is set:
+ * `--node`, `--data`, `WATERCOOLER_NODE` or the saved login. The default is this computer.
+ */
 export function apiClient(deps: CliDeps, { node, token, data }: NodeApiOptions): NodeClient {
   const { env } = deps;
   const saved = savedLogin(deps);
-  const named = node ?? (data && urlIn(data)) ?? (env.WATERCOOLER_NODE || saved?.node);
-  const base = nodeUrl(named || adHocUrl(deps) || NODE_DEFAULT);
+  const chosen =
+    node ?? (data && findUrlForDataFolder(data)) ?? (env.WATERCOOLER_NODE || saved?.node);
+  const base = nodeUrl(chosen || adHocUrl(deps) || NODE_DEFAULT);
+
   const port = Number(new URL(base).port);
   const folders = foldersToSearch(deps, base, data);
-  const dataDir = folders.find((folder) => changedMs(rootSocket(folder, port)) > 0);
+  const dataDir = folders.find((folder) => modifiedMs(rootSocket(folder, port)) > 0);
+
   const given = token ?? (env.WATERCOOLER_TOKEN || undefined);
   return new NodeClient(base, deps.signal, {
     token: given === undefined ? undefined : parseToken(given),
@@ -54,7 +60,7 @@ export function apiClient(deps: CliDeps, { node, token, data }: NodeApiOptions):
   });
 }
 
-/** The token in a text that is a token, a share link, or `@FILE`. Throws an ExitError. */
+/** Extracts the token from a token, a share link or `@FILE`. Throws an `ExitError` if invalid. */
 export function parseToken(given: string): string {
   const text = given.startsWith("@") ? readTokenFile(given.slice(1)) : given;
   const [, token] = /(?:^|#token=)(wc[st]_\w+)$/.exec(text.trim()) ?? [];
@@ -75,10 +81,12 @@ function readTokenFile(path: string): string {
   }
 }
 
-/** The usual ones, because most commands don't read the configuration. */
+/**
+ * Returns the usual data folders. Most commands don't read the configuration to find the real one.
+ */
 function dataFolders({ env, homedir }: CliDeps): readonly string[] {
-  const own = `${homedir}/.local/share/watercooler`;
-  return [env.STATE_DIRECTORY || [], "/var/lib/watercooler", own].flat();
+  const userFolder = `${homedir}/.local/share/watercooler`;
+  return [env.STATE_DIRECTORY || [], "/var/lib/watercooler", userFolder].flat();
 }
 
 function isThisMachine(base: string): boolean {
@@ -86,39 +94,41 @@ function isThisMachine(base: string): boolean {
   return isLoopback(hostname.replace(/^\[|\]$/g, "")) || hostname === "localhost";
 }
 
-/** The URL of this user's node, if it chose its own ports and has not been stopped. */
+/** Returns the URL of this user's node, if it chose its own ports and is still running. */
 function adHocUrl(deps: CliDeps): string | undefined {
   for (const folder of dataFolders(deps)) {
     const port = chosenPorts(folder)?.api;
-    if (port && changedMs(rootSocket(folder, port)) > 0) return `http://127.0.0.1:${port}`;
+    if (port && modifiedMs(rootSocket(folder, port)) > 0) return `http://127.0.0.1:${port}`;
   }
 
   return undefined;
 }
 
-/** The URL of the Pi that last ran with a data folder, from the name of its socket file. */
-function urlIn(folder: string): string | undefined {
-  if (changedMs(`${folder}/.`) === 0) return undefined;
+/** Returns the URL of the node that last used a data folder, from the name of its socket file. */
+function findUrlForDataFolder(folder: string): string | undefined {
+  if (modifiedMs(`${folder}/.`) === 0) return undefined;
+
   const ports = readdirSync(folder).flatMap((name) => /^api-(\d+)\.sock$/.exec(name)?.[1] ?? []);
-  const madeMs = (port: string) => changedMs(rootSocket(folder, Number(port)));
+  const madeMs = (port: string) => modifiedMs(rootSocket(folder, Number(port)));
   const [newest] = ports.sort((left, right) => madeMs(right) - madeMs(left));
-  // A stopped node has no socket file, and another node must not answer in its place.
+  // A stopped node has no socket file. Use its saved port then, because another node might respond
+  // on the default port.
   const port = newest ?? chosenPorts(folder)?.api;
   return port === undefined ? undefined : `http://127.0.0.1:${port}`;
 }
 
-/** 0 if the file is missing, or hidden from this user. */
-function changedMs(path: string): number {
+/** Returns a file's modification time, or 0 if it is missing or this user can't access it. */
+function modifiedMs(path: string): number {
   return statOf(path)?.mtimeMs ?? 0;
 }
 
-/** The login that `watercooler login` has saved, if there is one. */
+/** Returns the saved login, if there is one. */
 export function savedLogin(deps: CliDeps): SavedLogin | undefined {
   const saved = parseJson(textOrEmpty(loginFile(deps)));
   return v.is(loginSchema, saved) ? saved : undefined;
 }
 
-/** The data folders that may contain the socket of the Pi at the URL `base`. */
+/** Returns the data folders that may contain the socket file of the Pi at the URL `base`. */
 function foldersToSearch(deps: CliDeps, base: string, data: string | undefined): readonly string[] {
   if (data) return [data];
   return isThisMachine(base) ? dataFolders(deps) : [];

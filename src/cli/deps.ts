@@ -1,3 +1,5 @@
+// The interface between commands and the process around them, which tests can replace.
+
 import type { Config } from "#config/config";
 import type { Loaded } from "#config/load";
 import type { BackupDocument, BackupJob } from "#daemon/backup/back-up";
@@ -17,7 +19,7 @@ export interface CliDeps {
   readonly hints: CommandHints;
   /** Whether standard output is a terminal. */
   readonly isTty: boolean;
-  /** The width of the terminal; 0 without one. */
+  /** The width of the terminal, or 0 if there is none. */
   readonly columns: number;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly hostname: string;
@@ -34,15 +36,18 @@ export interface CliDeps {
   restore(path: string, dataDir: string, over: RestoreOver): Promise<RestoreDocument>;
 }
 
-/** Respells the commands in a text for people. Never use it on data, such as JSON or CSV. */
+/**
+ * Adapts the commands that a message suggests to the way this program was started. Never use it on
+ * data, such as JSON or CSV.
+ */
 export interface CommandHints {
-  /** Whether the program is that of the Debian package. Then no text changes. */
+  /** Whether the program was installed from the Debian package. If so, texts stay unchanged. */
   readonly isPackage: boolean;
-  /** For a text about this machine's node, which needs no sudo. */
+  /** Adapts a text about this machine's node, whose commands need no sudo. */
   local(text: string): string;
-  /** For a text about any Pi. A command with sudo is for an installed one, and stays. */
+  /** Adapts a text about any Pi. Commands with sudo are meant for an installed Pi, and are kept. */
   office(text: string): string;
 }
 
-/** The part of a backup's job that the command decides. */
+/** The fields of a `BackupJob` that the command provides. */
 type BackupRequest = Omit<BackupJob, "dataDir" | "configPath" | "name" | "version" | "wallMs">;

@@ -1,3 +1,6 @@
+// Formats times, readings and other values for the output of commands. The text is always in
+// English, but numbers and dates follow the terminal's locale.
+
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { Formats, onThisClock } from "#base/language/formats";
 import type { ActuatorKind, Switched } from "#base/readings/actuator";
@@ -12,14 +15,14 @@ const MINUTE_S = 60;
 const HOUR_S = 3_600;
 const DAY_S = 86_400;
 
-/** The formats of the terminal. "de_DE.UTF-8" is the locale de-DE, and "C" is none. */
+/** Returns the formats for the terminal's locale. "de_DE.UTF-8" means de-DE, and "C" means none. */
 export function terminalFormats(category: "LC_TIME" | "LC_NUMERIC"): Formats {
-  const { LC_ALL, LANG, [category]: own } = process.env;
-  const [name] = (LC_ALL || own || LANG || "C").split(/[.@]/);
+  const { LC_ALL, LANG, [category]: categoryLocale } = process.env;
+  const [name] = (LC_ALL || categoryLocale || LANG || "C").split(/[.@]/);
   return new Formats("en", name?.replace("_", "-"));
 }
 
-/** A duration in its largest fitting unit, such as "5 min" or "3 days". */
+/** Formats a duration in a suitable unit, such as "5 min" or "3 days". */
 export function duration(seconds: number): string {
   if (seconds < 2 * MINUTE_S) return `${Math.round(seconds)} s`;
   if (seconds < 2 * HOUR_S) return `${Math.round(seconds / MINUTE_S)} min`;
@@ -31,7 +34,7 @@ export function ago(seconds: number): string {
   return seconds < 1 ? "now" : `${duration(seconds)} ago`;
 }
 
-/** An ISO time in the local time zone, such as "2026-11-21 08:00". */
+/** Formats an ISO timestamp in the local time zone, such as "2026-11-21 08:00". */
 export function localTime(iso: string): string {
   const at = new Date(iso);
   if (Number.isNaN(at.getTime())) return iso;
@@ -48,7 +51,7 @@ export function localClock(at: Date): string {
 
 export function localSeconds(at: Date): string {
   const time = terminalFormats("LC_TIME").time(onThisClock(at), "second");
-  // All times have one width, for columns.
+  // Pad a single-digit hour, so that times line up in a column.
   return time.replace(/^\d\b/, " $&");
 }
 
@@ -62,7 +65,9 @@ export function formatReading(
   return quantity(value, unit, degrees);
 }
 
-/** A value with the symbol of its unit. A newer node can send a unit that is unknown here. */
+/**
+ * Formats a value with its unit's symbol. An unknown unit from a newer node is printed as it is.
+ */
 export function quantity(value: number | boolean, unit: string, degrees: Degrees = "C"): string {
   if (typeof value === "boolean") return value ? "yes" : "no";
   if (unit === "degC" && degrees === "F") return quantity(fromCelsius(value, degrees), "°F");
@@ -70,25 +75,30 @@ export function quantity(value: number | boolean, unit: string, degrees: Degrees
   return `${terminalFormats("LC_NUMERIC").number(value, decimals)} ${symbol}`.trim();
 }
 
-/** Whether the sentences of the API fit the reader: they have °C and no locale. */
-export function isAsThePiWrites(degrees: Degrees): boolean {
+/**
+ * Whether the user expects °C and no locale, so that the API's sentences can be shown unchanged.
+ */
+export function usesApiFormats(degrees: Degrees): boolean {
   const locale = terminalFormats("LC_TIME").locale ?? terminalFormats("LC_NUMERIC").locale;
   return degrees === "C" && locale === undefined;
 }
 
-/** Why an actuator is on or off, with the temperatures in the office's unit. */
+/** Explains why an actuator is on or off, with any temperatures in the office's unit. */
 export function whyText(
   { reason, because }: { readonly reason?: Reason; readonly because: string },
   state: Switched,
   degrees: Degrees,
 ): string {
-  // The Pi's own sentence also covers reasons that only a newer Pi knows.
+  // Prefer the Pi's own sentence, because it also covers reasons that only a newer Pi knows.
   const hasTemperature = reason !== undefined && "kind" in reason && reason.kind === "temperature";
-  if (!hasTemperature || isAsThePiWrites(degrees)) return because;
+  if (!hasTemperature || usesApiFormats(degrees)) return because;
   return explainInEnglish(reason, state, (degC) => quantity(degC, "degC", degrees));
 }
 
-/** A line such as "Next: Heating stops at 21 °C.", in the office's unit and time zone, or "". */
+/**
+ * Returns a line such as "Next: Heating stops at 21 °C." in the office's unit and time zone, or an
+ * empty string if no change is expected.
+ */
 export function nextChangeLine(
   next: NextChangeDocument | undefined,
   degrees: Degrees,
@@ -96,9 +106,9 @@ export function nextChangeLine(
 ): string {
   if (next === undefined) return "";
 
-  // The Pi's own sentence also covers events that only a newer Pi knows.
+  // Prefer the Pi's own sentence, because it also covers events that only a newer Pi knows.
   const hasFigures = next.type === "threshold" || next.time_zone !== undefined;
-  if (!hasFigures || isAsThePiWrites(degrees)) return `Next: ${next.text}\n`;
+  if (!hasFigures || usesApiFormats(degrees)) return `Next: ${next.text}\n`;
 
   const { time_zone: zone = "UTC" } = next;
   const format: NextChangeFormat = {
@@ -114,7 +124,7 @@ export function bytes(count: number): string {
   return count < 10_000_000 ? `${Math.round(count / 1e3)} kB` : `${Math.round(count / 1e6)} MB`;
 }
 
-/** The name of a room as the dashboard shows it, with its place if another has the same name. */
+/** Returns a room's name as the dashboard shows it, with its location if the name isn't unique. */
 export function roomTitle({ room, name, label = name }: TitledRoom): string {
   return label || nameOfRoomKey(room);
 }
@@ -126,12 +136,12 @@ interface TitledRoom {
   readonly label?: string;
 }
 
-/** A word of a command that the person can paste into a shell. */
+/** Quotes an argument if necessary, so that the user can paste a suggested command into a shell. */
 export function forShell(text: string): string {
   return /^[\w@%+:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** A title with indented lines under it. It is empty if there are no lines. */
+/** Returns a title with indented lines under it, or an empty string if there are no lines. */
 export function section(title: string, lines: readonly string[]): string {
   return lines.length === 0 ? "" : `${title}\n${lines.map((line) => `  ${line}\n`).join("")}`;
 }

@@ -1,5 +1,8 @@
-// All texts name commands as on an installed Pi: "sudo watercooler join CODE". In a clone of the
-// repository, that is "node bin/watercooler.js join CODE". The output is respelled here.
+// Adapts the commands that our messages suggest to the way the user runs Watercooler.
+//
+// Every message spells commands as they are typed on an installed Pi, such as "sudo watercooler
+// join CODE". In a clone of the repository, the same command is "node bin/watercooler.js join
+// CODE", so these hints are rewritten before they are printed.
 
 import { basename, relative } from "node:path";
 import { parseArgs } from "node:util";
@@ -10,13 +13,14 @@ import { forShell } from "./format.ts";
 const PACKAGE_FOLDER = "/usr/lib/watercooler/";
 
 const COMMANDS = Object.values(COMMAND_LIST).flatMap((list) => list.flat().map(({ name }) => name));
-/** The text before a command. It keeps a name such as "The watercooler room" as it is. */
-const LEAD = String.raw`(?<=^ +|["(]|: |\b(?:run|then|with|execute) |\| )`;
+/** The text that must come before a command, so that "The watercooler room" isn't taken for one. */
+const BEFORE_COMMAND = String.raw`(?<=^ +|["(]|: |\b(?:run|then|with|execute) |\| )`;
 const HINT = new RegExp(
-  String.raw`${LEAD}(sudo )?watercooler (${COMMANDS.join("|")}|--help)\b(?=([^"\n]*))`,
+  String.raw`${BEFORE_COMMAND}(sudo )?watercooler (${COMMANDS.join("|")}|--help)\b(?=([^"\n]*))`,
   "gm",
 );
 
+/** Leaves every message unchanged, which is right on an installed Pi. */
 export const AS_WRITTEN: CommandHints = {
   isPackage: true,
   local: (text) => text,
@@ -24,20 +28,23 @@ export const AS_WRITTEN: CommandHints = {
 };
 
 interface Invocation {
-  /** As `process.argv`: Node.js, the absolute path of the program, and its arguments. */
+  /** Like `process.argv`: the path of Node.js, the program's absolute path, and its arguments. */
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** With `WATERCOOLER_HINTS=package`, tests get the texts of an installed Pi. */
+/**
+ * Returns the functions that rewrite hints to match how the program was started. Tests can set
+ * `WATERCOOLER_HINTS=package` to get the messages of an installed Pi.
+ */
 export function hintsFor({ argv: [, path = "", ...args], cwd, env }: Invocation): CommandHints {
   if (path.startsWith(PACKAGE_FOLDER) || env.WATERCOOLER_HINTS === "package") return AS_WRITTEN;
 
   const program = programAsTyped(path, cwd);
   const { data } = parseArgs({ args, options: { data: { type: "string" } }, strict: false }).values;
   const respell = (command: string, rest: string) => {
-    // Without the folder, these two would act on another node of this computer.
+    // Without `--data`, these two commands would act on a different node on this computer.
     const lacksFolder = ["up", "join"].includes(command) && !rest.includes("--data");
     const folder = lacksFolder && typeof data === "string" ? ` --data ${forShell(data)}` : "";
     return `${program} ${command}${folder}`;
@@ -52,10 +59,10 @@ export function hintsFor({ argv: [, path = "", ...args], cwd, env }: Invocation)
 }
 
 function programAsTyped(path: string, cwd: string): string {
-  // npx and "npm link" run a link that is named after the package.
+  // npx and "npm link" start the program through a symbolic link named after the package.
   if (path.endsWith("/.bin/watercooler")) return "npx watercooler";
   if (basename(path) === "watercooler") return "watercooler";
 
-  const near = relative(cwd, path);
-  return `node ${forShell(near.startsWith("..") ? path : near)}`;
+  const relativePath = relative(cwd, path);
+  return `node ${forShell(relativePath.startsWith("..") ? path : relativePath)}`;
 }

@@ -1,3 +1,5 @@
+// Loads this computer's configuration file for the commands that take `--config` and `--data`.
+
 import { EXIT, ExitError } from "#base/exit";
 import type { Result } from "#base/result";
 import type { Loaded } from "#config/load";
@@ -22,11 +24,14 @@ export async function load(deps: CliDeps, options: LocalOptions): Promise<Loaded
   return loaded.value;
 }
 
-/** The options that a hint repeats, so that the next command is for the same node. */
-export function sameNode({ config, data }: LocalOptions): string {
-  const all = [
+/**
+ * Returns the user's `--config` and `--data` options, each with a leading space. A message appends
+ * them to a suggested command, so that the command acts on the same node.
+ */
+export function sameNodeOptions({ config, data }: LocalOptions): string {
+  const options = [
     ["--config", config],
     ["--data", data],
   ] as const;
-  return all.map(([name, value]) => (value ? ` ${name} ${forShell(value)}` : "")).join("");
+  return options.map(([name, value]) => (value ? ` ${name} ${forShell(value)}` : "")).join("");
 }

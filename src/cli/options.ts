@@ -1,3 +1,6 @@
+// Helpers for defining commands with Commander: the options that many commands share, and parsers
+// for option values.
+
 import { type Command, InvalidArgumentError } from "commander";
 import { EXIT, ExitError } from "#base/exit";
 import { parseDuration } from "#base/time/duration";
@@ -5,8 +8,8 @@ import { WALL_MS_MAX } from "#base/time/time";
 import type { Cli } from "./cli.ts";
 
 /**
- * Makes the action of a command. `work` gets the command's arguments, then its options. It returns
- * the exit code, or nothing for 0.
+ * Wraps a function as a Commander action. `work` receives the `Cli`, the command's arguments and
+ * then its options. It returns the exit code, or nothing for 0.
  */
 export type RunWork = <Args extends unknown[]>(
   work: (cli: Cli, ...args: Args) => unknown,
@@ -20,7 +23,7 @@ export type CommandFile = Readonly<Record<string, DefineCommand>>;
 
 interface CommandText {
   readonly example: string;
-  /** The document that `--json` prints. */
+  /** The help text of `--json`, which says what the option prints. */
   readonly json?: string;
 }
 
@@ -30,14 +33,14 @@ export interface LocalOptions {
   readonly data?: string | undefined;
 }
 
-/** A command with an example and `--json`. */
+/** Adds the `--json` option to a command, and an example to its help. */
 export function described(command: Command, { example, json }: CommandText): Command {
   return command
     .option("--json", json ?? "print the result as JSON")
     .addHelpText("after", `\nExample:\n  ${example}`);
 }
 
-/** A command that asks a Pi through its API. */
+/** Adds an example, `--json` and the connection options to a command that calls a Pi's API. */
 export function apiCommand(command: Command, text: CommandText): Command {
   return described(command, text)
     .option(
@@ -54,23 +57,26 @@ export function apiCommand(command: Command, text: CommandText): Command {
     );
 }
 
-/** Returns a function that adds subcommands which ask a Pi. `example` has only their arguments. */
+/**
+ * Returns a function that adds a subcommand to `parent` and sets it up with `apiCommand`. Its
+ * `example` contains only the subcommand's arguments.
+ */
 export function apiAction(parent: Command) {
   return (usage: string, description: string, example = ""): Command => {
     const command = parent.command(usage).description(description);
-    const typed = `watercooler ${parent.name()} ${command.name()} ${example}`;
-    return apiCommand(command, { example: typed.trim() });
+    const commandLine = `watercooler ${parent.name()} ${command.name()} ${example}`;
+    return apiCommand(command, { example: commandLine.trim() });
   };
 }
 
-/** A command that reads this machine's configuration and data. */
+/** Sets up a command that reads this machine's configuration and data directly. */
 export function localCommand(command: Command, text: CommandText): Command {
   return described(command, text)
     .option("--config <file>", "the path of the configuration file")
     .option("--data <folder>", "the folder that holds the Pi's key and data");
 }
 
-/** Parses an option's whole number. Anything else is a usage error. */
+/** Returns a parser that accepts whole numbers from `min` to `max`, or throws a usage error. */
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
@@ -87,8 +93,9 @@ export function anyNumber(text: string): number {
 }
 
 /**
- * The time in RFC 3339 at which a duration such as "30d" ends. It counts from the office's time,
- * because this computer's clock may be wrong. Throws an ExitError unless the duration is above 0.
+ * Returns the time at which a duration such as "30d" will end, in RFC 3339 format. It counts from
+ * the office's time, because this computer's clock may be wrong. Throws an ExitError unless the
+ * duration is valid and above 0.
  */
 export async function expiryAfter(cli: Cli, duration: string): Promise<string> {
   const durationMs = parseDuration(duration) ?? 0;

@@ -1,19 +1,21 @@
+// Sends all requests of one command to the same Pi.
+//
+// Any Pi can answer to the office's shared host name, but only the Pi that accepted a change is
+// sure to show that change immediately.
+
 import { promises as dns, type LookupAddress } from "node:dns";
 import { isIP, type LookupFunction } from "node:net";
 
 type FindAddresses = (host: string) => Promise<LookupAddress[]>;
 
-/**
- * Keeps a command with one Pi. Any Pi answers to the office's name, but only the Pi that took a
- * change is sure to show it at once.
- */
+/** A DNS lookup that sticks to the first IP address that has answered a request. */
 export class PinnedAddress {
   private addresses: Promise<LookupAddress[]> | undefined;
   private answered: LookupAddress | undefined;
 
   constructor(private readonly find: FindAddresses = (host) => dns.lookup(host, { all: true })) {}
 
-  /** The option `lookup` of a connection. It asks the system only once. */
+  /** Pass this as a connection's `lookup` option. It queries the system's resolver only once. */
   readonly lookup: LookupFunction = (host, options, done) => {
     this.addresses ??= this.find(host);
     this.addresses.then(
@@ -26,12 +28,12 @@ export class PinnedAddress {
     );
   };
 
-  /** Notes the IP address that has answered. The first one stays. */
+  /** Remembers the IP address that has answered, unless an address is already pinned. */
   pin(address: string | undefined): void {
     if (address !== undefined) this.answered ??= { address, family: isIP(address) };
   }
 
-  /** Lets the next connection find another Pi, after this one was lost. */
+  /** Lets the next connection find another Pi. Call this when the pinned Pi is unreachable. */
   release(): void {
     this.addresses = undefined;
     this.answered = undefined;

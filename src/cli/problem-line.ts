@@ -1,3 +1,5 @@
+// Formats the office's problems for the terminal, one per line.
+
 import type { Degrees } from "#base/language/degrees";
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
@@ -6,10 +8,13 @@ import type { AccessDocument } from "#office/access/schemas";
 import { quantity, terminalFormats } from "./format.ts";
 import type { Cell } from "./table.ts";
 
-/** More problems are only counted. */
+/** The most problems to list. A last line says how many more there are. */
 const PROBLEMS_MAX = 20;
 
-/** The lines of `watercooler status`. Those about `local`, a node of this user, are respelled. */
+/**
+ * Returns a line for each problem, in red unless its severity is "info". `local` is the user's own
+ * node. In the lines about that node, suggested commands are adapted as `hints.ts` describes.
+ */
 export function problemList(
   problems: readonly Problem[],
   degrees: Degrees,
@@ -20,18 +25,20 @@ export function problemList(
     const text = problem.subject.id === local?.id ? local.respell(line) : line;
     return problem.severity === "info" ? text : { text, tone: "bad" };
   });
-  const left = problems.length - lines.length;
-  if (left === 0) return lines;
-  return [...lines, `... and ${left} more. To list them all, run "watercooler alerts".`];
+
+  const omitted = problems.length - lines.length;
+  if (omitted === 0) return lines;
+  return [...lines, `... and ${omitted} more. To list them all, run "watercooler alerts".`];
 }
 
-/** For example "Heater in lab: The battery is low (3%). Replace it soon." */
+/** Returns a line such as "Heater in lab: The battery is low (3%). Replace it soon." */
 export function problemLine(problem: Problem, degrees: Degrees): string {
   const { subject, room, reported_by: reporters = [] } = problem;
   const sentence = problemSentence(problem, "en", {
     formats: terminalFormats("LC_TIME"),
     degrees: (degC) => quantity(degC, "degC", degrees),
   });
+
   if (subject.kind === "device") return `${subject.name} in ${room}: ${sentence}`;
   // This sentence already begins with the name of the Pi.
   if (isOfType(problem, "pi-offline")) return sentence;
@@ -40,8 +47,11 @@ export function problemLine(problem: Problem, degrees: Degrees): string {
   return `${subject.name}${seenBy}: ${sentence}`;
 }
 
-/** Says that a reader's list of problems lacks the chores. Undefined if it has them. */
-export function missingChores(access: AccessDocument | undefined): string | undefined {
+/**
+ * Returns a note that some problems are only shown to administrators. Returns undefined if the user
+ * is an administrator, or if their role is unknown.
+ */
+export function hiddenProblemsNote(access: AccessDocument | undefined): string | undefined {
   if (access === undefined || access.you.role === "admin") return undefined;
   return (
     'Some problems are only shown to administrators. To see them, run "watercooler login", or ' +

@@ -1,3 +1,6 @@
+// Builds the `watercooler` command line with Commander from the list in `command-list.ts`, runs a
+// command, and turns its errors into messages and exit codes.
+
 import { Command, CommanderError } from "commander";
 import { EXIT, ExitError } from "#base/exit";
 import { asSentence } from "#base/text/as-sentence";
@@ -5,36 +8,45 @@ import { COMMAND_LIST } from "./command-list.ts";
 import type { CliDeps } from "./deps.ts";
 import type { RunWork } from "./options.ts";
 
-/** Runs one command line and returns the exit code. An error is one line on standard error. */
+/**
+ * Runs one command line and returns the exit code. Usage errors and ExitErrors are printed to
+ * standard error, and any other error is thrown.
+ */
 export async function runCli(argv: readonly string[], deps: CliDeps): Promise<number> {
   let code: number = EXIT.done;
   const setExitCode = (result: number) => {
     code = result;
   };
   const program = await createProgram(deps, setExitCode, argv);
+
   try {
-    await program.parseAsync([...withKnownHelp(program, argv)], { from: "user" });
+    await program.parseAsync([...unwrapUnknownHelp(program, argv)], { from: "user" });
     return code;
   } catch (error) {
     if (error instanceof CommanderError)
-      return printUsageError(error, commandOf(program, argv), deps);
+      return printUsageError(error, findCommandName(program, argv), deps);
     if (!(error instanceof ExitError)) throw error;
+
     for (const line of error.message.split("\n")) deps.stderr(`watercooler: ${line}\n`);
     return error.code;
   }
 }
 
-/** The parser has no error for the help of an unknown command, but one for the command. */
-function withKnownHelp(program: Command, argv: readonly string[]): readonly string[] {
+/**
+ * Replaces "help NAME" with "NAME" if there is no such command. Commander only reports an unknown
+ * command when someone tries to run it, and not when they ask for its help.
+ */
+function unwrapUnknownHelp(program: Command, argv: readonly string[]): readonly string[] {
   const [first, name = ""] = argv;
   const isKnown =
-    /^(?:-.*|help|)$/.test(name) || program.commands.some((one) => one.name() === name);
+    /^(?:-.*|help|)$/.test(name) || program.commands.some((command) => command.name() === name);
   return first === "help" && !isKnown ? [name] : argv;
 }
 
 /**
- * All commands. With `argv`, only the one that it names gets its options and action, so that the
- * program starts quickly. `setExitCode` gets the exit code of a command that returns one.
+ * Creates the program with all its commands. If `argv` is given, only the command that it names is
+ * loaded with its options and action, so that the program starts quickly. `setExitCode` is called
+ * when a command returns an exit code.
  */
 export async function createProgram(
   deps: CliDeps,
@@ -49,28 +61,31 @@ export async function createProgram(
     .version(deps.version, "-V, --version", "show the version number")
     .helpOption("-h, --help", "show this help")
     .addHelpText("after", "\nExample:\n  watercooler demo")
-    // An option after a subcommand is its own, also if the command above has the same one.
+    // An option after a subcommand belongs to it, even if its parent has the same option.
     .enablePositionalOptions()
     .configureHelp({ subcommandTerm })
     .exitOverride()
-    // The parser prints an error in several lines. `printUsageError` prints it in one.
+    // Suppress Commander's multi-line errors, because `printUsageError` prints a single line.
     .configureOutput({ writeOut: printHelp, writeErr: printHelp, outputError: () => {} });
+
   const run: RunWork = (work) =>
     async function (...args) {
       const { cliOf } = await import("./cli.ts");
       const code = await work(cliOf(deps, this.optsWithGlobals()), ...args);
       if (typeof code === "number") setExitCode(code);
     };
-  const named = argv?.find((word) => word !== "help" && !word.startsWith("-"));
+
+  const requestedName = argv?.find((word) => word !== "help" && !word.startsWith("-"));
   // The completion script contains the options of all commands.
-  const needsAll = argv === undefined || named === "completion";
+  const needsAll = argv === undefined || requestedName === "completion";
   for (const [heading, list] of Object.entries(COMMAND_LIST)) {
     program.commandsGroup(`${heading}:`);
     for (const { name, description, load } of list.flat()) {
       const command = program.command(name).description(description);
-      if (needsAll || name === named) (await load())(command, run);
+      if (needsAll || name === requestedName) (await load())(command, run);
     }
   }
+
   program.helpCommand("help [command]", "show help for a command");
   for (const command of program.commands) {
     command.exitOverride().copyInheritedSettings(program);
@@ -79,22 +94,25 @@ export async function createProgram(
   return program;
 }
 
-/** A command and its arguments if it is loaded, without "[options]": every command has options. */
+/**
+ * Returns a command's name for the help, followed by its arguments if the command is loaded. It
+ * leaves out Commander's "[options]", because every command has options.
+ */
 function subcommandTerm(command: Command): string {
-  const names = command.registeredArguments.map((one) => {
-    const name = `${one.name()}${one.variadic ? "..." : ""}`;
-    return one.required ? `<${name}>` : `[${name}]`;
+  const names = command.registeredArguments.map((argument) => {
+    const name = `${argument.name()}${argument.variadic ? "..." : ""}`;
+    return argument.required ? `<${name}>` : `[${name}]`;
   });
   return [command.name(), ...names].join(" ");
 }
 
-/** The words of a command line that name the command, such as "watercooler doctor config". */
-function commandOf(program: Command, argv: readonly string[]): string {
+/** Returns the words that name the command being run, such as "watercooler doctor config". */
+function findCommandName(program: Command, argv: readonly string[]): string {
   const names = [program.name()];
-  let at: Command | undefined = program;
+  let current: Command | undefined = program;
   for (const word of argv) {
-    at = at.commands.find((one) => one.name() === word);
-    if (at === undefined) break;
+    current = current.commands.find((command) => command.name() === word);
+    if (current === undefined) break;
     names.push(word);
   }
   return names.join(" ");
@@ -105,7 +123,9 @@ function printUsageError(
   command: string,
   deps: CliDeps,
 ): number {
+  // Commander also throws after it has printed the help or the version on request.
   if (exitCode === 0) return EXIT.done;
+
   const text =
     code === "commander.help"
       ? "Specify a command"

@@ -1,3 +1,6 @@
+// Translates between the room names that people type and read, such as "Meeting room", and the keys
+// that identify rooms in the API, such as `meeting-room`.
+
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { isName } from "#base/readings/reading";
@@ -7,28 +10,33 @@ import type { Cli } from "./cli.ts";
 import { emptyIfFailed } from "./client.ts";
 import { roomTitle } from "./format.ts";
 
-/** Looks up the name of a room by its key: "Meeting room". */
+/** Fetches the rooms, and returns a function that looks up a room's name by its key. */
 export async function roomNames(cli: Pick<Cli, "api">): Promise<(key: string) => string> {
   const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema)).catch(emptyIfFailed);
-  const names = new Map(rooms.map((one) => [one.room, roomTitle(one)]));
+  const names = new Map(rooms.map((room) => [room.room, roomTitle(room)]));
   return (key) => names.get(key) ?? nameOfRoomKey(key);
 }
 
 /**
- * The text to send for a room that a person typed. The API takes `sales` for a key, but if that
- * room was renamed and another one is called "Sales" now, the person means the other one.
+ * Returns the text to send to the API for a room that the user typed.
+ *
+ * The API treats `sales` as a key. However, if the room with that key was renamed and another room
+ * is now called "Sales", the user means that other room.
  */
-export async function typedRoom(cli: Pick<Cli, "api">, text: string): Promise<string> {
-  const holder = isName(text) ? await visibleRoom(cli, text) : undefined;
-  if (holder?.room !== text || roomKey(holder.name) === text) return text;
+export async function resolveTypedRoom(cli: Pick<Cli, "api">, text: string): Promise<string> {
+  const roomWithKey = isName(text) ? await visibleRoom(cli, text) : undefined;
+  if (roomWithKey?.room !== text || roomKey(roomWithKey.name) === text) return text;
 
   const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
   const [named, ...others] = rooms.filter(({ name }) => roomKey(name) === text);
-  // The Pi refuses a name that several rooms have, and lists them.
+  // If several rooms have the name, send the name. The Pi then refuses it and lists those rooms.
   return others.length > 0 ? nameOfRoomKey(text) : (named?.room ?? text);
 }
 
-/** Undefined if the text means no single room, or the caller may not read rooms. */
+/**
+ * Fetches a room by its key or name. Returns undefined if the text doesn't identify exactly one
+ * room, or if the user may not read rooms. Throws if the Pi is unreachable.
+ */
 export function visibleRoom(
   cli: Pick<Cli, "api">,
   text: string,
@@ -41,7 +49,7 @@ export function visibleRoom(
     });
 }
 
-/** The name of a room for an answer, or the typed text if the caller can't see that room. */
-export function presentName(typed: string, room: RoomDocument | undefined): string {
+/** Returns the room's name for a message, or the typed text if the user can't see the room. */
+export function displayRoomName(typed: string, room: RoomDocument | undefined): string {
   return room === undefined ? typed : roomTitle(room);
 }

@@ -1,3 +1,5 @@
+// Lets commands start, stop and check the installed systemd service.
+
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { EXIT, ExitError } from "#base/exit";

@@ -1,5 +1,5 @@
-// A node without a configuration file chooses its ports, and notes them in its data folder. Its
-// next start and the commands read them there.
+// A node without a configuration file chooses its own ports. It saves them in its data folder, so
+// that it can reuse them at the next start, and so that commands can find the node.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,13 +13,13 @@ const port = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535));
 const portsSchema = v.object({ api: port, mesh: port });
 type ChosenPorts = v.InferOutput<typeof portsSchema>;
 
-/** The ports of the last start. Undefined if there is no readable note. */
+/** Returns the ports of the last start, or undefined if the file is missing or invalid. */
 export function chosenPorts(dataDir: string): ChosenPorts | undefined {
-  const noted = parseJson(textOrEmpty(join(dataDir, PORTS_FILE)));
-  return v.is(portsSchema, noted) ? noted : undefined;
+  const saved = parseJson(textOrEmpty(join(dataDir, PORTS_FILE)));
+  return v.is(portsSchema, saved) ? saved : undefined;
 }
 
-export function noteChosenPorts(dataDir: string, ports: ChosenPorts): void {
+export function saveChosenPorts(dataDir: string, ports: ChosenPorts): void {
   try {
     writeFileSync(join(dataDir, PORTS_FILE), JSON.stringify(ports), { mode: 0o600 });
   } catch {

@@ -1,3 +1,5 @@
+// The schemas of the comfort range, both for the whole office and for a room's overrides.
+
 import * as v from "valibot";
 import { KINDS, UNITS } from "#base/readings/kind";
 import { between, mapping, withDefault } from "#base/settings/schema-values";

@@ -1,16 +1,19 @@
+// Defines `Config`, the configuration that a node runs with. It is the content of
+// `watercooler.yaml`, completed with defaults from the host name and the environment.
+
 import { join } from "node:path";
 import * as v from "valibot";
 import { isName, NAME_LENGTH_MAX } from "#base/readings/reading";
 import { roomKey, roomOfPi } from "#base/text/room-name";
 import { type ConfigFile, fileSchema, type Settings } from "./schema.ts";
 
-/** A certificate for HTTPS whose key fits. */
+/** An HTTPS certificate that is known to match its private key. */
 interface HttpsCertificate {
-  /** `host:port`. */
+  /** The address on which to serve HTTPS, as `host:port`. */
   readonly listen: string;
   /** The certificate with its chain, and its private key, in PEM. */
   readonly credentials: { readonly cert: string; readonly key: string };
-  /** The names and addresses that it is for. A name can begin with `*.`. */
+  /** The host names and IP addresses that the certificate covers. A name can begin with `*.`. */
   readonly hosts: readonly string[];
   readonly expiresWallMs: number;
 }
@@ -24,18 +27,20 @@ export interface Config extends Omit<Settings, "node" | "data" | "log" | "accept
   };
   /** The names of the rooms in the file, by their keys: "Küche" for `kuche`. */
   readonly roomNames: ReadonlyMap<string, string>;
-  /** "name": the file has no key `node.room`, so the room is named after the node. */
+  /** This is "name" if the file doesn't set `node.room`, so the room is named after the node. */
   readonly roomSource: "configured" | "name";
   readonly dataDir: string;
-  /** Root's folder with the kept packages and the updater's status. The node only reads it. */
+  /**
+   * The folder with the updater's packages and status. Root owns it, and the node only reads it.
+   */
   readonly updateDir: string;
-  /** Whether this is the installed service, as its unit says in the environment. */
+  /** Whether this is the installed service. Its systemd unit says so in the environment. */
   readonly isInstalled: boolean;
-  /** Set by `up --trust-network`: the networks that the machine is in now are the office's. */
+  /** Set by `up --trust-network`, to treat the machine's current networks as office networks. */
   readonly trustsNetwork?: true;
   /** Set by `up --scan`: someone is waiting for the hosts, so the first scan starts at once. */
   readonly wantsQuickScan?: true;
-  /** True without the installed service and without a file. The node then chooses its ports. */
+  /** True if the node is not installed and has no configuration file. It then chooses its ports. */
   readonly isAdHoc: boolean;
   readonly acceptFrom: readonly string[];
   /** The content of the files of `api.https`, once `withCertificate` has read them. */
@@ -51,22 +56,29 @@ export interface Surroundings {
   readonly homedir: string;
 }
 
-/** For a host name without a usable character. */
+/** The node's name if the host name contains no usable character. */
 const NAME_FALLBACK = "pi";
 
-/** Adds the defaults to the file. `dataDir` is that of `--data`. Throws if the file is invalid. */
-export function completeConfig(file: ConfigFile, around: Surroundings, dataDir?: string): Config {
-  const { node, data, log, accept_from: acceptFrom, ...same } = v.parse(fileSchema, file);
-  const name = node.name ?? nameOf(around.hostname);
+/**
+ * Adds the defaults to the file's content. `dataDir` is the value of `--data`, which takes
+ * precedence over the file. Throws if the content is invalid.
+ */
+export function completeConfig(
+  file: ConfigFile,
+  surroundings: Surroundings,
+  dataDir?: string,
+): Config {
+  const { node, data, log, accept_from: acceptFrom, ...unchanged } = v.parse(fileSchema, file);
+  const name = node.name ?? toNodeName(surroundings.hostname);
   return {
-    ...same,
+    ...unchanged,
     acceptFrom,
     node: { ...node, name, room: node.room ?? roomOfPi(name) },
     roomNames: roomNames(file),
     roomSource: node.room === undefined ? "name" : "configured",
-    dataDir: dataDir ?? data ?? defaultDataDir(around),
-    updateDir: around.env.WATERCOOLER_UPDATE_DATA || "/var/lib/watercooler-update",
-    isInstalled: around.env.WATERCOOLER_INSTALLED === "yes",
+    dataDir: dataDir ?? data ?? defaultDataDir(surroundings),
+    updateDir: surroundings.env.WATERCOOLER_UPDATE_DATA || "/var/lib/watercooler-update",
+    isInstalled: surroundings.env.WATERCOOLER_INSTALLED === "yes",
     isAdHoc: false,
     logLevel: log.level,
     logFormat: log.format,
@@ -78,10 +90,10 @@ function roomNames({ node }: ConfigFile): ReadonlyMap<string, string> {
   return new Map(name === undefined || roomKey(name) === name ? [] : [[roomKey(name), name]]);
 }
 
-/** Turns a host name into a valid name of a node. */
-export function nameOf(hostname: string): string {
-  const fit = (hostname.split(".")[0] ?? "").toLowerCase().replace(/[^a-z0-9-]+/g, "-");
-  const trimmed = fit.replace(/^-+/, "").slice(0, NAME_LENGTH_MAX).replace(/-+$/, "");
+/** Converts a host name into a valid node name, such as "Lab_Pi.local" into "lab-pi". */
+export function toNodeName(hostname: string): string {
+  const slug = (hostname.split(".")[0] ?? "").toLowerCase().replace(/[^a-z0-9-]+/g, "-");
+  const trimmed = slug.replace(/^-+/, "").slice(0, NAME_LENGTH_MAX).replace(/-+$/, "");
   return isName(trimmed) ? trimmed : NAME_FALLBACK;
 }
 

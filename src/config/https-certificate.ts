@@ -1,3 +1,5 @@
+// Loads and validates the certificate that `api.https` refers to, and warns before it expires.
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { type Fault, fault } from "#base/problems/fault";
@@ -6,23 +8,26 @@ import { readInput } from "#base/settings/read-input";
 import { HOUR_MS, type Millis } from "#base/time/time";
 import type { Config } from "./config.ts";
 
-/** A certificate with its chain has about 6 kB. */
+/** A generous limit, since a certificate with its chain takes about 6 kB. */
 const PEM_BYTES_MAX = 256 * 1024;
-/** Tools such as certbot renew 30 days before the end, so by now a renewal has failed. */
+/** Tools such as certbot renew 30 days before expiry, so with 14 days left, renewal has failed. */
 const WARNING_MS = 14 * 24 * HOUR_MS;
 
 /**
- * Reads the files of `api.https` into the configuration. If they are broken at a reload, the node
- * therefore keeps the former certificate. The error is one line that says what to do.
+ * Returns the configuration with the certificate and key files read into it. Because the node holds
+ * their content, it can keep the previous certificate if the files are broken during a reload. The
+ * error is one line that says what to do.
  */
 export function withCertificate(config: Config): Result<Config> {
   const { https } = config.api;
   if (https === undefined) return ok(config);
+
   const { listen, certificate_file: certificateFile, key_file: keyFile } = https;
   const certificate = readPem(certificateFile, "certificate", (pem) => new X509Certificate(pem));
   if (!certificate.ok) return err(`api.https.certificate_file: ${certificate.error}`);
   const key = readPem(keyFile, "unencrypted private key", createPrivateKey);
   if (!key.ok) return err(`api.https.key_file: ${key.error}`);
+
   const x509 = certificate.value.parsed;
   if (!x509.checkPrivateKey(key.value.parsed)) {
     return err(
@@ -30,6 +35,7 @@ export function withCertificate(config: Config): Result<Config> {
         `${certificateFile}. Use a matching pair.`,
     );
   }
+
   const credentials = { cert: certificate.value.pem, key: key.value.pem };
   try {
     createSecureContext(credentials);
@@ -39,6 +45,7 @@ export function withCertificate(config: Config): Result<Config> {
         "certificate.",
     );
   }
+
   const hosts = x509.subjectAltName?.match(/(?<=(?:^|, )(?:DNS|IP Address):)[\w*.:-]+/g) ?? [];
   const expiresWallMs = Date.parse(x509.validTo);
   return ok({ ...config, certificate: { listen, credentials, hosts, expiresWallMs } });
@@ -61,6 +68,7 @@ function readPem<T>(
         "permission to read it.",
     );
   }
+
   try {
     return ok({ pem, parsed: parse(pem) });
   } catch {
@@ -68,7 +76,7 @@ function readPem<T>(
   }
 }
 
-/** Warns before the certificate expires. No check without HTTPS. */
+/** Returns a fault if a certificate is configured and has expired or will expire soon. */
 export function certificateFaults({ certificate }: Config, wallMs: Millis): readonly Fault[] {
   if (certificate === undefined) return [];
   const leftMs = certificate.expiresWallMs - wallMs;

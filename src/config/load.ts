@@ -1,3 +1,6 @@
+// Finds and reads a Pi's configuration file. The file is the first of `--config`,
+// `$WATERCOOLER_CONFIG`, `watercooler.yaml` in the current folder, and the system's file in /etc.
+
 import { lstatSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fromUtf8 } from "#base/bytes/bytes";
@@ -5,7 +8,7 @@ import { err, ok, type Result } from "#base/result";
 import { readInput } from "#base/settings/read-input";
 import { checkConfig } from "./check.ts";
 import { chosenPorts } from "./chosen-ports.ts";
-import { type Config, completeConfig, nameOf, type Surroundings } from "./config.ts";
+import { type Config, completeConfig, type Surroundings, toNodeName } from "./config.ts";
 
 /** Far more than a configuration needs. */
 const FILE_BYTES_MAX = 64 * 1024;
@@ -23,7 +26,7 @@ export interface Loaded {
   readonly config: Config;
   /** Undefined if there is no file, so that all defaults apply. */
   readonly path: string | undefined;
-  /** Lines about settings that are valid, but may not do what their writer thinks. */
+  /** Warnings about things that are valid, but may not do what their author intended. */
   readonly warnings: readonly string[];
 }
 
@@ -34,31 +37,40 @@ export async function loadConfig(options: LoadOptions): Promise<Result<Loaded, r
     const config = configWithoutFile(options);
     return ok({ config, path, warnings: misnamedFiles(options.cwd) });
   }
+
   const read = readFile(path);
   if (!read.ok) return err([`${path}: ${read.error}${because}`]);
+
   const warnings: string[] = [];
   const checked = await checkConfig(path, read.value, (line) => warnings.push(line));
   if (!checked.ok) return checked;
+
   const config = completeConfig(checked.value, options, options.dataDir);
   return ok({ config, path, warnings });
 }
 
-/** The defaults, with a name and ports that let several nodes share one computer. */
+/**
+ * Returns the defaults. Unless the node is installed, it is named after its `--data` folder and
+ * reuses the ports that it chose earlier, so that several nodes can share one computer.
+ */
 function configWithoutFile(options: LoadOptions): Config {
-  const usual = completeConfig({}, options, options.dataDir);
-  if (usual.isInstalled) return usual;
+  const defaults = completeConfig({}, options, options.dataDir);
+  if (defaults.isInstalled) return defaults;
 
   const folder = options.dataDir && basename(resolve(options.cwd, options.dataDir));
-  const node = folder && folder !== "watercooler" ? { name: nameOf(folder) } : {};
-  const ports = chosenPorts(usual.dataDir);
-  // One name for the whole office works only if all its nodes have the same port.
+  const node = folder && folder !== "watercooler" ? { name: toNodeName(folder) } : {};
+  const ports = chosenPorts(defaults.dataDir);
+  // Turn off the office's shared host name, which only works if all nodes use the same port.
   const api = { office_name: "", ...(ports && { listen: `[::]:${ports.api}` }) };
   const mesh = ports ? { listen: `0.0.0.0:${ports.mesh}` } : {};
 
-  return { ...completeConfig({ node, api, mesh }, options, usual.dataDir), isAdHoc: true };
+  return { ...completeConfig({ node, api, mesh }, options, defaults.dataDir), isAdHoc: true };
 }
 
-/** The text of a configuration file. `scale` multiplies its limit. The error says what to do. */
+/**
+ * Reads a configuration file as UTF-8 text. `scale` multiplies the size limit. The error says what
+ * to do.
+ */
 export function readFile(path: string, scale = 1): Result<string> {
   try {
     const text = fromUtf8(readInput(path, FILE_BYTES_MAX * scale));
@@ -66,11 +78,11 @@ export function readFile(path: string, scale = 1): Result<string> {
       ? err("this file is not UTF-8 text. Save it with UTF-8 encoding.")
       : ok(text);
   } catch (error) {
-    return err(explain((error as NodeJS.ErrnoException).code, scale));
+    return err(explainReadError((error as NodeJS.ErrnoException).code, scale));
   }
 }
 
-function explain(code: string | undefined, scale: number): string {
+function explainReadError(code: string | undefined, scale: number): string {
   switch (code) {
     case "ENOENT":
     case "ENOTDIR":
@@ -92,12 +104,14 @@ function explain(code: string | undefined, scale: number): string {
   }
 }
 
+/** Returns the file's path. `because` is a suffix for errors that says where the path came from. */
 function findFile(options: LoadOptions): { path: string | undefined; because: string } {
   const { explicitPath, env, cwd } = options;
   if (explicitPath !== undefined) return { path: explicitPath, because: "" };
-  // A file of variables that was edited on Windows adds a carriage return to each.
-  const named = env.WATERCOOLER_CONFIG?.trim();
-  if (named) return { path: named, because: " (from $WATERCOOLER_CONFIG)" };
+
+  // If an environment file was edited on Windows, each value ends with a carriage return.
+  const envPath = env.WATERCOOLER_CONFIG?.trim();
+  if (envPath) return { path: envPath, because: " (from $WATERCOOLER_CONFIG)" };
   return { path: [join(cwd, "watercooler.yaml"), SYSTEM_FILE].find(exists), because: "" };
 }
 
@@ -111,7 +125,7 @@ function misnamedFiles(cwd: string): readonly string[] {
     .map((path) => `${path} is ignored because of its name. Rename it to watercooler.yaml.`);
 }
 
-/** Also true without permission or for a broken link, so that reading the file reports this. */
+/** Counts a broken link or a forbidden path as existing, so that reading it reports the error. */
 function exists(path: string): boolean {
   try {
     return lstatSync(path, { throwIfNoEntry: false }) !== undefined;

@@ -1,3 +1,8 @@
+// The schema of the settings that apply to the whole office. `office/settings` stores them.
+//
+// Every Pi applies the settings that any other Pi has stored, so no setting may refer to a local
+// file or an environment variable. Such options belong in `schema.ts`.
+
 import * as v from "valibot";
 import { LOCALE_PATTERN } from "#base/language/formats";
 import { LANGUAGE_CODES } from "#base/language/languages";
@@ -41,9 +46,6 @@ import { THERMOSTAT_MODES } from "./shared/thermostat-modes.ts";
 import { PEOPLE_VISIBILITIES, VISITOR_ROLES } from "./shared/visitor-access.ts";
 import { timeZone, week, writtenHours } from "./week-schema.ts";
 
-// The settings of the whole office. Every Pi applies what any Pi stored, so no key here may name a
-// file or an environment variable. `office/settings` stores them.
-
 const presence = v.pipe(
   mapping({
     away_after: withDefault(
@@ -67,7 +69,8 @@ const occupancy = v.pipe(
   mapping({
     half_life: withDefault(
       duration("10s", "1d"),
-      // In a public data set, 5 minutes went "empty" on people 10 times in 16 hours, and 10 never.
+      // In 16 hours of a public data set, a half-life of 5 minutes showed an occupied room as empty
+      // 10 times. With 10 minutes, that never happened.
       "10min",
       "A room is shown as free when no motion has been detected for about this long.",
     ),
@@ -234,7 +237,7 @@ const ORIGIN_ALLOWED = typed(
 const websiteOrigin = v.pipe(
   v.string(ORIGIN_ALLOWED),
   v.maxLength(HOST_NAME_LENGTH_MAX, ORIGIN_ALLOWED),
-  // It becomes part of a header, where a space or a semicolon would add another rule.
+  // The origin goes into an HTTP header, where a space or a semicolon would inject another rule.
   v.regex(/^https?:\/\/[a-zA-Z\d-]+(?:\.[a-zA-Z\d-]+)*(?::\d{1,5})?\/?$/, ORIGIN_ALLOWED),
 );
 
@@ -455,7 +458,8 @@ const DESTINATIONS = [
   email,
 ] as const;
 const DESTINATION_NAMES = DESTINATIONS.map(({ entries }) => entries.to.literal);
-export const announcement = v.variant("to", DESTINATIONS, ({ input, expected }) =>
+/** One item of the `notifications` setting. Its `to` key selects the type of destination. */
+export const destinationSettings = v.variant("to", DESTINATIONS, ({ input, expected }) =>
   expected === "Object"
     ? `a mapping whose "to" key is one of ${DESTINATION_NAMES.join(", ")}`
     : allowedWords(DESTINATION_NAMES, input),
@@ -478,7 +482,7 @@ const chat = mapping({
   ),
 });
 
-/** All settings of the office. `settings-pages.ts` says where the page shows each. */
+/** All settings of the office. `settings-pages.ts` assigns them to the dashboard's pages. */
 export const officeSchema = mapping({
   rules: withDefault(
     v.array(ruleSettings),
@@ -521,7 +525,7 @@ export const officeSchema = mapping({
     "The MQTT broker that connects Watercooler to Zigbee devices and Home Assistant.",
   ),
   notifications: withDefault(
-    v.array(announcement),
+    v.array(destinationSettings),
     [],
     "The destinations for alerts and the weekly report. Each notification is " +
       "sent once, no matter how many Pis you have.",
@@ -544,8 +548,8 @@ export const officeSchema = mapping({
   ),
 });
 
-/** Items in a list, or under names of the writer's choice. */
-function items(item: v.GenericSchema) {
+/** Returns a schema that accepts a list of items, or a mapping from any names to items. */
+function listOrMapping(item: v.GenericSchema) {
   const byName = v.record(v.string(), item, "a list, or a mapping from names to items");
   return v.optional(v.lazy((input) => (Array.isArray(input) ? v.array(item) : byName)));
 }
@@ -570,29 +574,31 @@ const roomInFile = mapping({
   ),
 });
 
-/** The file of `watercooler settings export`. The catalogue of platforms checks each device. */
+/** An exported settings file. Its devices are validated separately, by their platforms. */
 export const officeFileSchema = mapping({
   ...officeSchema.entries,
-  rules: items(ruleSettings),
-  notifications: items(announcement),
+  rules: listOrMapping(ruleSettings),
+  notifications: listOrMapping(destinationSettings),
   rooms: v.optional(v.record(name, roomInFile, ID_ALLOWED)),
   devices: v.optional(v.record(v.string(), v.unknown(), ID_ALLOWED)),
 });
 
-/** The settings with their defaults, in the units and names of the code. */
+/** The settings with their defaults, converted to the names and units that the code uses. */
 export type OfficeSettings = v.InferOutput<typeof officeSchema>;
 
-/** Each setting and each mapping of settings, by its whole key such as `chat.slack.channel`. */
-export const SCHEMA_BY_KEY: ReadonlyMap<string, v.GenericSchema> = new Map(keysIn(officeSchema));
+/** The schema of every setting and section, by its full key, such as `chat.slack.channel`. */
+export const SCHEMA_BY_KEY: ReadonlyMap<string, v.GenericSchema> = new Map(
+  flattenSchema(officeSchema),
+);
 
-function keysIn(schema: object, prefix = ""): readonly [string, v.GenericSchema][] {
+function flattenSchema(schema: object, prefix = ""): readonly [string, v.GenericSchema][] {
   return Object.entries(entriesOf(schema) ?? {}).flatMap(([name, inner]) => [
     [prefix + name, inner],
-    ...keysIn(inner, `${prefix}${name}.`),
+    ...flattenSchema(inner, `${prefix}${name}.`),
   ]);
 }
 
-/** The keys of a mapping, also of an optional one. Undefined for other schemas. */
+/** Returns the entries of a mapping's schema, even if it is optional, and otherwise undefined. */
 export function entriesOf(schema: object): Readonly<Record<string, v.GenericSchema>> | undefined {
   if ("wrapped" in schema) return entriesOf(schema.wrapped as object);
   return "entries" in schema ? (schema.entries as Record<string, v.GenericSchema>) : undefined;

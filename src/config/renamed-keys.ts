@@ -62,18 +62,18 @@ export function renameOldKeys(file: unknown): readonly ConfigMistake[] {
 }
 
 /**
- * Spells the place of a mistake the way the file does. The Pi reports mistakes under the new keys,
- * but their line numbers can only be found under the keys that the file has.
+ * Converts a path of keys to the names that the file uses. The Pi reports mistakes under the new
+ * keys, but their line numbers can only be found under the keys that are in the file.
  */
 export function keysAsWritten(file: unknown, keys: readonly string[]): readonly string[] {
   const written: string[] = [];
-  let inside: Record<string, unknown> = Object(file);
+  let current: Record<string, unknown> = Object(file);
 
   for (const key of keys) {
-    const renamed = RENAMES.find(({ oldName, newName }) => newName === key && oldName in inside);
-    const name = renamed === undefined || key in inside ? key : renamed.oldName;
+    const renamed = RENAMES.find(({ oldName, newName }) => newName === key && oldName in current);
+    const name = renamed === undefined || key in current ? key : renamed.oldName;
     written.push(name);
-    inside = Object(inside[name]);
+    current = Object(current[name]);
   }
   return written;
 }
@@ -84,7 +84,8 @@ interface PlacedMapping {
 }
 
 /**
- * The mappings at a path of keys. Other values are skipped, and reported when the file is checked.
+ * Finds the mappings at a path of keys, in which `*` matches any key. Values that aren't mappings
+ * are skipped here, and reported later when the file is validated.
  */
 function mappingsAt(value: unknown, path: readonly string[], keys: string[] = []): PlacedMapping[] {
   const [part, ...rest] = path;

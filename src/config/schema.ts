@@ -1,3 +1,6 @@
+// The schema of `watercooler.yaml`, the configuration file of one Pi. The file only contains what
+// that Pi needs in order to start. The settings of the whole office are in `office-schema.ts`.
+
 import * as v from "valibot";
 import {
   flag,
@@ -168,7 +171,7 @@ const log = mapping({
   format: withDefault(oneOf(["text", "json"]), "text", "Whether to log plain text or JSON."),
 });
 
-/** The whole of `watercooler.yaml`: its input is the file, its output the node's settings. */
+/** The whole file. The schema's input is a `ConfigFile`, and its output is `Settings`. */
 export const fileSchema = mapping({
   node: withDefault(node, {}, "The name and location of this Pi."),
   data: v.exactOptional(
@@ -197,5 +200,5 @@ export const fileSchema = mapping({
 
 /** The content of `watercooler.yaml`. */
 export type ConfigFile = v.InferInput<typeof fileSchema>;
-/** The file with its defaults, in the units and names of the code. */
+/** The file's content with its defaults, converted to the names and units that the code uses. */
 export type Settings = v.InferOutput<typeof fileSchema>;

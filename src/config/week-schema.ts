@@ -1,3 +1,5 @@
+// The schemas of working hours, holidays and time zones in the settings.
+
 import * as v from "valibot";
 import { suchAs, typed } from "#base/settings/mistake";
 import { list, mapping, withDefault } from "#base/settings/schema-values";
@@ -27,7 +29,7 @@ function eachDay<S>(schemaOf: (day: Weekday) => S) {
   return Object.fromEntries(WEEKDAYS.map((day) => [day, schemaOf(day)])) as Record<Weekday, S>;
 }
 
-/** All seven days. The output is the same JSON as the input. */
+/** The working hours of all seven days. They are validated, but stay the text that was written. */
 export const writtenHours = mapping(eachDay(() => dayHours));
 
 /** A JSON Merge Patch for `writtenHours`. */
@@ -41,10 +43,13 @@ const holiday = v.pipe(
   v.check(isHoliday, typed("like-example", HOLIDAY_ALLOWED, { example: "2027-03-26" })),
 );
 
+/**
+ * Accepts real dates and ranges of them. Only a yearly range may wrap around to an earlier date.
+ */
 function isHoliday(text: string): boolean {
   const [first = "", last = first, ...more] = text.split("..");
   const isYearly = first.length === "12-25".length;
-  // The year 2000 has a 29 February.
+  // Check yearly dates in the leap year 2000, so that 29 February is valid.
   const dates = [first, last].map((date) => (isYearly ? `2000-${date}` : date));
   const exist = dates.every((date) => new Date(date).toJSON()?.slice(0, 10) === date);
   return exist && more.length === 0 && (isYearly || first <= last);

@@ -1,23 +1,25 @@
-// Only imported when there is a text to parse, because the library takes time to load.
-// Only the Pi's own file and the command line have YAML. It never comes from the network.
+// Parses YAML, and keeps track of line numbers for error messages.
+//
+// Import this file only when there is text to parse, because the library is slow to load. YAML only
+// comes from the Pi's configuration file and from the command line, never from the network.
 
 import { type Document, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import { err, ok, type Result } from "#base/result";
 import { messageOf } from "#base/time/deadline";
-import { trapsIn } from "./yaml-traps.ts";
+import { findTraps } from "./yaml-traps.ts";
 
-/** Each alias can double the size of the one before. */
+/** Aliases are limited because each nested alias can double the size of the document. */
 const ALIAS_COUNT_MAX = 50;
 
 /** The value of a file, and the line of each key. */
 export interface ParsedText {
-  /** A key without a value is null. */
+  /** The parsed content. A key without a value is null. */
   readonly value: unknown;
-  /** The line of a key, from 1. For a missing key, that of the mapping around it. */
+  /** Returns a key's line number, from 1. For a missing key, it returns its parent's line. */
   lineOf(keys: readonly unknown[]): number;
-  /** Whether a key is set to `null` in so many words, instead of being left without a value. */
+  /** Whether the text spells out `null` for a key, instead of leaving its value empty. */
   isExplicitNull(keys: readonly unknown[]): boolean;
-  /** Text that may not mean what its writer thinks. */
+  /** Warnings about text that YAML may read differently from what its author meant. */
   readonly warnings: readonly LineProblem[];
 }
 
@@ -30,24 +32,30 @@ export interface LineProblem {
 export function parseText(text: string): Result<ParsedText, readonly LineProblem[]> {
   const lineCounter = new LineCounter();
   const lineAt = (offset: number) => Math.max(1, lineCounter.linePos(offset).line);
-  // With other levels, the library writes to standard error.
+  // At more verbose log levels, the library writes to standard error.
   const options = { merge: true, stringKeys: true, logLevel: "error" } as const;
+
   try {
     const document = parseDocument(text, { ...options, lineCounter, prettyErrors: false });
-    const traps = trapsIn(document).map(({ offset, message, weight }) => {
+    const traps = findTraps(document).map(({ offset, message, weight }) => {
       const column = lineCounter.linePos(offset).col;
       return { line: lineAt(offset), message: `column ${column}: ${message}`, weight };
     });
+
     const errors = [...document.errors, ...document.warnings];
-    const wrong = [
-      ...errors.map(({ pos, message }) => ({ line: lineAt(pos[0]), message: notYaml(message) })),
+    const problems = [
+      ...errors.map(({ pos, message }) => ({
+        line: lineAt(pos[0]),
+        message: describeYamlError(message),
+      })),
       ...traps.filter(({ weight }) => weight === "error"),
     ];
-    if (wrong.length > 0) return err(wrong.sort((left, right) => left.line - right.line));
-    const value = expanded(document.toJS({ maxAliasCount: ALIAS_COUNT_MAX }) ?? {});
+    if (problems.length > 0) return err(problems.sort((left, right) => left.line - right.line));
+
+    const value = expandAliases(document.toJS({ maxAliasCount: ALIAS_COUNT_MAX }) ?? {});
     return ok({
       value,
-      lineOf: (keys) => lineAt(offsetOf(document, keys)),
+      lineOf: (keys) => lineAt(findKeyOffset(document, keys)),
       isExplicitNull(keys) {
         const node = document.getIn(keys, true);
         return isScalar(node) && node.value === null && node.source !== "";
@@ -55,27 +63,28 @@ export function parseText(text: string): Result<ParsedText, readonly LineProblem
       warnings: traps,
     });
   } catch (error) {
-    return err([{ line: 1, message: notYaml(messageOf(error)) }]);
+    return err([{ line: 1, message: describeYamlError(messageOf(error)) }]);
   }
 }
 
-/** The rest of the library's message is for programmers. */
-function notYaml(message: string): string {
+/** Keeps only the first clause of the library's message, because the rest is for programmers. */
+function describeYamlError(message: string): string {
   return `invalid YAML: ${message.split(/[;\n]/)[0]}`;
 }
 
-/** A copy in which each use of an alias is a value of its own. */
-function expanded(value: unknown, around: readonly object[] = []): unknown {
+/** Returns a deep copy in which the uses of an alias no longer share one object. */
+function expandAliases(value: unknown, ancestors: readonly object[] = []): unknown {
   if (value === null || typeof value !== "object") return value;
   // An alias inside its own anchor would be copied forever (found by fuzzing).
-  if (around.includes(value)) throw new Error("an alias refers to itself");
-  const copy = (item: unknown) => expanded(item, [...around, value]);
+  if (ancestors.includes(value)) throw new Error("an alias refers to itself");
+
+  const copy = (item: unknown) => expandAliases(item, [...ancestors, value]);
   if (Array.isArray(value)) return value.map(copy);
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, copy(item)]));
 }
 
-/** The position of the last key of the path that exists. */
-function offsetOf(document: Document, keys: readonly unknown[]): number {
+/** Follows a path of keys as far as it exists, and returns that key's offset in the text. */
+function findKeyOffset(document: Document, keys: readonly unknown[]): number {
   let node: unknown = document.contents;
   let offset = 0;
   for (const key of keys) {

@@ -1,28 +1,33 @@
+// Catches text that is valid YAML but probably a mistake, such as a password that is cut off at a
+// `#`, or an invisible character that was pasted along with a value.
+
 import { type Document, isScalar, type Node, visit } from "yaml";
 
 /** Something that YAML reads differently from what its writer most likely meant. */
 interface Trap {
   readonly offset: number;
   readonly message: string;
-  /** A "warning" may be right, so it does not keep a node from starting. */
+  /** Text with a "warning" may be intentional, so it doesn't prevent a node from starting. */
   readonly weight: "error" | "warning";
 }
 
-/** Characters that nobody sees, pasted from a chat or a web page. */
+/** Invisible characters that often come along with text from a chat or a web page. */
 const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/;
 /** A no-break space where YAML needs a plain one: around a text, or after a key's colon. */
 const SPECIAL_SPACE = /^(?:[\w-]+:)?\u00a0|\u00a0$/;
-/** The addresses of the chips that are read directly, as `i2cdetect` prints them: without 0x. */
+/** The addresses of our I2C chips as `i2cdetect` prints them: in hexadecimal, but without 0x. */
 const CHIP_ADDRESS = /^(?:23|44|45|48|49|61|62|69|76|77)$/;
 
-/** Finds text that YAML would drop or change without a word. Messages never show a secret. */
-export function trapsIn(document: Document): readonly Trap[] {
+/** Finds text that YAML would silently drop or change. The messages never quote a secret. */
+export function findTraps(document: Document): readonly Trap[] {
   const traps: Trap[] = [];
   const add = (weight: Trap["weight"], node: Node, message: string) =>
     void traps.push({ offset: node.range?.[0] ?? 0, message, weight });
+
   visit(document, {
     Pair: (_, { key, value }) => {
       if (!isScalar(key)) return;
+
       // In { }, a comma ends a value. The rest becomes a key without a colon.
       if (value === null) {
         add(
@@ -32,6 +37,7 @@ export function trapsIn(document: Document): readonly Trap[] {
             "1,5 and put text that contains a comma in quotes.",
         );
       }
+
       const plain = isScalar(value) && value.type === "PLAIN" ? (value.source ?? "") : "";
       if (key.value === "address" && CHIP_ADDRESS.test(plain)) {
         add(
@@ -57,7 +63,9 @@ export function trapsIn(document: Document): readonly Trap[] {
           "this text contains an invisible character. Delete the text and type it again.",
         );
       }
-      // Plain text is cut at a # after a space. A comment usually has a space after it.
+
+      // Unquoted text ends at a # that follows a space. A real comment usually has a space after
+      // the #, so a comment without that space was probably meant as part of the value.
       if (type === "PLAIN" && /^[^\s#!-]/.test(comment ?? "")) {
         const fix = "If it is part of the value, put the whole value in quotes.";
         add("warning", scalar, `everything after # is read as a comment. ${fix}`);

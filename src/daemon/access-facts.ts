@@ -1,3 +1,6 @@
+// Connects the API's access checks to the features that know the office's accounts, networks and
+// settings.
+
 import type { AccessFacts } from "#api/auth/access-facts";
 import { canonicalAddress } from "#base/ip";
 import { isOnOwnLan } from "#base/network/listen";
@@ -7,13 +10,14 @@ import { networkFeature } from "#office/network/feature";
 import { nodesFeature } from "#office/nodes/feature";
 import { settingsFeature } from "#office/settings/feature";
 
-/** Tells the API what it must know about the office to decide who may do what. */
+/** Returns the lookups that the API uses to decide who may do what. */
 export function accessFacts({ use }: FeatureContext): AccessFacts {
   const access = () => use(settingsFeature).now.access;
   return {
     callerOf: (sender) => use(accessFeature).callerOf(sender),
     isNear: (ip) => use(networkFeature).isNear(ip),
-    // A wide network can include this Pi's router, which sends for guests and for the Internet.
+    // Exclude this Pi's own LAN. A large listed network can include the router's address, and the
+    // router forwards requests from guests and from the Internet.
     isInFurtherNetwork: (ip) => use(networkFeature).office.isListed(ip) && !isOnOwnLan(ip),
     isTrustedProxy: (ip) => access().trusted_proxies.map(canonicalAddress).includes(ip),
     findMac: async (ip) =>

@@ -1,11 +1,12 @@
+// Warns before the disk that holds the data folder fills up.
+
 import { statfsSync } from "node:fs";
 import { type Fault, fault } from "#base/problems/fault";
 
-/** Below both limits, the next update or log can fill the card. */
+/** Space is low when it is below both limits, because an update or a log could then use it up. */
 const FREE_MB_MIN = 500;
 const FREE_SHARE_MIN = 0.05;
 
-/** Warns before the disk with the data is full. */
 export function diskFaults(folder: string): readonly Fault[] {
   const { bavail, blocks, bsize } = statfsSync(folder);
   const freeMb = Math.floor((bavail * bsize) / 1e6);

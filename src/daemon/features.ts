@@ -1,3 +1,5 @@
+// Lists the features that make up a node. Register any new feature here.
+
 import { doctorFeature } from "#doctor/feature";
 import type { Feature } from "#feature/feature";
 import { integrationsFeature } from "#integrations/feature";
@@ -68,5 +70,5 @@ export const FEATURES: readonly Feature<unknown, BackupContext>[] = [
 /** All kinds of replicated data. */
 export const tables = new TableSet(FEATURES.flatMap(({ tables = [] }) => tables));
 
-/** The rules of Watercooler's keys, the same for the daemon and the simulator. */
+/** The rules for Watercooler's replicated keys, shared by the daemon and the simulator. */
 export const keyRules: KeyRules = { tables, silentNodes };

@@ -1,25 +1,31 @@
+// Finds free ports for a node that runs without a configuration file, so that several nodes can
+// share one computer.
+
 import { addressOf, splitListen } from "#base/id";
 import type { Log } from "#base/log";
 import { listenError } from "#base/network/listen";
-import { noteChosenPorts } from "#config/chosen-ports";
+import { saveChosenPorts } from "#config/chosen-ports";
 import type { Config } from "#config/config";
 
 const PORTS_TRIED_MAX = 100;
 
 /**
- * Replaces each port that is taken by the next free one, and notes both for the next start. The
- * caller must hold the lock of the data folder.
+ * Returns the configuration with the next free API and mesh ports, and saves both ports for the
+ * next start. The caller must hold the data folder's lock.
  */
 export async function withFreePorts(config: Config, log: Log): Promise<Config> {
-  const api = await nextFree(config.api.listen, log);
-  const mesh = await nextFree(config.mesh.listen, log);
-  noteChosenPorts(config.dataDir, { api: splitListen(api).port, mesh: splitListen(mesh).port });
+  const api = await findFreeAddress(config.api.listen, log);
+  const mesh = await findFreeAddress(config.mesh.listen, log);
+  saveChosenPorts(config.dataDir, { api: splitListen(api).port, mesh: splitListen(mesh).port });
 
   return { ...config, api: { ...config.api, listen: api }, mesh: { ...config.mesh, listen: mesh } };
 }
 
-/** Returns `listen` if no port is free, so that listening reports the error. */
-async function nextFree(listen: string, log: Log): Promise<string> {
+/**
+ * Returns the first free address from `listen` upwards. If it finds none, it returns `listen`
+ * itself, so that the server reports the error when it tries to listen.
+ */
+async function findFreeAddress(listen: string, log: Log): Promise<string> {
   const { host, port: wanted } = splitListen(listen);
   for (let port = wanted; port < wanted + PORTS_TRIED_MAX; port++) {
     if (await isTaken(port)) continue;

@@ -1,3 +1,6 @@
+// Makes this Pi a member of an office on behalf of the join command. It can join an existing office
+// or create a new one, and can leave its current office to do so.
+
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "#base/result";
@@ -21,11 +24,15 @@ import { openIdentity } from "./open-data.ts";
 const KEY_FILES = ["identity.pem", "identity.crt"];
 
 export interface JoinOptions {
-  /** A join code; undefined makes a new office. */
+  /** A join code, or undefined to create a new office. */
   readonly code: string | undefined;
-  /** The host of a member; undefined to look for one on the local network. */
+  /** The address of a Pi in that office, or undefined to look for one on the local network. */
   readonly address: string | undefined;
-  /** For a Pi that is in an office: "leave" it as a new Pi, "refuse" with an error, or "stay". */
+  /**
+   * Applies if the Pi already belongs to an office. With "leave", it starts over as a new Pi. With
+   * "refuse", joining fails. With "stay", joining succeeds without changing anything, unless the
+   * code is for another office.
+   */
   readonly ifMember: "leave" | "refuse" | "stay";
 }
 
@@ -33,7 +40,7 @@ export interface Joined {
   readonly office: string;
 }
 
-/** Makes this machine's Pi a member of an office, for `watercooler join`. */
+/** Joins or creates an office, and returns its ID. Files are written as the data folder's owner. */
 export function joinOffice(
   config: Config,
   options: JoinOptions,
@@ -50,25 +57,28 @@ async function changeOffice(
   const { dataDir } = config;
   const intent = code === undefined ? ok(undefined) : readJoinIntent(code, address);
   if (!intent.ok) return intent;
+
   const restored = finishRestore(dataDir);
-  const present = restored.ok ? readMembership(dataDir) : restored;
-  if (!present.ok) return present;
-  const office = present.value?.mesh;
-  const isSame =
+  const membership = restored.ok ? readMembership(dataDir) : restored;
+  if (!membership.ok) return membership;
+
+  const office = membership.value?.mesh;
+  const isSameOffice =
     office !== undefined && intent.value !== undefined && isCodeOf(office, intent.value.code);
   if (office !== undefined && ifMember === "stay") {
-    if (isSame || code === undefined) return ok({ office });
+    if (isSameOffice || code === undefined) return ok({ office });
     return err(
       'This Pi already belongs to another office. To move it, run "watercooler join CODE --leave".',
     );
   }
   if (office !== undefined && ifMember === "refuse") {
     return err(
-      isSame
+      isSameOffice
         ? "This Pi already belongs to that office. To rejoin as a new Pi, add --leave."
         : "This Pi already belongs to another office. To leave that office, add --leave.",
     );
   }
+
   try {
     if (office === undefined) return await enter(config, intent.value, ports);
     return await leaveAndEnter(config, intent.value, ports);
@@ -84,19 +94,25 @@ async function enter(
 ): Promise<Result<Joined>> {
   const identity = await openIdentity(config);
   if (!identity.ok) return identity;
+
   const entering: Entering = { config, ...identity.value };
   const found = intent && (await askToJoin(entering, intent, ports));
   if (found?.ok === false) return found;
+
   if (existsSync(membershipPath(config.dataDir))) {
     return err("This Pi has joined an office in the meantime. To leave that office, add --leave.");
   }
+
   const { mesh } = found
     ? saveMembership(config.dataDir, found.value, ports.log)
     : makeOffice(entering, ports.log);
   return ok({ office: mesh });
 }
 
-/** Joins with a new key in a folder of its own, so that the Pi stays as it is if that fails. */
+/**
+ * Joins with a new key in a temporary folder, and only then replaces the Pi's identity and state.
+ * If joining fails, the Pi therefore stays in its old office.
+ */
 async function leaveAndEnter(
   config: Config,
   intent: JoinIntent | undefined,
@@ -110,24 +126,30 @@ async function leaveAndEnter(
         ? "Watercooler is running on this Pi. Stop it and try again."
         : lock.error.message,
     );
-  const draft = join(dataDir, "joining");
+
+  const tempDir = join(dataDir, "joining");
   try {
-    rmSync(draft, { recursive: true, force: true });
-    const joined = await enter({ ...config, dataDir: draft }, intent, ports);
+    rmSync(tempDir, { recursive: true, force: true });
+    const joined = await enter({ ...config, dataDir: tempDir }, intent, ports);
     if (!joined.ok) return joined;
-    // The membership goes first and comes last. After a power cut, the Pi is in no office.
+
+    // Delete the old membership first, and move the new one in last. A power cut in between then
+    // leaves the Pi in no office, instead of in an office with the wrong key or data.
     rmSync(membershipPath(dataDir));
     setupCodeFile(dataDir).delete();
     for (const name of [...KEY_FILES, STORE_FILE, `${STORE_FILE}-wal`, `${STORE_FILE}-shm`]) {
       rmSync(join(dataDir, name), { force: true });
     }
-    const isLast = (name: string) => Number(join(draft, name) === membershipPath(draft));
-    for (const name of namesIn(draft).toSorted((left, right) => isLast(left) - isLast(right))) {
-      renameSync(join(draft, name), join(dataDir, name));
+
+    const moveOrder = (name: string) => Number(join(tempDir, name) === membershipPath(tempDir));
+    for (const name of namesIn(tempDir).toSorted(
+      (left, right) => moveOrder(left) - moveOrder(right),
+    )) {
+      renameSync(join(tempDir, name), join(dataDir, name));
     }
     return joined;
   } finally {
-    rmSync(draft, { recursive: true, force: true });
+    rmSync(tempDir, { recursive: true, force: true });
     lock.value.release();
   }
 }

@@ -19,26 +19,26 @@ import { subnetTable } from "#office/network/tables";
 import { nodeName } from "#office/nodes/nodes";
 import { nodeTable } from "#office/nodes/tables";
 
-const FIRST_MS = 20 * SECOND_MS;
-const PAUSE_MS = 10 * MINUTE_MS;
+const FIRST_CHECK_MS = 20 * SECOND_MS;
+const CHECK_INTERVAL_MS = 10 * MINUTE_MS;
 /** A failure is checked again soon: first to confirm it, and then to notice its repair. */
-const FAILING_MS = 20 * SECOND_MS;
+const RECHECK_MS = 20 * SECOND_MS;
 /** The kernel accepts a connection at once, even on a busy Pi. This allows for two lost packets. */
 const CONNECT_MS_MAX = 5 * SECOND_MS;
 /** Older versions of Docker derive a MAC address from the IP address, so it isn't unique. */
 const DOCKER_MAC_PREFIX = "02:42:";
 
 export class NeighbourCheck implements Service {
-  /** The Pis that failed the last check. */
+  /** The Pis that failed the last check. A Pi is only reported after it fails twice in a row. */
   private suspects = new Set<NodeId>();
   private found: readonly Fault[] = [];
-  /** Undefined while this is stopped. */
+  /** Cancels the next check. Undefined while the service is stopped. */
   private cancel: (() => void) | undefined;
 
   constructor(private readonly context: FeatureContext) {}
 
   start(): void {
-    this.cancel = this.context.timers.set(FIRST_MS, () => void this.run());
+    this.cancel = this.context.timers.set(FIRST_CHECK_MS, () => void this.run());
   }
 
   stop(): void {
@@ -53,7 +53,7 @@ export class NeighbourCheck implements Service {
   private async run(): Promise<void> {
     const { mesh, replica, timers } = this.context;
     const results = await Promise.all(
-      mesh.peers.map(async (id) => ({ id, ports: await this.closedPorts(id) })),
+      mesh.peers.map(async (id) => ({ id, ports: await this.findClosedPorts(id) })),
     );
     if (this.cancel === undefined) return;
 
@@ -64,11 +64,16 @@ export class NeighbourCheck implements Service {
         fault("dashboard-blocked", { pi: nodeName(replica, id), ports: ports.join(", ") }),
       );
     this.suspects = new Set(failing.map(({ id }) => id));
-    this.cancel = timers.set(failing.length > 0 ? FAILING_MS : PAUSE_MS, () => void this.run());
+    this.cancel = timers.set(
+      failing.length > 0 ? RECHECK_MS : CHECK_INTERVAL_MS,
+      () => void this.run(),
+    );
   }
 
-  /** A Pi can have several addresses. A port is closed if it is open at none of them. */
-  private async closedPorts(id: NodeId): Promise<readonly number[]> {
+  /**
+   * Returns the dashboard ports of a Pi that aren't open at any of its addresses in our subnets.
+   */
+  private async findClosedPorts(id: NodeId): Promise<readonly number[]> {
     const networks = localNetworks();
     const isNeighbour = (ip: string) =>
       networks.some(({ subnet }) => isInSubnet(ip, subnet) && !subnet.startsWith(`${ip}/`));
@@ -81,7 +86,8 @@ export class NeighbourCheck implements Service {
       }),
     );
 
-    const isClosed = (port: number) => !results.some((one) => one.port === port && one.isOpen);
+    const isClosed = (port: number) =>
+      !results.some((result) => result.port === port && result.isOpen);
     const closed = new Set<number>();
     for (const { host, port } of results) {
       if (isClosed(port) && (await this.leadsTo(host, id))) closed.add(port);

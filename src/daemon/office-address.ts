@@ -1,7 +1,8 @@
-// The office's address, such as http://watercooler.local. Every Pi answers to it.
+// Provides the office's shared address, such as http://watercooler.local. Every Pi can answer to
+// it, so when one Pi goes offline, another one takes over.
 //
-// Each Pi writes since when it knows the office, because of two offices on one network the older
-// one has the name. When a Pi dies, the next one answers.
+// If two offices on one network want the same name, the older office gets it. Each Pi therefore
+// publishes the earliest time at which it knows that its office existed.
 
 import { record, uint } from "#base/bytes/tlv";
 import { splitListen } from "#base/id";
@@ -17,9 +18,9 @@ import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { nodesFeature } from "#office/nodes/feature";
 import { nodeTable } from "#office/nodes/tables";
 
-/** How often to look for machines that answer to the office's name. */
+/** How often to update the office's age, and to check whether another machine uses its name. */
 const CHECK_MS = 5 * SECOND_MS;
-/** An API that only this machine can reach. */
+/** Matches the listening addresses that only this machine can reach. */
 const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
 
 /** The earliest time at which a Pi knows that the office existed, in Unix seconds. */
@@ -44,9 +45,11 @@ export class OfficeAddress implements OfficeHost, Service {
     const { api } = context.config;
     this.name = api.officeName;
     this.listen = splitListen(api.listen || (api.https?.listen ?? "")).host || "localhost";
+
     const nowS = Math.floor(context.clock.wallMs() / SECOND_MS);
     // A clock that was never set must not make the office the oldest.
     this.startedS = nowS < CLOCK_SET_S ? Number.MAX_SAFE_INTEGER : nowS;
+
     if (this.name !== "" && !LOOPBACK.test(this.listen)) context.discovery.answerFor(this);
   }
 
@@ -54,19 +57,20 @@ export class OfficeAddress implements OfficeHost, Service {
     const { context } = this;
     context.mesh.every(CHECK_MS, () => {
       if (this.url() === undefined) return;
+
       const sinceS = this.sinceS();
       const written = sinceTable.get(context.replica, context.self, ONLY);
       if (written?.sinceS !== sinceS) sinceTable.set(context, ONLY, { sinceS });
 
-      const [found] = this.faults();
-      const conflict = found?.figures.address;
-      if (found && conflict !== this.loggedConflict)
-        context.log.write("warn", problemSentence(found, "en"));
-      this.loggedConflict = conflict;
+      const [nameFault] = this.faults();
+      const conflictingAddress = nameFault?.figures.address;
+      if (nameFault && conflictingAddress !== this.loggedConflict)
+        context.log.write("warn", problemSentence(nameFault, "en"));
+      this.loggedConflict = conflictingAddress;
     });
   }
 
-  /** The address for people. Undefined if the office has no name on this network. */
+  /** Returns the URL to give to people, or undefined if the office has no name on this network. */
   url(): string | undefined {
     const [host] = this.context.discovery.officeHosts();
     const [, scheme, port] = /^(https?):.*:(\d+)$/.exec(this.context.urls()[0] ?? "") ?? [];
@@ -74,22 +78,25 @@ export class OfficeAddress implements OfficeHost, Service {
     return this.hasShortPort() ? `http://${host}` : `${scheme}://${host}:${port}`;
   }
 
+  /** Whether the dashboard is served on port 80, so that its URL needs no port. */
   hasShortPort(): boolean {
     return this.context.urls().some((url) => /^http:.*:80$/.test(url));
   }
 
+  /** Returns the earliest time at which any Pi knows that the office existed, in Unix seconds. */
   sinceS(): number {
     const written = sinceTable.rows(this.context.replica).map(({ value }) => value.sinceS);
     return Math.min(this.startedS, ...written);
   }
 
+  /** Whether an IP address belongs to one of the office's Pis. */
   hasAddress(address: string): boolean {
     const host = address.includes(":") ? `//[${address}]:` : `//${address}:`;
     const pis = nodeTable.rows(this.context.replica);
     if (pis.some(({ value }) => value.api.some((url) => url.includes(host)))) return true;
 
-    // This Pi answers with a new address before it has published it.
-    return machineAddresses().some((own) => own.address === address);
+    // This Pi may already be answering with a new address that it hasn't published yet.
+    return machineAddresses().some((local) => local.address === address);
   }
 
   isInSmallerPart(): boolean {

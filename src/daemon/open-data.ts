@@ -1,3 +1,6 @@
+// The first step of starting a node: loads its key, certificate, membership and database from the
+// data folder, and creates any that are missing.
+
 import { join } from "node:path";
 import { builtFile } from "#base/built-file";
 import { ok, type Result } from "#base/result";
@@ -19,7 +22,7 @@ export interface NodeData {
   readonly store: Store & Copyable;
 }
 
-/** Opens the data folder. A node that is not in a mesh yet joins one first, or creates one. */
+/** Opens the data folder. A node that has no office yet first joins or creates one. */
 export async function openData(config: Config, ports: EnterPorts): Promise<Result<NodeData>> {
   const format = checkDataFormat(config.dataDir);
   if (!format.ok) {
@@ -29,9 +32,11 @@ export async function openData(config: Config, ports: EnterPorts): Promise<Resul
 
   const opened = await openIdentity(config);
   if (!opened.ok) return opened;
+
   const { identity, certificatePem } = opened.value;
   const membership = await enterOffice({ config, identity, certificatePem }, ports);
   if (!membership.ok) return membership;
+
   const store = openOrUnavailable(join(config.dataDir, STORE_FILE), ports.log);
   if (!store.ok) return store;
   return ok({ identity, certificatePem, membership: membership.value, store: store.value });
@@ -43,10 +48,13 @@ export async function openIdentity(
 ): Promise<Result<Pick<NodeData, "identity" | "certificatePem">>> {
   const folder = makeFolder(config.dataDir);
   if (!folder.ok) return folder;
+
   const restored = finishRestore(config.dataDir);
   if (!restored.ok) return restored;
+
   const identity = loadOrCreateIdentity(config.dataDir);
   if (!identity.ok) return identity;
+
   const script = builtFile("mint-certificate.js");
   const certificate = await loadOrMintCertificate(config.dataDir, identity.value, script);
   if (!certificate.ok) return certificate;

@@ -1,3 +1,6 @@
+// Connects the mesh protocol to the real world. It assembles a mesh node from the WebSocket
+// transport, peer discovery, the database and the system's timers.
+
 import { randomBytes } from "node:crypto";
 import { type Address, type NodeId, splitListen } from "#base/id";
 import type { Log } from "#base/log";
@@ -26,15 +29,15 @@ import { type OpenedTrust, openTrust } from "#trust/open-trust";
 import { keyRules } from "./features.ts";
 import type { NodeData } from "./open-data.ts";
 
-/** The largest seed that a number holds exactly. */
+/** The most whole bytes that a JavaScript number can hold exactly. */
 const SEED_BYTES = 6;
 
 export interface MeshPorts {
   readonly clock: Clock;
   readonly log: Log;
-  /** Default: the overlay's usual settings. */
+  /** Overrides the overlay's default parameters. */
   readonly parameters?: OverlayParameters;
-  /** Simulates a cut network: no connection is made with these peers. */
+  /** Simulates a network partition by refusing connections with these peers. */
   readonly isCutOff?: (peer: NodeId) => boolean;
   /** Only in tests: makes the node speak another version of the protocol. */
   readonly wire?: WireOverrides | undefined;
@@ -42,7 +45,7 @@ export interface MeshPorts {
   readonly hardware?: Hardware;
 }
 
-/** This node's part of the mesh, not started yet. */
+/** This node's mesh components, which haven't been started yet. */
 export interface OpenedMesh {
   readonly context: NodeContext & { readonly random: SeededRandom };
   readonly trust: OpenedTrust;
@@ -54,7 +57,7 @@ export interface OpenedMesh {
   readonly hardware?: Hardware;
 }
 
-/** Loads the replica from the data folder and creates what connects it to other nodes. */
+/** Loads the replica from the database, and creates the components that connect it to peers. */
 export function openMesh(given: Config, data: NodeData, ports: MeshPorts): OpenedMesh {
   const config = { ...given, mesh: { ...given.mesh, listen: listenAddress(given.mesh.listen) } };
   const { clock, log, wire, isCutOff, parameters = DEFAULT_PARAMETERS } = ports;
@@ -63,6 +66,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   const trust = openTrust(data.identity, data.membership);
   const { self, boot } = trust.identity;
   const addresses = () => ownAddresses(config);
+
   const version = wire?.version ?? WIRE_VERSION;
   const hello = () => {
     const { credential } = trust.identity;
@@ -84,12 +88,13 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     },
     keyPem: data.identity.privateKeyPem,
     certificatePem: data.certificatePem,
-    // A VPN can give a Pi's IPv6 address to a person who then joins with it.
+    // Always listen on IPv6 too, because a VPN can show someone that address to join with.
     listen: withIpv6(config.mesh.listen),
     log,
     joinResponder: joinResponder(trust.mesh.id, (node, permit) => admissions.admit(node, permit)),
   });
   const transport = wire?.connections(connections) ?? connections;
+
   const discovery = new DiscoverySources({
     mdns: config.mesh.discovery,
     peers: [...new Set([...config.mesh.peers, ...data.membership.contacts])],
@@ -105,6 +110,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     log,
     random: random.fork(),
   });
+
   const identities = new IdentityTable();
   const entryCodec = createEntryCodec(identities);
   const frameCodec = createFrameCodec(identities);
@@ -127,6 +133,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   });
   const { node: mesh, replica, overlay, counters, persistence } = assembled;
   wire?.begin(mesh, replica);
+
   const context = { self, mesh, replica, clock, timers, random, log, counters };
   const admissions: Admissions = new Admissions(context, trust);
   return {
@@ -141,7 +148,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   };
 }
 
-/** Where other nodes can reach this one now. Addresses can change while the node runs. */
+/** Returns the addresses at which peers can reach this node now. They can change at any time. */
 function ownAddresses(config: Config): readonly Address[] {
   const advertised = config.mesh.advertise as readonly Address[];
   if (advertised.length > 0) return advertised;
@@ -149,13 +156,14 @@ function ownAddresses(config: Config): readonly Address[] {
 }
 
 /**
- * The addresses to announce. "0.0.0.0" means those of IPv4. If this machine has none now, it
- * announces IPv6 too, because otherwise nobody could reach it in a network with IPv6 only.
+ * Returns the listening address that decides which IP addresses are announced. "0.0.0.0" stands for
+ * the IPv4 addresses. If this machine currently has none, it announces IPv6 too, because nobody
+ * could otherwise reach it in an IPv6-only network.
  */
 function listenAddress(configured: string): string {
-  const own = machineAddresses();
-  const hasIpv4 = own.some(({ family, internal }) => family === "IPv4" && !internal);
-  const hasIpv6 = own.some(({ family }) => family === "IPv6");
+  const addresses = machineAddresses();
+  const hasIpv4 = addresses.some(({ family, internal }) => family === "IPv4" && !internal);
+  const hasIpv6 = addresses.some(({ family }) => family === "IPv6");
   return hasIpv4 || !hasIpv6 ? configured : withIpv6(configured);
 }
 

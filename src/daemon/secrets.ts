@@ -1,3 +1,5 @@
+// Generates random secrets, and rates, hashes and verifies administrators' passwords.
+
 import { execFile } from "node:child_process";
 import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
@@ -18,7 +20,7 @@ export const systemSecrets: Secrets = {
 
   async isGuessable(password, knownWords) {
     const rating = promisify(execFile)(process.execPath, [builtFile("rate-password.js")]);
-    // Other users could read the password in a command line.
+    // Pass the password on standard input, because other users can read a command line.
     const input = JSON.stringify({ password: password.normalize("NFKC"), knownWords });
     rating.child.stdin?.on("error", () => {}).end(input);
 
@@ -27,7 +29,7 @@ export const systemSecrets: Secrets = {
 
   async hashPassword(password) {
     const salt = randomBytes(SALT_BYTES);
-    const hash = await derive(password, salt, COST);
+    const hash = await deriveHash(password, salt, COST);
     return `$scrypt$ln=${COST.ln},r=${COST.r},p=${COST.p}$${base64(salt)}$${base64(hash)}`;
   },
 
@@ -36,13 +38,13 @@ export const systemSecrets: Secrets = {
     if (salt === undefined || hash === undefined) return false;
 
     const cost = { ln: Number(ln), r: Number(r), p: Number(p) };
-    const derived = await derive(password, Buffer.from(salt, "base64"), cost);
+    const derived = await deriveHash(password, Buffer.from(salt, "base64"), cost);
     return timingSafeEqual(derived, Buffer.from(hash, "base64"));
   },
 };
 
-/** Runs on a worker thread, so that sensors and relays are not delayed. */
-function derive(password: string, salt: Buffer, { ln, r, p }: typeof COST): Promise<Buffer> {
+/** Runs scrypt on a worker thread, so that it doesn't delay sensors and relays. */
+function deriveHash(password: string, salt: Buffer, { ln, r, p }: typeof COST): Promise<Buffer> {
   // Keyboards encode accents in different ways (NIST SP 800-63B, section 5.1.1.2).
   const normalized = password.normalize("NFKC");
   return new Promise((resolve, reject) => {

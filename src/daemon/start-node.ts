@@ -1,3 +1,6 @@
+// Puts a whole node together. It opens the data folder and the mesh, creates the features and the
+// API server, and starts their services in the right order.
+
 import { RequestGate } from "#api/http/request-gate";
 import { ApiServer } from "#api/server";
 import { builtFile } from "#base/built-file";
@@ -43,16 +46,16 @@ export interface RunningNode {
   readonly httpsAddresses: readonly Address[];
   readonly meshAddresses: readonly Address[];
   urls(): readonly string[];
-  /** The address that works as long as one Pi of the office runs. */
+  /** Returns the office's shared URL, which works as long as any of its Pis is online. */
   officeUrl(): string | undefined;
-  /** The link for creating the first administrator, if this Pi made the office and has none yet. */
+  /** Returns the setup link, if this Pi created the office and there is no administrator yet. */
   setupLink(): string | undefined;
   readonly network: Network;
-  /** The lines of the file for the updater: see `working-file.ts`. */
+  /** Returns the lines that tell the updater what works. See `working-file.ts`. */
   working(): readonly string[];
-  /** Whether the updater is trying this version. */
+  /** Whether the updater is currently testing this version. */
   isInHealthCheck(): boolean;
-  /** When the store was last asked to write, monotonic. */
+  /** Returns when the node last tried to write to its database, on the monotonic clock. */
   storeAskedMs(): Millis;
   /** For programs that run a node in their own process, such as the benchmarks. */
   readonly core: { readonly node: MeshDriver; readonly counters: Counters };
@@ -62,14 +65,14 @@ export interface RunningNode {
 export interface RunPorts extends EnterPorts, MeshPorts {
   readonly version: string;
   readonly updater?: UpdaterFiles | undefined;
-  /** The port of `http://`, if this process may try to use it. */
+  /** The default port of `http://` URLs, if this process may try to listen on it. */
   readonly shortPort?: number | undefined;
   readonly simulation?: FeatureContext["simulation"];
-  /** These run after the usual features. They can have no tables. */
+  /** Additional features that start after the built-in ones. They can't have tables. */
   readonly moreFeatures?: readonly Feature[];
   /** Runs when the mesh has started, before the features start. */
   writeFirstRows?(context: FeatureContext): void;
-  /** More health checks, such as that of the configuration file. */
+  /** Returns additional faults to report, such as a rejected configuration file. */
   faults?(): readonly Fault[];
 }
 
@@ -93,10 +96,11 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
     await stop();
     return err((error as Error).message);
   }
+
   return ok({
     id: self,
     apiAddresses: api.addresses(),
-    httpsAddresses: api.secured(),
+    httpsAddresses: api.httpsAddresses(),
     meshAddresses: opened.transport.bound(),
     urls: () => api.urls(),
     officeUrl,
@@ -118,7 +122,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
  */
 function watchForRemoval({ dataDir }: Config, data: NodeData, { context }: OpenedMesh): void {
   const { mesh, log } = context;
-  const record = () => {
+  const recordRemoval = () => {
     if (!mesh.isForgotten || isMarkedAsRemoved(dataDir)) return;
 
     try {
@@ -128,10 +132,10 @@ function watchForRemoval({ dataDir }: Config, data: NodeData, { context }: Opene
     }
   };
 
-  mesh.onOverlay(record);
+  mesh.onOverlay(recordRemoval);
 }
 
-/** Creates a node's features and its API, and lists their services in the order of starting. */
+/** Creates a node's features and its API, and lists their services in startup order. */
 async function createNode(config: Config, ports: RunPorts, data: NodeData, opened: OpenedMesh) {
   const { trust } = opened;
   const { mesh } = opened.context;
@@ -156,6 +160,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     openBroker: new BrokerConnection(mqtt).open,
     joinedAs: (id: NodeId) => trust.mesh.credentialOf(id),
   });
+
   context.run(new NeighbourCheck(context));
   context.run({
     start: () => publishZone(context),
@@ -165,6 +170,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
       ...diskFaults(config.dataDir),
     ],
   });
+
   const { officeName } = config.api;
   const officeNames = officeName === "" ? [] : officeHostNames(officeName, trust.mesh.tag);
   const gate = new RequestGate();
@@ -180,12 +186,13 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     gate,
     isRemoved: () => mesh.isForgotten,
   });
+
   const always = [
     { stop: () => data.store.close() },
     ...before,
     { stop: () => mesh.stop() },
-    // If the API's port is in use, systemd restarts the node every few seconds. It must fail before
-    // it joins the mesh and writes to the disk.
+    // If the API's port is in use, systemd restarts the node every few seconds. Start the API
+    // early, so that each attempt fails before the node joins the mesh and writes to the disk.
     api,
   ];
   const whileMember = [
@@ -198,6 +205,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     gate,
   ];
   const services = new NodeLifecycle(context, { always, whileMember });
+
   const network = context.use(networkFeature);
   const working = () => (mesh.isForgotten ? [] : workingParts(context));
   const isInHealthCheck = () =>
@@ -214,7 +222,10 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   };
 }
 
-/** Tells the office this machine's time zone. On UTC that needs no Intl, which costs memory. */
+/**
+ * Publishes this machine's time zone, unless it is UTC. It recognises UTC by the offsets in January
+ * and July, which avoids the memory that loading Intl takes.
+ */
 function publishZone(context: FeatureContext): void {
   const isUtc = [0, 6].every((month) => new Date(2026, month).getTimezoneOffset() === 0);
   const zone = isUtc ? undefined : Intl.DateTimeFormat().resolvedOptions().timeZone;

@@ -1,4 +1,5 @@
-// The two files through which the service talks to the updater, which runs as root.
+// The service talks to the updater, which runs as root, through two files. It writes its requests
+// to one file, and reads the updater's status from the other.
 
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +7,7 @@ import { textOrEmpty } from "#base/optional-file";
 import type { Config } from "#config/config";
 import type { UpdaterFiles } from "#feature/feature";
 
-/** Undefined if this node does not run from the package, so that no updater reads its requests. */
+/** Returns undefined if the node isn't installed as a package, and therefore has no updater. */
 export function updaterFiles(
   { dataDir, updateDir, isInstalled }: Config,
   env: Readonly<Record<string, string | undefined>>,
@@ -17,7 +18,7 @@ export function updaterFiles(
   return {
     status: () => textOrEmpty(join(updateDir, "status.json")),
     request(line) {
-      // The updater starts as soon as the file is there, and must not read half a line.
+      // Write the file atomically, because the updater reads it as soon as it appears.
       writeFileSync(`${requestFile}.new`, `${line}\n`);
       renameSync(`${requestFile}.new`, requestFile);
     },

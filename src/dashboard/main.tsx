@@ -1,16 +1,21 @@
+// The dashboard's entry point. It renders the app once the user's language and credentials have
+// been loaded.
+
 import "./browser/old-browser.ts";
 import { render } from "preact";
 import { App } from "./app/app.tsx";
 import { ignoreInputIfFramed } from "./browser/framed.ts";
-import { readTime } from "./browser/node-clock.ts";
+import { syncNodeClock } from "./browser/node-clock.ts";
 import { loadChoices, settingsWith } from "./browser/preferences.ts";
 import { watchCredentials } from "./connection/credential-checks.ts";
 import { loadLanguage } from "./texts/load-language.ts";
 
 ignoreInputIfFramed();
 
-// The live data begins later. If the node does not answer, the page says so there.
-void fetch("/", { method: "HEAD" }).then(readTime, () => {});
+// Get the Pi's time early, before the live data arrives. A failure is ignored here, because the
+// live connection reports a Pi that doesn't respond.
+void fetch("/", { method: "HEAD" }).then(syncNodeClock, () => {});
+
 void Promise.all([loadLanguage(settingsWith(loadChoices()).language), watchCredentials()]).then(
   () => {
     const page = document.getElementById("page");

@@ -1,3 +1,5 @@
+// Configures how Vite builds the dashboard into dist/dashboard, from where every Pi serves it.
+
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -23,7 +25,10 @@ function compress(): Plugin {
   };
 }
 
-/** Lists the scripts and styles. The open page fetches them all, in case its Pi dies. */
+/**
+ * Lists all scripts and styles in files.json. An open dashboard downloads them in advance, so that
+ * its views still load if the Pi that served it goes offline.
+ */
 const listFiles: Plugin = {
   name: "list-files",
   enforce: "post",
@@ -33,7 +38,10 @@ const listFiles: Plugin = {
   },
 };
 
-/** A browser that can't run the page can't choose a language either, so it shows all. */
+/**
+ * Adds the notice for unsupported browsers to the HTML. It appears in every language, because such
+ * a browser can't run the code that chooses one.
+ */
 const oldBrowserNotice: Plugin = {
   name: "old-browser-notice",
   async transformIndexHtml(html) {
@@ -63,13 +71,14 @@ export default defineConfig({
     target: ["chrome80", "edge80", "firefox78", "safari14"],
     // The page's Content-Security-Policy refuses data: addresses, so files are not inlined.
     assetsInlineLimit: 0,
-    // All browsers with this target support it.
+    // All of the target browsers work without this polyfill.
     modulePreload: { polyfill: false },
     rolldownOptions: {
       output: {
         codeSplitting: {
           groups: [
-            // As a part of the main file, it would run only after the files that this imports.
+            // This needs its own chunk. In the main file, it would only run after that file's
+            // imports.
             { name: "old-browser", test: /old-browser/ },
             // One request fetches all catalogues of a language.
             {

@@ -1,21 +1,23 @@
+// Collects the connections of all the demo's Pis, for the picture of the mesh. Every Pi has to be
+// asked, because no Pi knows the connections on the other side of a network partition.
+
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { MeshDocument } from "#office/nodes/schemas";
 import type { PiProcess } from "./pi-process.ts";
 import type { DemoDocument } from "./schemas.ts";
 
-/** The connections that follow a change count as new for this long. */
+/** For this long after a change, connections that didn't exist before it are marked as new. */
 const NEW_MS = 30 * SECOND_MS;
 
-/** Collects the connections from all Pis, because no Pi knows those behind a partition. */
 export class ConnectionWatch {
   private readonly neighbours = new Map<string, readonly string[]>();
   private beforeChange = new Map(this.neighbours);
   private newUntilMs: Millis = 0;
 
-  /** `groups` returns the running Pis that can reach each other: all, or each half. */
+  /** `groups` returns the running Pis as one group, or as one per half during a partition. */
   constructor(private readonly groups: () => readonly (readonly PiProcess[])[]) {}
 
-  /** Asks each Pi for its neighbours. A Pi that does not answer keeps its last ones. */
+  /** Asks each Pi for its neighbours. If a Pi doesn't respond, its previous answer is kept. */
   async poll(): Promise<void> {
     const ask = async (pi: PiProcess) => {
       const mesh = await pi.get<MeshDocument>("/v1/mesh");
@@ -24,17 +26,17 @@ export class ConnectionWatch {
     await Promise.all(this.groups().flat().map(ask));
   }
 
-  /** Notes a change of power or network. */
+  /** Call this when a Pi's power or the network changes, so that new connections can be marked. */
   noteChange(): void {
     this.beforeChange = new Map(this.neighbours);
     this.newUntilMs = performance.now() + NEW_MS;
   }
 
-  /** The connections that both ends report. */
+  /** Returns the connections that both ends report. */
   connections(): DemoDocument["connections"] {
     const isRecent = performance.now() < this.newUntilMs;
     return this.groups()
-      .flatMap((pis) => pis.flatMap((one) => pis.map((other) => ({ from: one.id, to: other.id }))))
+      .flatMap((pis) => pis.flatMap((pi) => pis.map((other) => ({ from: pi.id, to: other.id }))))
       .filter(
         (connection) =>
           connection.from < connection.to && hasConnection(this.neighbours, connection),

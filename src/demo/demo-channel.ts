@@ -1,10 +1,14 @@
+// The channel between a node of the demo and the demo process that started it, over Node.js IPC.
+// The node forwards requests from the dashboard, such as unplugging a Pi. The demo answers them,
+// and tells the node which other nodes are cut off by a partition.
+
 import type { NodeId } from "#base/id";
 import { Refused } from "#feature/operation";
 import type { ConnectionTransport } from "#mesh/connections/port";
 import type { NetworkPlan } from "./network.ts";
 import type { DemoDocument, EmergencyChange } from "./schemas.ts";
 
-/** The demo sets this variable for its nodes, to a `NetworkPlan` as JSON. */
+/** The environment variable in which the demo gives each node its `NetworkPlan`, as JSON. */
 export const DEMO_VARIABLE = "WATERCOOLER_DEMO_NODE";
 
 export type DemoRequest =
@@ -17,14 +21,14 @@ export type DemoRequest =
   | { readonly half: number; readonly targetC: number }
   | { readonly pi: string; readonly isPluggedIn: boolean };
 
-/** `status` is that of HTTP. */
+/** The reason why the demo refused a request, with the HTTP status to respond with. */
 export interface DemoRefusal {
   readonly status: number;
   readonly refusal: string;
 }
 export type DemoAnswer = DemoDocument | DemoRefusal;
 
-/** A node passes on the request of a page to the demo, which answers with the same number. */
+/** A request that a node forwards to the demo. The demo's answer carries the same number. */
 export interface NumberedRequest {
   readonly number: number;
   readonly request: DemoRequest;
@@ -34,22 +38,22 @@ export interface NumberedRequest {
 export type DemoMessage =
   { readonly away: readonly NodeId[] } | { readonly number: number; readonly answer: DemoAnswer };
 
-/** Connects a node to the demo that started it. */
+/** The node's end of the channel. */
 export class DemoChannel {
-  /** The nodes in the other half of a partitioned office. Their hellos are refused. */
+  /** The nodes in the other half of a network partition. This node refuses their connections. */
   away: readonly NodeId[] = [];
   private readonly waiting = new Map<number, (answer: DemoAnswer) => void>();
-  private last = 0;
+  private lastNumber = 0;
 
   private constructor(readonly network: NetworkPlan) {}
 
-  /** Undefined if this process is not a node of the demo. */
+  /** Returns the channel, or undefined if this process wasn't started by the demo. */
   static open(): DemoChannel | undefined {
     const plan = process.env[DEMO_VARIABLE];
     return plan && process.send ? new DemoChannel(JSON.parse(plan)) : undefined;
   }
 
-  /** Follows the demo's messages from now on. */
+  /** Starts handling the demo's messages. */
   listen(connections: ConnectionTransport): void {
     process.on("message", (message: DemoMessage) => {
       if ("away" in message) {
@@ -60,16 +64,16 @@ export class DemoChannel {
         this.waiting.delete(message.number);
       }
     });
-    // A listener would keep the channel, and with it the process, open.
+    // Without this, the listener would keep the channel open and stop the process from exiting.
     process.channel?.unref();
   }
 
-  /** Returns the state after the request. Throws `Refused` if the demo does not follow it. */
+  /** Sends a request, and returns the demo's new state. Throws `Refused` if the demo refuses. */
   async ask(request: DemoRequest): Promise<DemoDocument> {
     const answer = await new Promise<DemoAnswer>((resolve) => {
-      this.last += 1;
-      this.waiting.set(this.last, resolve);
-      process.send?.({ number: this.last, request } satisfies NumberedRequest);
+      this.lastNumber += 1;
+      this.waiting.set(this.lastNumber, resolve);
+      process.send?.({ number: this.lastNumber, request } satisfies NumberedRequest);
     });
     if ("refusal" in answer) throw new Refused(answer.status, answer.refusal);
     return answer;

@@ -1,3 +1,9 @@
+// Runs the demo, which is a whole office on one computer.
+//
+// Each Pi is a real node in a child process, with its data in a temporary folder. This process
+// simulates the world around the Pis, such as people, air and calendars. Alternatively, it can
+// replay readings that were recorded in CSV files.
+
 import { once } from "node:events";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +32,13 @@ import { HEATER } from "./offices/small.ts";
 import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
 import { PiProcess } from "./pi-process.ts";
-import { addAdministrator, addDevices, furnish, nameChips, sendReadings } from "./play-office.ts";
+import {
+  addAdministrator,
+  addDevices,
+  configureOffice,
+  nameChips,
+  sendReadings,
+} from "./play-office.ts";
 import { importRecordedPast, playRecording, recordedPlaces } from "./recording/play.ts";
 import { loadRecording, type Recording } from "./recording/recording.ts";
 import { DEMO_ADMINISTRATOR } from "./schemas.ts";
@@ -45,14 +57,14 @@ export interface DemoOptions {
   readonly nodes: number;
   /** Simulates 60 rooms, instead of one room for each Pi. */
   readonly large?: true | undefined;
-  /** The port of the office's address. The Pis take the next free ones. */
+  /** The port of the dashboard's shared address. The Pis use the next free ports. */
   readonly port: number;
   /** The paths of CSV files or folders to play in place of the simulated office. */
   readonly recording?: readonly string[] | undefined;
-  /** Corrections of how the recording is understood, such as "T1:room=Kitchen". */
+  /** Overrides for how the recording's columns are interpreted, such as "T1:room=Kitchen". */
   readonly column?: readonly string[] | undefined;
   readonly dateOrder?: DateOrder | undefined;
-  /** Only prints how the recording is understood. */
+  /** Only prints how the recording is interpreted, without starting the demo. */
   readonly dryRun?: true | undefined;
   /** For `--json`: prints one document when all nodes are ready. Without it, text is printed. */
   readonly onReady: ((document: object) => void) | undefined;
@@ -66,10 +78,7 @@ export interface DemoPorts {
   stderr(text: string): void;
 }
 
-/**
- * Runs an office on this machine: real node processes, with simulated people and sensors.
- * Returns the exit code.
- */
+/** Runs the demo until `ports.signal` aborts, then deletes its data. Returns the exit code. */
 export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<number> {
   const folder = makeFolder();
   if (folder === undefined) {
@@ -78,14 +87,15 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     );
     return 1;
   }
+
   const nodes: PiProcess[] = [];
   const ended = new AbortController();
   try {
-    const recording = await recordingOf(options, ports);
+    const recording = await loadAndExplainRecording(options, ports);
     if (options.dryRun) return 0;
 
     const [port = 0, ...apiPorts] = await freePorts(options.port, options.nodes + 1);
-    // Demos that start at the same time search in different places.
+    // Start at a port that depends on our process ID, so that two demos don't pick the same ports.
     const meshFrom = MESH_PORT + (process.pid % 1_000) * 10;
     const meshPorts = await freePorts(meshFrom, options.nodes, [port, ...apiPorts]);
     const peers = meshPorts.map((port) => `127.0.0.1:${port}`);
@@ -93,15 +103,18 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
       const instead = `the dashboard is at http://127.0.0.1:${port}/`;
       ports.stderr(`Port ${options.port} is in use, so ${instead}\n`);
     }
+
     if (options.onReady === undefined) ports.stdout("Starting the demo office ...\n\n");
     const size: OfficeSize = options.large ? "large" : "small";
     const day = new OfficeDay(Date.now(), officeOf(size, options.nodes));
     const pis = await preparePis(folder, options.nodes, day, recording);
     if (ports.signal.aborted) return 0;
+
     const { program, stderr } = ports;
     for (const [at, apiPort] of apiPorts.entries()) {
       const pi = pis[at];
       if (pi === undefined) continue;
+
       const network = {
         startMs: day.startMs,
         size,
@@ -114,20 +127,23 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
       const socket = rootSocket(pi.dataDir, apiPort);
       nodes.push(new PiProcess({ ...pi, api, socket, program, config, network, stderr }));
     }
+
     const switchboard = new Switchboard(nodes, ended.signal);
     await serveOfficeAddress(port, nodes, ended.signal);
+
     const show = (message: string) => options.onReady ?? ports.stdout(`Notification: ${message}\n`);
     const begun = recording
       ? playRecording(nodes, recording, ended.signal)
-      : play(nodes, day, { ...ports, stdout: show, signal: ended.signal });
+      : startSimulation(nodes, day, { ...ports, stdout: show, signal: ended.signal });
     const isReady = begun
-      .then(() => untilOneOffice(nodes, ended.signal))
+      .then(() => waitForMesh(nodes, ended.signal))
       .then(() => recording && importRecordedPast(nodes, recording, ended.signal));
     await unlessAborted(isReady, ports.signal);
     if (ports.signal.aborted) return 0;
+
     switchboard.open();
     printReady(options, ports, { folder, port }, nodes);
-    await unlessAborted(allEnded(nodes, ports), ports.signal);
+    await unlessAborted(watchForCrashes(nodes, ports), ports.signal);
     return 0;
   } catch (error) {
     if (ports.signal.aborted) return 0;
@@ -141,7 +157,7 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
 }
 
 /** Loads the recording, if there is one, and prints how it was understood. */
-async function recordingOf(
+async function loadAndExplainRecording(
   { recording, column = [], dateOrder, dryRun, onReady }: DemoOptions,
   { signal, stdout, stderr }: DemoPorts,
 ): Promise<Recording | undefined> {
@@ -177,45 +193,52 @@ async function preparePis(
   // All nodes are members from the start.
   const officeKey = newOfficeKey();
   const places = recording ? recordedPlaces(recording, count) : simulatedPlaces(day.office, count);
-  const pis = places.map(({ name, rooms: keys }, at) => {
+  const pis = places.map(({ name, rooms: keys }, piIndex) => {
     // The name is short, because the path of a socket file can only have about 100 characters.
-    const dataDir = join(folder, `pi-${at + 1}`);
-    const identity = enrol(dataDir, officeKey, [name], at);
+    const dataDir = join(folder, `pi-${piIndex + 1}`);
+    const identity = enrol(dataDir, officeKey, [name], piIndex);
     const wiring = new Wiring(identity.id, join(folder, `${name}.board.json`));
-    const rooms = keys.map((key, turn) => {
+    const rooms = keys.map((key, roomIndex) => {
       // Wires only reach the room that the Pi is in, and a recording has its own sensors.
-      const isWired = turn === 0 && recording === undefined;
-      return new DemoRoom(day, key, at + turn * count, isWired ? wiring : undefined);
+      const isWired = roomIndex === 0 && recording === undefined;
+      return new DemoRoom(day, key, piIndex + roomIndex * count, isWired ? wiring : undefined);
     });
     return { id: identity.id, identity, dataDir, board: wiring.path, name, rooms };
   });
-  // Without certificates, the nodes create their own.
+
+  // A failure here is harmless, because a node without a certificate creates its own.
   const minted = mintCertificates(pis, builtFile("mint-certificate.js")).catch(() => {});
   if (recording === undefined) {
     const past = join(folder, HISTORY_FILE);
     writePast(past, pis, day);
     for (const { dataDir } of pis) copyFileSync(past, join(dataDir, HISTORY_FILE));
   }
+
   await minted;
   return pis;
 }
 
-/** Lets people and sensors act until the demo ends. Resolves when all of them have begun. */
-async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPorts) {
+/**
+ * Starts the Pis, sets up the office, and sends readings until the demo ends. Resolves as soon as
+ * the setup is complete.
+ */
+async function startSimulation(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPorts) {
   const { signal: ended, stdout, stderr } = ports;
   const outside = await serveOutside(day, stdout, ended);
   const { office } = day;
   const warn = ({ message }: Error) => stderr(`warn  ${message}\n`);
-  const begun = nodes.map(async (node, at) => {
+
+  const begun = nodes.map(async (node, index) => {
     for (const room of node.rooms) room.wiring?.expose(room.measure(Date.now()));
     await node.plugIn();
     await nameChips(node, ended);
     await addDevices(node);
     await sendReadings(node, office.readingMs, ended);
-    if (at > 0) return;
+    if (index > 0) return;
 
     await addAdministrator(node);
-    // Another Pi than the lab's switches the heater, so that the thermometer outlives it.
+    // The first Pi controls the heater, instead of the lab's Pi. The lab's thermometer then keeps
+    // working when someone unplugs that Pi to see a failover.
     if (office.rooms.some(({ key }) => key === HEATER.room)) await addHeater(node, ended);
     await addAirConditioner(node, ended);
   });
@@ -225,16 +248,16 @@ async function play(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPort
   const [first] = nodes;
   if (first === undefined) return;
 
-  await furnish(first, office, outside).catch(warn);
+  await configureOffice(first, office, outside).catch(warn);
   await turnOnCooling(first, ended).catch(warn);
 }
 
 /** Waits until each node has heard from all others. Rejects if that takes too long. */
-async function untilOneOffice(nodes: readonly PiProcess[], signal: AbortSignal): Promise<void> {
-  const lateMs = performance.now() + MEET_MS_MAX;
+async function waitForMesh(nodes: readonly PiProcess[], signal: AbortSignal): Promise<void> {
+  const deadlineMs = performance.now() + MEET_MS_MAX;
   for (const { name, api } of nodes) {
     while ((await countNodes(api, signal)) < nodes.length) {
-      if (performance.now() > lateMs) {
+      if (performance.now() > deadlineMs) {
         throw new Error(`${name} couldn't find the other Pis. Start the demo again.`);
       }
       await delay(MEET_POLL_MS, undefined, { signal });
@@ -269,6 +292,7 @@ function printReady(
     const listed = nodes.map(({ name, api }) => ({ name, api }));
     return onReady({ dashboard, nodes: listed, administrator: DEMO_ADMINISTRATOR, data: folder });
   }
+
   // In a clone of the repository, there is no command "watercooler".
   const command = program.endsWith(".js") ? "node bin/watercooler.js" : "watercooler";
   const count = addresses.length === 1 ? "1 Pi" : `${addresses.length} Pis`;
@@ -286,23 +310,28 @@ function printReady(
   );
 }
 
-/** The small office has only as many of its rooms as it has Pis. */
+/** Returns the plan of the office. The small office is cut down to one room per Pi. */
 function officeOf(size: OfficeSize, piCount: number): OfficePlan {
   const office = OFFICES[size];
   return size === "small" ? { ...office, rooms: office.rooms.slice(0, piCount) } : office;
 }
 
-/** Deals the rooms out to the Pis. Pis that get none are in "desk-6", "desk-7" and so on. */
+/** Distributes the rooms among the Pis. Spare Pis get the rooms "desk-6", "desk-7" and so on. */
 function simulatedPlaces(office: OfficePlan, count: number) {
   const keys = office.rooms.map(({ key }) => key);
   return Array.from({ length: count }, (_, pi) => {
-    const [own = `desk-${pi + 1}`, ...others] = keys.filter((_, at) => at % count === pi);
-    return { name: `${own}-pi`, rooms: [own, ...others] };
+    const [firstRoom = `desk-${pi + 1}`, ...others] = keys.filter(
+      (_, index) => index % count === pi,
+    );
+    return { name: `${firstRoom}-pi`, rooms: [firstRoom, ...others] };
   });
 }
 
-/** Prints a line for each node that ends by itself. Rejects when none is left. */
-function allEnded(nodes: readonly PiProcess[], { signal, stderr }: DemoPorts): Promise<void> {
+/** Reports each node that stops unexpectedly. Never resolves, and rejects when no node is left. */
+function watchForCrashes(
+  nodes: readonly PiProcess[],
+  { signal, stderr }: DemoPorts,
+): Promise<void> {
   return new Promise((_, reject) => {
     for (const node of nodes) {
       node.onCrash = () => {
@@ -315,6 +344,7 @@ function allEnded(nodes: readonly PiProcess[], { signal, stderr }: DemoPorts): P
   });
 }
 
+/** Writes the configuration file of the Pi whose index is `at`, and returns the file's path. */
 function writeConfig(
   folder: string,
   { name, rooms, dataDir, at }: PreparedPi & { readonly at: number },
@@ -331,7 +361,7 @@ function writeConfig(
       discovery: "off",
     },
     api: { listen: `127.0.0.1:${apiPort}` },
-    // The Pi only has the simulated network, so nothing is sent.
+    // The Pi only scans the simulated network, so no real packets are sent.
     neighbours: { scan: true, update_interval: "2s" },
     history: { keep: "all" },
     log: { level: "warn" },
@@ -341,6 +371,7 @@ function writeConfig(
   return path;
 }
 
+/** Finds `count` free ports on loopback, starting at `from`. Throws if there aren't enough. */
 async function freePorts(
   from: number,
   count: number,
@@ -352,6 +383,7 @@ async function freePorts(
     if (reserved.includes(port)) continue;
     if ((await listenError(`127.0.0.1:${port}`, "--port")) === undefined) found.push(port);
   }
+
   if (found.length < count)
     throw new Error(
       `Couldn't find ${count} free ports starting at ${from}. Choose another port with --port.`,

@@ -1,8 +1,8 @@
-// Demo: lets the page unplug Pis, pull a sensor's wire, partition the network and stage an
-// emergency. Only the Pis of `watercooler demo` have it.
+// The part of the API that only the demo's Pis have. It lets the dashboard unplug Pis, pull a
+// sensor's wire, partition the network and stage an emergency.
 //
-// A Pi passes each request on to the demo process that started it. It scans a simulated
-// network, and hears simulated Bluetooth sensors instead of real devices.
+// A Pi forwards each of these requests to the demo process that started it, where switchboard.ts
+// carries them out. pi-options.ts gives the Pi its simulated network and Bluetooth sensors.
 
 import * as v from "valibot";
 import type { Feature } from "#feature/feature";
@@ -117,7 +117,7 @@ function wireAddedBme280(demo: DemoChannel, devices: Devices): void {
   });
 }
 
-/** Without a channel, the feature only describes its part of the API. */
+/** Creates the feature. Without a channel, it only serves to describe its part of the API. */
 export function demoFeature(demo?: DemoChannel): Feature<DemoChannel> {
   return {
     tag: "Demo",

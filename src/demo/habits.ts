@@ -1,15 +1,17 @@
-// The week of the demo's office, by this machine's clock. Sensors, phones, the calendar and the
-// made-up past all follow it, so that they agree.
+// The weekly routine of the people in the demo, in this computer's time zone. The sensors, phones,
+// calendars and simulated history are all derived from it, so that they agree with each other.
 
 import type { Millis } from "#base/time/time";
 
-/** `days` are digits, with Monday as 1. `from` and `to` are local hours. */
+/**
+ * `days` has a digit per weekday, with Sunday as 0. `from` and `to` are local hours, such as 8.5.
+ */
 type Hours = readonly [days: string, from: number, to: number];
 
 export interface Person {
   readonly name: string;
   readonly desk: string;
-  /** The times in the office. Each day differs from them by some minutes. */
+  /** The person's usual hours in the office. They shift by a few minutes from day to day. */
   readonly stays: readonly Hours[];
   /** The room for coffee and lunch. By default, the kitchen. */
   readonly breakRoom?: string;
@@ -54,7 +56,7 @@ export interface Meeting {
   readonly room: string;
   readonly title: string;
   readonly hours: Hours;
-  /** Nobody comes to some meetings, so that the report has something to find. */
+  /** The attendees. Some meetings have none, so that the report has unused bookings to find. */
   readonly people: readonly string[];
 }
 
@@ -77,23 +79,23 @@ const BOOKINGS: readonly Omit<Meeting, "room">[] = [
 export const MEETINGS = BOOKINGS.map((booking) => ({ ...booking, room: "meeting-room" }));
 const SMALL_WEEK: WeekPlan = { people: PEOPLE, meetings: MEETINGS };
 
-/** People start their coffee one after the other. */
 const LUNCH = { from: 12.5, to: 13.25 };
+/** Coffee breaks last for `hours`. People go in `turns` groups, which start `apart` hours apart. */
 const COFFEE = { starts: [8.5, 10.25, 16], hours: 0.2, apart: 0.1, turns: 5 };
 
-/** The room of each person; undefined for those who are out. */
+/** Returns the room that each person is in at this time, or undefined for those who are away. */
 export function placesAt(date: Date, week = SMALL_WEEK): readonly (string | undefined)[] {
   const hour = hourOf(date);
   const meetings = week.meetings.filter(({ hours }) => isWithin(hours, date, 0));
 
-  return week.people.map(({ name, desk, breakRoom = "kitchen", isOnShift }, number) => {
-    if (!isAtWork(week, number, date)) return undefined;
+  return week.people.map(({ name, desk, breakRoom = "kitchen", isOnShift }, personIndex) => {
+    if (!isAtWork(week, personIndex, date)) return undefined;
     if (isOnShift) return desk;
 
     const meeting = meetings.find(({ people }) => people.includes(name));
     if (meeting !== undefined) return meeting.room;
 
-    const coffeeHour = hour - (number % COFFEE.turns) * COFFEE.apart;
+    const coffeeHour = hour - (personIndex % COFFEE.turns) * COFFEE.apart;
     const isAtCoffee = COFFEE.starts.some(
       (start) => coffeeHour >= start && coffeeHour < start + COFFEE.hours,
     );
@@ -102,13 +104,13 @@ export function placesAt(date: Date, week = SMALL_WEEK): readonly (string | unde
 }
 
 /** Whether the person with this index is in the office. */
-export function isAtWork({ people }: WeekPlan, number: number, date: Date): boolean {
-  const { stays = [], isOnShift } = people[number] ?? {};
-  const hoursLate = isOnShift ? 0 : ((date.getDate() * 7 + number * 5) % 9) / 24;
+export function isAtWork({ people }: WeekPlan, personIndex: number, date: Date): boolean {
+  const { stays = [], isOnShift } = people[personIndex] ?? {};
+  const hoursLate = isOnShift ? 0 : ((date.getDate() * 7 + personIndex * 5) % 9) / 24;
   return stays.some((stay) => isWithin(stay, date, hoursLate));
 }
 
-/** The first of these meetings that takes place at this time. */
+/** Returns the first of these meetings that is taking place at this time, if any. */
 export function meetingAt(date: Date, meetings: readonly Meeting[] = MEETINGS) {
   return meetings.find(({ hours }) => isWithin(hours, date, 0));
 }
@@ -118,7 +120,10 @@ function isWithin([days, from, to]: Hours, date: Date, hoursLate: number): boole
   return hour >= from && hour < to && days.includes(`${date.getDay()}`);
 }
 
-/** The reception's Pi was unplugged on Thursday of last week, and on two days of last month. */
+/**
+ * Returns the days on which the reception's history has a gap, as if its Pi had been unplugged.
+ * They are Thursday of last week and two days of last month, in the format of `toDateString`.
+ */
 export function unpluggedDays(startMs: Millis): readonly string[] {
   const start = new Date(startMs);
   const year = start.getFullYear();
@@ -132,7 +137,7 @@ export function isWorkday(date: Date): boolean {
   return date.getDay() % 6 > 0;
 }
 
-/** The local time of day, from 0 to 24. */
+/** Returns the local time of day in hours, from 0 to 24. */
 export function hourOf(date: Date): number {
   return date.getHours() + date.getMinutes() / 60;
 }

@@ -1,5 +1,6 @@
-// The lab's heater is on a plug in the network, so that another Pi can take it over. The plug lives
-// in the demo's process and answers the commands of Tasmota that the real driver sends.
+// A fake Tasmota smart plug for the heater in the demo's lab. It runs in the demo's process, and
+// answers the real driver's commands. The heater is a network device so that the demo can show a
+// failover to another Pi.
 
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -8,12 +9,12 @@ import { type Millis, SECOND_MS } from "#base/time/time";
 import { HEATER } from "./offices/small.ts";
 import type { PiProcess } from "./pi-process.ts";
 
-/** From the range for documentation (RFC 7042). */
+/** A MAC address from the range that is reserved for documentation (RFC 7042). */
 const MAC = "00:00:5e:00:53:08";
-/** `PulseTime` counts tenths of a second up to 111, and from 112 on seconds, plus 100. */
+/** A `PulseTime` of up to 111 is in tenths of a second. Higher values are seconds plus 100. */
 const PULSE = { tenthsMax: 111, secondsOffset: 100 };
 
-/** Starts the plug on loopback, until `ended`, and adds it to the office as a device of `pi`. */
+/** Serves the plug on loopback until `ended` aborts, and adds it as a device of `pi`. */
 export async function addHeater(pi: PiProcess, ended: AbortSignal): Promise<void> {
   const plug = new HeaterPlug();
   const server = createServer((request, response) => {
@@ -29,13 +30,13 @@ export async function addHeater(pi: PiProcess, ended: AbortSignal): Promise<void
     name: "Heater",
     kind: "heating",
     room: HEATER.room,
-    // It reacts at once, so that visitors can try it.
+    // Without minimum times, the heater reacts immediately when a visitor tries it.
     min_run_time: "0s",
     min_off_time: "0s",
   });
 }
 
-/** A relay that its timer switches off, unless a Pi renews that in time. */
+/** A relay with a timer that switches it off, unless a Pi renews the timer in time. */
 class HeaterPlug {
   private isOn = false;
   private pulse = 0;

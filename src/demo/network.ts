@@ -1,6 +1,6 @@
-// The demo's office network. The Pis scan it as they would a real one, but no packet is sent.
-// All addresses are from the ranges for documentation (RFC 5737, RFC 7042), apart from the bit that
-// makes a MAC address private.
+// Simulates the demo office's network. The Pis scan it as they would a real one, but no packets are
+// sent. All addresses come from the ranges reserved for documentation (RFC 5737, RFC 7042), except
+// that some MAC addresses have the bit set that marks them as private.
 
 import { groupBy } from "#base/group-by";
 import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -15,7 +15,9 @@ import type { RecordingDocument } from "./schemas.ts";
 
 const SUBNET = "192.0.2.0/24";
 const INTERFACE = "demo0";
-/** How often a phone or laptop sends mDNS. Real ones do so when they join, and then seldom. */
+/**
+ * How often a phone or laptop sends mDNS. Real ones do so when they join, and rarely afterwards.
+ */
 const ANNOUNCE_MS = 5 * SECOND_MS;
 
 export interface DemoHost {
@@ -23,14 +25,14 @@ export interface DemoHost {
   readonly ip: string;
   readonly maker?: string;
   readonly mdnsName?: string;
-  /** The index of the person who takes it home. */
+  /** The index of the person who carries this host, and takes it home. */
   readonly owner?: number | undefined;
 }
 
-/** `number` is the last byte of both addresses. A host without a maker has a private address. */
-function hostAt(number: number, maker?: string): DemoHost {
-  const ip = `192.0.2.${number}`;
-  const end = `00:5e:00:53:${number.toString(16).padStart(2, "0")}`;
+/** Creates a host whose addresses both end in `lastByte`. With no maker, its MAC is private. */
+function hostAt(lastByte: number, maker?: string): DemoHost {
+  const ip = `192.0.2.${lastByte}`;
+  const end = `00:5e:00:53:${lastByte.toString(16).padStart(2, "0")}`;
   return maker === undefined ? { mac: `02:${end}`, ip } : { mac: `00:${end}`, ip, maker };
 }
 
@@ -46,22 +48,22 @@ const OTHERS = [
 /** Somebody plugged in this camera shortly before the demo started. */
 const NEWCOMER = { ...hostAt(9, "Reolink Innovation Limited"), mdnsName: "Reolink-E1.local" };
 const FIRST_SEEN_AGO_MS = { newcomer: 3 * HOUR_MS, others: 60 * DAY_MS };
-/** The phone of the person who looks at the demo. */
+/** The phone that stands for the person who is trying the demo. */
 export const VISITOR = hostAt(10);
 
 const PHONE_MAKERS = ["Apple, Inc.", undefined, "Samsung Electronics Co.,Ltd"];
 
-/** The phones of an office's people, in their order. */
+/** Returns a phone for each of an office's people, in the same order. */
 export function phonesOf({ people }: OfficePlan) {
   return people.map(({ name }, owner) => {
     return { person: name, owner, ...hostAt(11 + owner, PHONE_MAKERS[owner % 5]) };
   });
 }
 
-/** The phones and the office's further hosts. These have the addresses around those of the Pis. */
+/** Returns the phones and the office's other hosts, whose addresses skip the range of the Pis. */
 function plannedHosts(office: OfficePlan): readonly DemoHost[] {
-  const further = office.hosts.map(({ name, maker, owner }, at) => {
-    const number = at < 40 ? 61 + at : 100 + at;
+  const further = office.hosts.map(({ name, maker, owner }, index) => {
+    const number = index < 40 ? 61 + index : 100 + index;
     return { ...hostAt(number, maker), mdnsName: `${name}.local`, owner };
   });
   return [...phonesOf(office), ...further];
@@ -77,19 +79,19 @@ function piAt(number: number): DemoHost {
   return hostAt(101 + number, "Raspberry Pi Trading Ltd");
 }
 
-/** All that a Pi needs to simulate the same network as the others. */
+/** Everything that a Pi needs in order to simulate the same network as the other Pis. */
 export interface NetworkPlan {
   /** When the demo started, by the wall clock. */
   readonly startMs: Millis;
   readonly size: OfficeSize;
   readonly piCount: number;
-  /** This Pi, from 0. */
+  /** This Pi's index, starting at 0. */
   readonly piNumber: number;
   /** Set if the demo plays a recording. */
   readonly recording?: RecordingDocument | undefined;
 }
 
-/** Gives a Pi that does not scan yet its memory of the hosts, as if it had run for weeks. */
+/** Fills a Pi's tables of hosts before its first scan, as if it had been running for weeks. */
 export function rememberHosts(context: NodeContext, plan: NetworkPlan): void {
   const day = new OfficeDay(plan.startMs, OFFICES[plan.size]);
   const nowMs = Math.round(context.clock.wallMs());
@@ -107,8 +109,9 @@ export function rememberHosts(context: NodeContext, plan: NetworkPlan): void {
     hostTable.set(context, { mac, subnet: SUBNET }, row);
   }
 
-  // The other Pis learn from the first one which hosts are new.
+  // Only the first Pi records when hosts were first seen. The others get that by replication.
   if (plan.piNumber > 0) return;
+
   const lastDay = Math.floor(nowMs / DAY_MS);
   const ids = [SUBNET, ...allHosts(plan).map(({ mac }) => mac)];
   for (const [group, part] of groupBy(ids, (id) => (id === SUBNET ? "subnets" : id.slice(-1)))) {
@@ -117,11 +120,11 @@ export function rememberHosts(context: NodeContext, plan: NetworkPlan): void {
   }
 }
 
-/** The network as one Pi sees it. Its neighbour table only has the hosts that it asked for. */
+/** The network as one Pi sees it. Its neighbour table only contains hosts that it has probed. */
 export class DemoNetworks implements LocalNetworks {
   private readonly day: OfficeDay;
-  private readonly own: OwnAddress;
-  /** These talk to this Pi all the time. */
+  private readonly ownAddress: OwnAddress;
+  /** The hosts that talk to this Pi all the time, so that their entries are always fresh. */
   private readonly talkers: readonly DemoHost[];
   private readonly hosts: readonly DemoHost[];
   private readonly answeredAtMs = new Map<DemoHost, Millis>();
@@ -134,16 +137,17 @@ export class DemoNetworks implements LocalNetworks {
     const { mac, ip } = piAt(piNumber);
     const pis = Array.from({ length: piCount }, (_, number) => piAt(number));
     this.day = new OfficeDay(startMs, OFFICES[size]);
-    this.own = { interface: INTERFACE, mac, ip, subnet: SUBNET };
+    this.ownAddress = { interface: INTERFACE, mac, ip, subnet: SUBNET };
     this.talkers = [ROUTER, VISITOR, ...pis.filter((pi) => pi.ip !== ip)];
     this.hosts = allHosts(plan);
 
     // Most hosts are known from the start, as in an office that has run for weeks.
-    for (const host of this.hosts.filter((one) => !OTHERS.includes(one))) this.ask(host.ip);
+    for (const host of this.hosts.filter((candidate) => !OTHERS.includes(candidate)))
+      this.ask(host.ip);
   }
 
   addresses(): readonly OwnAddress[] {
-    return [this.own];
+    return [this.ownAddress];
   }
 
   async neighbours(): Promise<readonly Neighbour[]> {
@@ -164,10 +168,10 @@ export class DemoNetworks implements LocalNetworks {
   }
 
   ask(ip: string): void {
-    const host = this.hosts.find((one) => one.ip === ip);
-    if (host === undefined || ip === this.own.ip) return;
+    const host = this.hosts.find((candidate) => candidate.ip === ip);
+    if (host === undefined || ip === this.ownAddress.ip) return;
 
-    // The kernel drops a host that does not answer. Only that tells the scan that it is gone.
+    // Like the kernel, drop a host that doesn't answer. This is how the scan learns that it's gone.
     if (this.isOut(host)) this.answeredAtMs.delete(host);
     else this.answeredAtMs.set(host, this.wallMs());
   }

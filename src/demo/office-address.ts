@@ -1,10 +1,13 @@
+// Gives the demo one address that keeps working when a Pi is unplugged. It stands in for the name,
+// such as watercooler.local, that the Pis of a real office share.
+
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { type PiProcess, runningOf } from "./pi-process.ts";
 
 /**
- * Stands in for the office's name, until `ended`: each connection to this port on loopback leads
- * to a running Pi. That is the same one for as long as it runs. Rejects if the port is taken.
+ * Forwards connections from this loopback port to a running Pi, until `ended` aborts. It keeps
+ * using the same Pi for as long as that Pi runs. Rejects if the port is taken.
  */
 export async function serveOfficeAddress(
   port: number,

@@ -1,3 +1,6 @@
+// Simulates life in the demo's office. `OfficeDay` knows where each person is at any time, and
+// `DemoRoom` turns that into the readings of one room.
+
 import { SeededRandom } from "#base/random";
 import type { ActuatorKind } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
@@ -9,19 +12,19 @@ import { ORDINARY_AIR, type RoomPlan } from "./offices/plan.ts";
 import { SMALL_OFFICE } from "./offices/small.ts";
 import type { Wiring } from "./wiring.ts";
 
-/** People come, go and change rooms at full minutes. */
+/** People only arrive, leave or change rooms on the minute. */
 const STEP_MS = MINUTE_MS;
 const AIRING_MS = { before: HOUR_MS, after: 10 * MINUTE_MS };
 /** Overtime begins early enough for the lab to have warmed up when the demo starts. */
 const OVERTIME_MS = { before: 2 * HOUR_MS, after: 4 * HOUR_MS };
 
-/** A time in which a person was in the office. Without `untilMs`, she still is. */
+/** A period that a person spent in the office. `untilMs` is undefined if they are still in. */
 interface Stay {
   readonly sinceMs: Millis;
   readonly untilMs: Millis | undefined;
 }
 
-/** The office's week around the start of the demo. */
+/** The weekly routine from habits.ts, adjusted so that some people are in when the demo starts. */
 export class OfficeDay {
   private latest = { atMs: Number.NaN, places: placesAt(new Date(0)) };
 
@@ -34,7 +37,7 @@ export class OfficeDay {
     return this.places(wallMs).filter((place) => place === room).length;
   }
 
-  /** The room of each person; undefined for those who are out. */
+  /** Returns the room that each person is in, or undefined for those who are away. */
   places(wallMs: Millis): readonly (string | undefined)[] {
     const atMs = wallMs - (wallMs % STEP_MS);
     if (this.latest.atMs !== atMs) {
@@ -50,7 +53,7 @@ export class OfficeDay {
     return this.isAroundStart(wallMs, AIRING_MS);
   }
 
-  /** The latest stay of a person that began before `wallMs`. */
+  /** Returns a person's latest stay that began before `wallMs`. */
   lastStay(person: number, wallMs: Millis): Stay {
     const isIn = (atMs: Millis) =>
       isAtWork(this.office, person, new Date(atMs)) ||
@@ -62,7 +65,7 @@ export class OfficeDay {
     };
   }
 
-  /** The room where a person works overtime at this time, if they do. */
+  /** Returns the room in which a person is working overtime at this time, if any. */
   private overtimeDesk(person: number, wallMs: Millis): string | undefined {
     const { desk, worksOvertime } = this.office.people[person] ?? {};
     return worksOvertime && this.isAroundStart(wallMs, OVERTIME_MS) ? desk : undefined;
@@ -73,14 +76,17 @@ export class OfficeDay {
   }
 }
 
-/** Goes from the minute of `wallMs` in steps, which may be negative, until `holds` is false. */
+/**
+ * Returns the first minute for which `holds` is false, searching from `wallMs` in steps of
+ * `stepMs`. A negative step searches backwards.
+ */
 function firstMinuteWithout(holds: (atMs: Millis) => boolean, wallMs: Millis, stepMs: Millis) {
   let atMs = wallMs - (wallMs % STEP_MS);
   while (holds(atMs)) atMs += stepMs;
   return atMs;
 }
 
-/** The sensor that measures a kind. Its id is that of its room, a dash, and this word. */
+/** The sensor that measures each kind. Its device's ID is the room's key, a dash and this word. */
 const SENSORS: Partial<Record<Kind, string>> = {
   motion: "motion",
   sound: "noise",
@@ -90,7 +96,7 @@ const SENSORS: Partial<Record<Kind, string>> = {
 };
 export const sensorOf = (kind: Kind) => SENSORS[kind] ?? "climate";
 
-/** The coffee machine takes this much on standby, and this much more for each person. */
+/** The coffee machine's power on standby, and its extra power for each person in the room. */
 const PLUG_KW = { standby: 0.03, person: 0.15 };
 /** The air pressure rises and falls with the weather. */
 const WEATHER = { meanHpa: 1_014, swingHpa: 8, periodMs: 5 * DAY_MS };
@@ -98,12 +104,13 @@ const WEATHER = { meanHpa: 1_014, swingHpa: 8, periodMs: 5 * DAY_MS };
 type DemoKind = RoomPlan["kinds"][number] | "pressure" | "contact";
 
 export interface DemoReading {
-  /** The id of its device. */
+  /** The ID of the device that took the reading. */
   readonly sensor: string;
   readonly kind: Kind;
   readonly value: number;
 }
 
+/** A simulated room, whose air responds to the people in it and to its actuators. */
 export class DemoRoom {
   readonly plan: RoomPlan;
   /** The id of the device that measures each kind. */
@@ -133,17 +140,19 @@ export class DemoRoom {
   }
 
   /**
-   * The values at this time, which must not be before that of the last call. `actuators`: what has
-   * been on since then.
+   * Advances the simulation to `wallMs`, and returns the readings. The time must not go backwards
+   * between calls. `actuators` lists the kinds of actuator that have been on since the last call.
    */
   measure(wallMs: Millis, actuators: readonly ActuatorKind[] = []): readonly DemoReading[] {
     const people = this.day.peopleIn(this.name, wallMs);
     const spanMs = wallMs - (this.atMs ?? wallMs);
     const isAired = this.day.areDoorsOpen(wallMs) && !this.plan.isNeverAired;
     const door = isAired ? (["open-door"] as const) : [];
+
     this.air.advance(spanMs, people, [...actuators, ...door]);
     this.energyKwh += ((PLUG_KW.standby + people * PLUG_KW.person) * spanMs) / HOUR_MS;
     this.atMs = wallMs;
+
     const hour = hourOf(new Date(wallMs));
     const measured = (kind: DemoKind) => {
       if (kind === "pressure") return pressureAt(wallMs);
@@ -154,6 +163,7 @@ export class DemoRoom {
       if (kind === "motion") return Math.sign(people);
       return this.air.measure(kind, hour);
     };
+
     const readings = [...this.sensors].map(([kind, sensor]) => ({
       sensor,
       kind,

@@ -1,3 +1,6 @@
+// Fakes the external services that the demo's office uses: a calendar server, and a webhook that
+// receives notifications.
+
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -8,8 +11,8 @@ import { visibleText } from "#base/text/visible-text";
 import type { OfficeDay } from "./office-day.ts";
 
 /**
- * Stands in for the office's other systems, on loopback, until `ended`: `GET /ROOM` is a
- * room's calendar, and a `POST` is a webhook whose messages go to `show`. Returns its URL.
+ * Runs the server on loopback until `ended` aborts, and returns its URL. `GET /ROOM` returns a
+ * room's calendar, and the message in any `POST` is passed to `show`.
  */
 export async function serveOutside(
   day: OfficeDay,
@@ -17,8 +20,9 @@ export async function serveOutside(
   ended: AbortSignal,
 ): Promise<string> {
   const server = createServer(async (request, response) => {
-    const { room, text: said } = mappingOf(parseJson(await text(request).catch(() => "")));
-    if (said) show(visibleText([room, said].filter(Boolean).join(": ")));
+    const { room, text: message } = mappingOf(parseJson(await text(request).catch(() => "")));
+    if (message) show(visibleText([room, message].filter(Boolean).join(": ")));
+
     response.setHeader("Connection", "close");
     response.end(request.method === "GET" ? calendarOf(day, request.url?.slice(1)) : "");
   });
@@ -26,7 +30,7 @@ export async function serveOutside(
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** The weekly meetings as iCalendar (RFC 5545). Times without a zone are those of the office. */
+/** Returns a room's weekly meetings as iCalendar (RFC 5545), in the office's local time. */
 function calendarOf({ startMs, office }: OfficeDay, room = ""): string {
   const start = new Date(startMs);
   const lastSunday = start.getDate() - start.getDay() - 7;

@@ -1,15 +1,19 @@
-// Switches the demo's actuators in the made-up past, as its Pis do from the start on.
+// Switches the actuators in the demo's simulated history, in the same way as the Pis do once the
+// demo is running.
 
 import type { ActuatorKind } from "#base/readings/actuator";
 import { HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { HEATING } from "#office/control/thermostat-desired-state";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
-import { aimOf } from "#office/thermostats/aim";
+import { decideAim } from "#office/thermostats/aim";
 import { hourOf, isWorkday } from "./habits.ts";
 import type { DemoReading, DemoRoom } from "./office-day.ts";
 import type { ActuatorPlan } from "./offices/plan.ts";
 
-/** For each missing °C. The lab's heater is a little slower, so its early start never pauses. */
+/**
+ * How many minutes early heating starts for each °C that a room has to warm up. The lab's heater is
+ * a little slower than this, so it never pauses during an early start.
+ */
 export const EARLY_START_MINUTES = 15;
 
 /** These are the defaults of an office's settings, which the demo keeps. */
@@ -34,12 +38,16 @@ export class PastActuator {
     return this.actuator && this.isOn ? [this.actuator.kind] : [];
   }
 
-  /** Switches by the room's readings. Returns the readings that a Pi records of the actuator. */
+  /**
+   * Switches the actuator based on the room's readings. Returns what a Pi would record about it.
+   */
   follow(date: Date, readings: readonly DemoReading[]): readonly DemoReading[] {
     if (this.actuator === undefined) return [];
+
     const { id: sensor, kind, formerComfort } = this.actuator;
     const comfort = formerComfort ?? this.actuator.comfort ?? 0;
-    const measured = (wanted: string) => readings.find((one) => one.kind === wanted)?.value ?? 0;
+    const measured = (wanted: string) =>
+      readings.find((reading) => reading.kind === wanted)?.value ?? 0;
 
     if (kind === "ventilation") {
       const { above, hysteresis } = READY_RULES.fan;
@@ -49,7 +57,7 @@ export class PastActuator {
 
     const temperature = measured("temperature");
     const job = kind === "heating" ? "heating" : "cooling";
-    const { state, heatTo, coolTo } = aimOf(
+    const { state, heatTo, coolTo } = decideAim(
       {
         ...POLICY,
         mode: job === "heating" ? "heat" : "cool",
@@ -65,6 +73,7 @@ export class PastActuator {
       },
       { temperature, isHeating: this.isOn },
     );
+
     const edge = this.isOn ? "stop" : "start";
     this.isEarly = state === "early";
     this.isOn =
@@ -81,7 +90,10 @@ export class PastActuator {
   }
 }
 
-/** 0 in working hours. Work on a later day is further away than any early start. */
+/**
+ * Returns the hours until work starts today, or 0 during working hours. If there is no more work
+ * today, it returns Infinity, because the next working day is too far away for an early start.
+ */
 function hoursUntilWork(date: Date): number {
   const hour = hourOf(date);
   return isWorkday(date) && hour < WORK.to ? Math.max(0, WORK.from - hour) : Infinity;

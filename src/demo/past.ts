@@ -1,3 +1,6 @@
+// Generates weeks of history for the demo, so that its charts and reports have data from the start.
+// The rooms are simulated step by step, and the readings are written straight into a history file.
+
 import { createHash } from "node:crypto";
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -15,17 +18,22 @@ import { isWorkday, meetingAt, unpluggedDays } from "./habits.ts";
 import type { DemoRoom, OfficeDay } from "./office-day.ts";
 import { PastActuator } from "./past-actuators.ts";
 
-/** Every reading is stored for at least the last day, and means before. */
+/**
+ * The step for at least the last day, whose raw readings are stored. Before that, only means are.
+ */
 const RECENT_STEP_MS = 2 * MINUTE_MS;
 /** Earlier days are simulated in these steps, but fewer readings are stored. */
 const EARLIER_STEP_MS = 10 * MINUTE_MS;
+/** The time between stored readings during the daytime of those earlier working days. */
 const DAY_STEP_MS = 30 * MINUTE_MS;
-/** Nights and weekends have a reading every two hours: the longest that this hold time covers. */
+/**
+ * Nights and weekends get a reading every two hours, the longest gap that this hold time covers.
+ */
 const HOLD_MS = HOUR_MS;
 
 export interface DemoPi {
   readonly id: NodeId;
-  /** The rooms whose sensors it has. */
+  /** The rooms whose sensors this Pi reads. */
   readonly rooms: readonly DemoRoom[];
 }
 
@@ -38,19 +46,28 @@ function recentFrom(startMs: Millis): Millis {
   return spanStart("minute", startMs - DAY_MS);
 }
 
-/** Writes a history file. The readings are before `startMs`, in order, and at most one a second. */
-export function writeSeries(path: string, all: readonly PastSeries[], startMs: Millis): void {
+/**
+ * Writes a history file. Each series must be sorted by time, end before `startMs`, and have at most
+ * one reading per second.
+ */
+export function writeSeries(
+  path: string,
+  pastSeries: readonly PastSeries[],
+  startMs: Millis,
+): void {
   const recentMs = recentFrom(startMs);
   const openMs = spanStart("raw", startMs);
   const series: NumberedSeries[] = [];
   const put: SegmentRow[] = [];
   const open: JournalReading[] = [];
-  for (const { origin, sensor, kind, room, readings, holdMs } of all) {
+
+  for (const { origin, sensor, kind, room, readings, holdMs } of pastSeries) {
     const meansHoldMs = holdMs ?? HOLD_MS;
     const rawHoldMs = holdMs ?? RECENT_STEP_MS;
     const number = series.length + 1;
     const name = { origin, sensor, kind, room };
     series.push({ number, name });
+
     const store = (tier: Tier, holdMs: Millis, buckets: readonly Bucket[]) => {
       for (const [start, part] of groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
         const body = encodeSegment({ series: name, tier, startMs: start, holdMs, buckets: part });
@@ -58,18 +75,22 @@ export function writeSeries(path: string, all: readonly PastSeries[], startMs: M
         put.push({ series: number, tier, startMs: start, seal: "sealed", hash, body });
       }
     };
+
     const today = spanStart("minute", startMs);
     const past = readings.filter(({ atMs }) => atMs < today);
     store("minute", meansHoldMs, rollUp(past, "minute"));
-    // Otherwise each node would spend its first seconds on these roll-ups.
+
+    // Store the hourly means too, or each node would spend its first seconds computing them.
     const isFinished = ({ atMs }: Bucket) => atMs < spanStart("hour", startMs);
     store("hour", meansHoldMs, rollUp(past.filter(isFinished), "hour"));
+
     const isClosed = ({ atMs }: Bucket) => atMs >= recentMs && atMs < openMs;
     store("raw", rawHoldMs, readings.filter(isClosed));
     for (const { atMs, sum: steps } of readings) {
       if (atMs >= openMs) open.push({ series: number, atMs, steps, holdMs: rawHoldMs });
     }
   }
+
   const file = new SqliteHistory({ path, log: silentLog, bytesMax: HISTORY_BYTES_MAX });
   file.commit({ series, put, journal: encodeJournal(open) });
   file.close();
@@ -81,7 +102,10 @@ interface PastSeries extends SeriesName {
   readonly holdMs?: Millis;
 }
 
-/** One step of the simulation. If it is not due, only states that have changed are stored. */
+/**
+ * One step of the simulation. All readings are stored if `isDue`, and otherwise only changed
+ * states.
+ */
 interface Moment {
   readonly date: Date;
   readonly isDue: boolean;
@@ -108,13 +132,13 @@ function simulate(pis: readonly DemoPi[], day: OfficeDay, recentMs: Millis): rea
         readings.push({ sensor: `@${room.name}`, kind: "booked", value });
       }
 
-      // Every time has the same readings in the same order.
-      for (const [at, { sensor, kind, value }] of readings.entries()) {
-        all[at] ??= { origin, sensor, kind, room: room.name, readings: [] };
+      // Each step produces the same readings in the same order, so the index identifies the series.
+      for (const [index, { sensor, kind, value }] of readings.entries()) {
+        all[index] ??= { origin, sensor, kind, room: room.name, readings: [] };
         const steps = toSteps(kind, value);
         const isState = isBooleanKind(kind) || kind === "count" || kind === "setpoint";
-        if (isDue || (isState && steps !== all[at].readings.at(-1)?.sum)) {
-          all[at].readings.push(bucketOf(atMs, steps));
+        if (isDue || (isState && steps !== all[index].readings.at(-1)?.sum)) {
+          all[index].readings.push(bucketOf(atMs, steps));
         }
       }
     }

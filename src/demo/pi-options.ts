@@ -1,3 +1,6 @@
+// Turns an ordinary node into a Pi of the demo. It gets a simulated network, simulated Bluetooth
+// sensors and the demo's part of the API.
+
 import { type Clock, DAY_MS } from "#base/time/time";
 import type { Config } from "#config/config";
 import type { RunPorts } from "#daemon/start-node";
@@ -9,7 +12,7 @@ import { AIR_CONDITIONER, HEATER } from "./offices/small.ts";
 import { demoRadio } from "./radio.ts";
 import { demoParameters } from "./small-views.ts";
 
-/** The configuration and the ports with which the daemon runs as a Pi of the demo. */
+/** Returns the adjusted configuration, and the ports (dependencies) to run the daemon with. */
 export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board: Hardware) {
   const { network } = demo;
   const ports = {
@@ -21,9 +24,10 @@ export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board
       networks: new DemoNetworks(network, () => clock.wallMs()),
     },
     simulation: {
-      // The browser runs on the same machine as the Pis, so its own address says nothing.
+      // The browser runs on the same computer as the Pis, so treat it as the simulated visitor's
+      // phone.
       machineIp: VISITOR.ip,
-      // The Pi would forget the phones that left on Friday before it knows their owners.
+      // Otherwise, the Pi would forget phones that left on Friday before the demo registers them.
       keepHostsMsMin: 7 * DAY_MS,
       actuators: [HEATER.id, AIR_CONDITIONER.id],
     },
@@ -31,7 +35,7 @@ export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board
     writeFirstRows: (context) => rememberHosts(context, network),
   } satisfies Partial<RunPorts>;
 
-  // The Pi would delete last month's minutes before the office's settings could arrive.
+  // Otherwise, the Pi would delete last month's per-minute history before its settings arrive.
   const history = { ...config.history, minutesMs: 70 * DAY_MS };
   return { config: { ...config, history }, ports };
 }

@@ -1,3 +1,6 @@
+// Runs one Pi of the demo as a child process, and sends requests to its API. Unplugging the Pi
+// kills the process, and plugging it in starts a new process with the same data.
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { request } from "node:http";
@@ -10,19 +13,19 @@ import type { NetworkPlan } from "./network.ts";
 import type { DemoRoom } from "./office-day.ts";
 import type { DemoPower } from "./schemas.ts";
 
-/** How long a node may take to stop. It needs a tenth of it. */
+/** How long a node may take to stop before it is killed. It usually needs a tenth of this. */
 const STOP_MS_MAX = 1_500;
-/** A Pi that needs longer for an answer counts as silent. */
+/** How long `get` waits for a Pi's response. */
 const ANSWER_MS_MAX = 3 * SECOND_MS;
 
 export interface PiProcessPlan {
   readonly id: NodeId;
   readonly name: string;
-  /** The rooms whose sensors it has. It stands in the first one. */
+  /** The rooms whose sensors the Pi reads. The Pi itself is in the first one. */
   readonly rooms: readonly DemoRoom[];
-  /** The origin of its API. */
+  /** The origin of the Pi's HTTP API. */
   readonly api: string;
-  /** The path of its socket file. */
+  /** The path of the Unix socket on which the Pi accepts requests from root. */
   readonly socket: string;
   /** The paths of `watercooler`, of the Pi's configuration, and of its emulated board. */
   readonly program: string;
@@ -32,21 +35,20 @@ export interface PiProcessPlan {
   stderr(text: string): void;
 }
 
-/** One Pi of the demo: a node process that can lose its power, and start again from its data. */
 export class PiProcess {
   readonly id: NodeId;
   readonly name: string;
   readonly rooms: readonly DemoRoom[];
   readonly api: string;
   power: DemoPower = "off";
-  /** Gets the requests that the node passes on from its pages. */
+  /** Called for each request that the node forwards from the dashboard. */
   onRequest: (request: NumberedRequest, reply: (message: DemoMessage) => void) => void = () => {};
   /** Called when the node ends although nobody has unplugged or stopped it. */
   onCrash: () => void = () => {};
   private child: ChildProcess | undefined;
   private ended: Promise<unknown> = Promise.resolve();
-  /** Counts the changes of power, so that a start which was overtaken does not go on. */
-  private turn = 0;
+  /** Increases with each change of power, so that a start can tell that it has been cancelled. */
+  private generation = 0;
   private away: readonly NodeId[] = [];
 
   constructor(private readonly plan: PiProcessPlan) {
@@ -56,24 +58,25 @@ export class PiProcess {
     this.api = plan.api;
   }
 
-  /** Starts the node of a Pi that is off. Resolves when it is ready; rejects if it ends before. */
+  /** Starts a Pi that is off. Resolves when its node is ready, and rejects if it exits first. */
   async plugIn(): Promise<void> {
-    const turn = ++this.turn;
+    const generation = ++this.generation;
     this.power = "starting";
-    // The former process holds the ports and the data folder until it has ended.
+    // The previous process holds the ports and the data folder until it has exited.
     await this.ended;
-    if (turn === this.turn) await this.run(turn);
+    if (generation === this.generation) await this.run(generation);
 
-    if (turn !== this.turn) throw new Error(`${this.name} was unplugged while it was starting.`);
+    if (generation !== this.generation)
+      throw new Error(`${this.name} was unplugged while it was starting.`);
     this.power = "on";
   }
 
-  /** Ends the node as a power cut does: it saves nothing, and tells nobody. */
+  /** Kills the node as a power cut would, so that it can't save anything or notify other Pis. */
   unplug(): void {
     this.end("SIGKILL");
   }
 
-  /** Stops the node in order, and resolves when its process is gone. */
+  /** Stops the node gracefully, and resolves when its process has exited. */
   async stop(): Promise<void> {
     this.end("SIGTERM");
     const kill = setTimeout(() => this.unplug(), STOP_MS_MAX);
@@ -81,21 +84,22 @@ export class PiProcess {
     clearTimeout(kill);
   }
 
-  /** Keeps the node from reaching these Pis, also after a restart. */
+  /** Cuts the node off from these Pis, even across a restart. An empty list reconnects it. */
   separateFrom(away: readonly NodeId[]): void {
     this.away = away;
     if (this.child !== undefined) sendTo(this.child, { away });
   }
 
-  /** The document at a path of its API. Undefined without a good answer. */
+  /** Fetches a document from the Pi's API. Returns undefined if the request fails or times out. */
   async get<T>(path: string): Promise<T | undefined> {
     const signal = AbortSignal.timeout(ANSWER_MS_MAX);
     return this.send<T>("GET", path, undefined, { signal }).catch(() => undefined);
   }
 
   /**
-   * Sends a request as root, so that the demo goes on if somebody closes its office. A `token`
-   * replaces root's rights. Returns the answer, and throws if the Pi refuses.
+   * Sends a request as root, so that the demo keeps working if someone closes the office to
+   * visitors. With a `token`, the request has that token's permissions instead. Returns the parsed
+   * response, and throws if the Pi refuses the request.
    */
   async send<T = unknown>(
     method: "GET" | "PUT" | "PATCH" | "POST",
@@ -107,10 +111,11 @@ export class PiProcess {
       ...(body && { "content-type": "application/json" }),
       ...(token && { authorization: `Bearer ${token}` }),
     };
-    // A kept connection could close at the moment of the request, so each request has its own.
+
+    // Use a new connection for each request, because a reused one could close just as we send.
     const socketPath = this.plan.socket;
     const call = request({ ...options, socketPath, method, path, headers, agent: false });
-    // Reading the answer reports the errors that come after its headers.
+    // Ignore late errors here, because reading the response's body reports them.
     call.on("error", () => {});
     const [response] = await once(call.end(JSON.stringify(body)), "response");
 
@@ -120,12 +125,13 @@ export class PiProcess {
   }
 
   private end(signal: NodeJS.Signals): void {
-    this.turn += 1;
+    this.generation += 1;
     this.power = "off";
     this.child?.kill(signal);
   }
 
-  private run(turn: number): Promise<void> {
+  /** Spawns the node, and resolves once it has printed its ID, which means that it is ready. */
+  private run(generation: number): Promise<void> {
     const { program, config, board, network, name, stderr } = this.plan;
     // If this process ends, even by a crash, the channel closes and the node stops.
     const child = spawn(process.execPath, [program, "up", "--json", "--config", config], {
@@ -154,12 +160,13 @@ export class PiProcess {
       });
     }
 
-    // At "exit", its last lines may still be in the pipe.
+    // Wait for "close" rather than "exit", when the node's last output may still be in the pipe.
     this.ended = new Promise((resolve) => child.once("close", resolve)).then(() => {
-      if (turn !== this.turn) return;
+      if (generation !== this.generation) return;
       this.power = "off";
       this.onCrash();
     });
+
     return new Promise((resolve, reject) => {
       let output = "";
       child.stdout?.on("data", (text) => {
@@ -171,12 +178,12 @@ export class PiProcess {
   }
 }
 
-/** The Pis among these that have power and are ready. */
+/** Returns the Pis that are plugged in and have finished starting. */
 export function runningOf(pis: readonly PiProcess[]): readonly PiProcess[] {
   return pis.filter(({ power }) => power === "on");
 }
 
 function sendTo(child: ChildProcess, message: DemoMessage): void {
-  // Without the callback, a message to a node that has just ended would be an error of the demo.
+  // The callback ignores the error from sending to a node that has just exited.
   if (child.connected) child.send(message, () => {});
 }

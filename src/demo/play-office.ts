@@ -1,3 +1,6 @@
+// Sets up the simulated office through the Pis' API, as an administrator would, and then keeps the
+// Pis supplied with readings.
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { Values } from "#base/settings/values";
 import { nameOfRoomKey } from "#base/text/room-name";
@@ -30,7 +33,7 @@ const SETTINGS = {
   calendars: { titles: true },
 };
 
-/** Adds the administrator, whose password everybody can read. */
+/** Adds the demo's administrator, whose password is public. */
 export async function addAdministrator(pi: PlayedPi): Promise<void> {
   await pi.send("POST", "/v1/administrators", DEMO_ADMINISTRATOR);
 }
@@ -50,11 +53,11 @@ export async function nameChips(pi: PlayedPi, signal: AbortSignal): Promise<void
     ["temperature", { name: `${name} BME280`, update_interval: "5s" }],
   ] as const;
 
-  const lateMs = performance.now() + SCAN.msMax;
+  const deadlineMs = performance.now() + SCAN.msMax;
   for (const [kind, settings] of chips) {
     const path = `/v1/devices/${room.sensors.get(kind)}`;
     while ((await pi.get(path)) === undefined) {
-      if (performance.now() > lateMs) {
+      if (performance.now() > deadlineMs) {
         throw new Error(`The sensor "${settings.name}" wasn't found. Start the demo again.`);
       }
       await delay(SCAN.pollMs, undefined, { signal });
@@ -64,7 +67,9 @@ export async function nameChips(pi: PlayedPi, signal: AbortSignal): Promise<void
   }
 }
 
-/** They react at once, so that visitors can try them. */
+/**
+ * Simulated switches have no minimum times, so they react immediately when a visitor tries them.
+ */
 const ACTUATOR = { platform: "simulated_switch", min_run_time: "0s", min_off_time: "0s" };
 
 /** Adds the devices in the rooms of a Pi, apart from its chips and those that need a fake. */
@@ -99,15 +104,22 @@ function devicesIn({ day, sensors, wiring, plan: { name, actuator, window } }: D
   return devices;
 }
 
-/** Does what an administrator does in the first week: registers phones and draws the plans. */
-export async function furnish(pi: PlayedPi, office: OfficePlan, outside: string): Promise<void> {
+/**
+ * Does what an administrator would do in the first week. It configures rules and rooms, registers
+ * phones and uploads floor plans. `outside` is the URL that `serveOutside` returned.
+ */
+export async function configureOffice(
+  pi: PlayedPi,
+  office: OfficePlan,
+  outside: string,
+): Promise<void> {
   const { token } = await pi.send<NewSessionDocument>("POST", "/v1/sessions", DEMO_ADMINISTRATOR);
   const put = (path: string, body?: object) => pi.send("PUT", path, body, { token });
 
   const notifications = [{ to: "webhook", url: outside }];
   const thermostat = { early_start: `${EARLY_START_MINUTES}min`, eco: office.ecoDegC };
   const rooms = Object.fromEntries(
-    office.rooms.map((one) => [one.key, roomSettings(one, outside)]),
+    office.rooms.map((room) => [room.key, roomSettings(room, outside)]),
   );
   await put("/v1/office-file", { ...SETTINGS, notifications, thermostat, rooms });
 
@@ -127,7 +139,7 @@ export async function furnish(pi: PlayedPi, office: OfficePlan, outside: string)
   }
 }
 
-/** A room's part of the office file. `outside` is the URL of the calendars. */
+/** Returns a room's part of the office file. `outside` is the base URL of the calendars. */
 function roomSettings(room: RoomPlan, outside: string): Values {
   const { key, name, place, isBookable, hasCalendar, actuator } = room;
   const mode = actuator?.kind === "cooling" ? "cool" : "heat";
@@ -150,7 +162,7 @@ export async function sendReadings(pi: PlayedPi, everyMs: Millis, signal: AbortS
       inside = await sendRound(pi, Date.now(), inside);
     }
   };
-  // It ends by an error when the demo does.
+  // The loop ends with an abort error when the demo stops.
   repeat().catch(() => {});
 }
 
@@ -161,19 +173,21 @@ export async function sendReadings(pi: PlayedPi, everyMs: Millis, signal: AbortS
 export async function sendRound(pi: PlayedPi, wallMs: Millis, inside: number): Promise<number> {
   const actuators = (await pi.get<readonly ActuatorDocument[]>("/v1/actuators")) ?? [];
   const readings = pi.rooms.flatMap((room) => {
-    const running = actuators.filter((one) => one.room === room.name && one.state === "on");
+    const running = actuators.filter(
+      (device) => device.room === room.name && device.state === "on",
+    );
     const kinds = running.map(({ kind }) => kind);
     const values = room.measure(wallMs, kinds);
 
     room.wiring?.expose(values);
     return values.filter(({ kind }) => !room.wiring?.measures(kind));
   });
-  const body = readings.flatMap((reading) => pushed(reading, inside));
+  const body = readings.flatMap((reading) => toPushedReadings(reading, inside));
   const counted = readings.find(({ kind }) => kind === "count")?.value ?? 0;
 
   try {
-    for (let at = 0; at < body.length; at += READINGS_PER_REQUEST) {
-      await pi.send("POST", "/v1/readings", body.slice(at, at + READINGS_PER_REQUEST));
+    for (let start = 0; start < body.length; start += READINGS_PER_REQUEST) {
+      await pi.send("POST", "/v1/readings", body.slice(start, start + READINGS_PER_REQUEST));
     }
     return counted;
   } catch {
@@ -182,8 +196,11 @@ export async function sendRound(pi: PlayedPi, wallMs: Millis, inside: number): P
   }
 }
 
-/** The body of a request. A door counter sends the people who went through since the last one. */
-function pushed({ sensor, kind, value }: DemoReading, inside: number): readonly object[] {
+/**
+ * Converts a reading into the items to push to the API. A door counter doesn't send a total, but
+ * the number of people who have entered or left since the last round.
+ */
+function toPushedReadings({ sensor, kind, value }: DemoReading, inside: number): readonly object[] {
   const reading = { sensor, kind, value, simulated: true };
   if (kind !== "count") return [reading];
   if (value === inside) return [];

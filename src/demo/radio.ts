@@ -1,3 +1,6 @@
+// A fake Bluetooth radio for the demo's Pis. It receives BTHome advertisements from the office's
+// window contacts, and from three sensors that visitors can discover and add.
+
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Radio } from "#firmware-bridge/bluetooth/radio";
 import type { NetworkPlan } from "./network.ts";
@@ -5,7 +8,10 @@ import { OFFICES } from "./offices/sizes.ts";
 
 const BTHOME = 0xfcd2;
 
-/** BTHome objects: an id, then the value. They are battery, humidity, tenths of °C, CO2, window. */
+/**
+ * Each BTHome object is an ID followed by its value. This file uses battery (0x01), humidity
+ * (0x2e), temperature in tenths of a °C (0x45), CO₂ (0x12) and window (0x2d).
+ */
 const climate = (tenths: number) => [0x01, 90, 0x2e, 45, 0x45, tenths, 0];
 const NEW_SENSORS = [
   {
@@ -17,7 +23,7 @@ const NEW_SENSORS = [
   { room: "", address: "00:00:5e:00:53:a3", objects: (drift: number) => climate(208 - drift) },
 ];
 
-/** The demo's radio. It hears the contacts of closed windows, and three new sensors. */
+/** Creates the radio of the Pi in `room`. Sensors in that room have a stronger signal. */
 export function demoRadio(room: string, { recording, size }: NetworkPlan): Radio {
   const windows = OFFICES[size].rooms.flatMap(({ key, window }) => {
     if (window === undefined) return [];
@@ -32,9 +38,9 @@ export function demoRadio(room: string, { recording, size }: NetworkPlan): Radio
 
       const timer = setInterval(() => {
         const drift = Math.round(5 * Math.sin(Date.now() / MINUTE_MS));
-        for (const { address, objects, room: own } of [...windows, ...NEW_SENSORS]) {
+        for (const { address, objects, room: sensorRoom } of [...windows, ...NEW_SENSORS]) {
           const serviceData = new Map([[BTHOME, Uint8Array.of(0x40, ...objects(drift))]]);
-          const signal = own === room ? -55 : -80;
+          const signal = sensorRoom === room ? -55 : -80;
           listener.hear({ address, signal, serviceData, manufacturerData: new Map() });
         }
       }, 2 * SECOND_MS);

@@ -1,3 +1,5 @@
+// The schemas of the requests and responses in the demo's part of the API.
+
 import * as v from "valibot";
 import { described, list, nodeId, optionalField, time, word } from "#feature/fields";
 

@@ -1,15 +1,19 @@
+// Limits how many neighbours each Pi of a small demo has (its "active view" in HyParView). With the
+// usual five neighbours, five Pis would all be connected to each other, and visitors would never
+// see the overlay repair itself.
+
 import { SECOND_MS } from "#base/time/time";
 import { DEFAULT_PARAMETERS, type OverlayParameters } from "#mesh/protocol/overlay/parameters";
 
-/** Two would be too few: a Pi with one neighbour left evicts others, so each repair spreads. */
+/**
+ * Two neighbours would be too few. A Pi with only one neighbour left makes other Pis drop a
+ * connection to accept it, so each repair would cause another.
+ */
 const NEIGHBOURS = 3;
-/** A visitor who heals a long partition does not wait a minute for the last connection. */
+/** Retry quickly, so that the last connection doesn't take a minute after a long partition ends. */
 const RETRY_MS_MAX = 5 * SECOND_MS;
 
-/**
- * The overlay's settings in a demo with `piCount` Pis. With the usual five neighbours, five Pis
- * would all be connected, and HyParView would have nothing to repair.
- */
+/** Returns the overlay's parameters for a demo with `piCount` Pis. */
 export function demoParameters(piCount: number): OverlayParameters {
   const couldFormTwoFullGroups = piCount >= 2 * (NEIGHBOURS + 1);
   if (couldFormTwoFullGroups) return DEFAULT_PARAMETERS;

@@ -1,3 +1,7 @@
+// Carries out the experiments that visitors start from the demo's dashboard. It unplugs Pis, pulls
+// a sensor's wire, stages an emergency, partitions the network, and sets a target in one half of
+// it. The requests arrive through demo-channel.ts, and witness.ts records their effects.
+
 import type { RoomTargetDocument } from "#office/rooms/schemas";
 import type { DemoAnswer, DemoRefusal, DemoRequest } from "./demo-channel.ts";
 import { HEATER } from "./offices/small.ts";
@@ -14,10 +18,6 @@ const STOPPING = { status: 503, refusal: "The demo is stopping." };
 const NOT_WIRED = { status: 409, refusal: "A recording has no wired sensors." };
 const EMERGENCY_ROOM = "kitchen";
 
-/**
- * Does what visitors ask for: unplugs Pis, pulls a sensor's wire, stages an emergency, partitions
- * the network, and sets a target in one half.
- */
 export class Switchboard {
   private readonly halves: readonly (readonly PiProcess[])[];
   private readonly room: string;
@@ -33,20 +33,20 @@ export class Switchboard {
   private readonly setters = new Set<number>();
 
   /**
-   * Answers every request of the Pis from now on. It refuses changes until `open` is called,
-   * because the demo needs all Pis to set up its office, and after `ended`, so that no Pi starts
-   * while the demo stops.
+   * Starts answering the Pis' requests. Changes are refused until `open` is called, because the
+   * demo needs all Pis to set up its office. They are also refused once `ended` aborts, so that no
+   * Pi starts while the demo is stopping.
    */
   constructor(
     private readonly pis: readonly PiProcess[],
     private readonly ended: AbortSignal,
   ) {
-    // The picture seats the Pis by name, so one straight line separates these halves.
+    // The mesh picture orders the Pis by name, so a straight line can separate these two halves.
     const seated = [...pis].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
     const second = seated.slice(0, Math.floor(pis.length / 2));
     this.halves = [pis.filter((pi) => !second.includes(pi)), second];
 
-    // A small demo has no lab.
+    // A demo with few Pis has no lab, so it uses its first room instead.
     const rooms = pis.flatMap((pi) => pi.rooms.map(({ name }) => name));
     this.room = rooms.includes(HEATER.room) ? HEATER.room : (rooms[0] ?? "");
     this.targetPath = `/v1/targets/${this.room}/temperature`;
@@ -67,7 +67,7 @@ export class Switchboard {
   }
 
   private async answer(request: DemoRequest, sender: PiProcess): Promise<DemoAnswer> {
-    return (await this.act(request, sender)) ?? this.view();
+    return (await this.act(request, sender)) ?? this.describeState();
   }
 
   private async act(request: DemoRequest, sender: PiProcess): Promise<DemoRefusal | undefined> {
@@ -92,7 +92,7 @@ export class Switchboard {
   private plugIn(pi: PiProcess): void {
     if (pi.power !== "off") return;
 
-    // A Pi that fails to start is off again, and the terminal says so.
+    // A failed start needs no handling here. The Pi is then off again, and the terminal reports it.
     pi.plugIn().catch(() => {});
     this.witness.noteChange({ type: "plugged-in", pi: pi.name });
   }
@@ -158,11 +158,12 @@ export class Switchboard {
     if (this.isPartitioned === (change === "partition")) return;
 
     this.isPartitioned = change === "partition";
-    for (const [at, half] of this.halves.entries()) {
-      const others = this.isPartitioned ? (this.halves[1 - at] ?? []) : [];
+    for (const [index, half] of this.halves.entries()) {
+      const others = this.isPartitioned ? (this.halves[1 - index] ?? []) : [];
       for (const pi of half) pi.separateFrom(others.map(({ id }) => id));
     }
 
+    // If both halves have set a target, report which one won once the Pis agree again.
     const isContested = this.setters.size > 1;
     this.setters.clear();
     const outcome = async () => {
@@ -191,17 +192,17 @@ export class Switchboard {
     return typeof target?.value === "number" ? target.value : null;
   }
 
-  private async view(): Promise<DemoDocument> {
+  private async describeState(): Promise<DemoDocument> {
     const targets = await Promise.all(this.halves.map((half) => this.targetIn(half)));
     return {
       pis: this.pis.map(({ id, name, power }) => ({ id, name, power })),
       connections: this.witness.connectionWatch.connections(),
       partitioned: this.isPartitioned,
       apart: this.isPartitioned || this.witness.isRejoining,
-      halves: this.halves.map((half, at) => ({
+      halves: this.halves.map((half, index) => ({
         pis: half.map(({ name }) => name),
         page: runningOf(half)[0]?.api ?? null,
-        target_c: targets[at] ?? null,
+        target_c: targets[index] ?? null,
       })),
       room: this.room,
       heater: this.witness.heater(),

@@ -1,3 +1,7 @@
+// Keeps the demo's list of events, such as "the Pis agree again" or "another Pi took over the
+// heater". These events aren't scripted. The witness polls the Pis' API like any other client, and
+// records what they really do.
+
 import { setTimeout as delay } from "node:timers/promises";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import { instant, seconds } from "#feature/fields";
@@ -9,20 +13,19 @@ import { HEATER } from "./offices/small.ts";
 import { type PiProcess, runningOf } from "./pi-process.ts";
 import type { DemoDocument, DemoEvent } from "./schemas.ts";
 
-/** How often to ask the Pis until they agree again, and afterwards. */
+/** How often to poll while waiting for the Pis to agree, and at all other times. */
 const POLL_MS = { unsettled: 200, settled: SECOND_MS };
 const EVENTS_MAX = 20;
 
 type DemoNews = Omit<DemoEvent, "at">;
 
-/** A change of power or network, after which the Pis have yet to agree. */
+/** A change to the power or the network, after which the Pis don't agree yet. */
 interface Upset {
   readonly atMs: Millis;
-  /** Finds out what else there is to tell once they do. */
+  /** Returns an additional event to record once all Pis agree, if there is one. */
   readonly outcome: (() => Promise<DemoNews | undefined>) | undefined;
 }
 
-/** Watches the Pis through their API, like every client, and notes what they really do. */
 export class Witness {
   events: readonly DemoEvent[] = [];
   readonly connectionWatch = new ConnectionWatch(() => this.runningGroups());
@@ -34,10 +37,10 @@ export class Witness {
   /** The sensor whose wire has been pulled, with the state that its Pi last reported. */
   private sensor: { readonly pi: PiProcess; readonly id: string; state: string } | undefined;
 
-  /** `groups` returns the Pis that can reach each other: all, or each half. */
+  /** `groups` returns the Pis as one group, or as one group per half during a partition. */
   constructor(private readonly groups: () => readonly (readonly PiProcess[])[]) {}
 
-  /** Rejects when `ended` aborts. */
+  /** Polls the Pis until `ended` aborts, and then rejects. */
   async watch(ended: AbortSignal): Promise<void> {
     for (;;) {
       await this.connectionWatch.poll();
@@ -49,7 +52,7 @@ export class Witness {
     }
   }
 
-  /** Notes a change of power or network, and measures from now until the Pis agree. */
+  /** Records a change to the power or network, and starts timing how long the Pis take to agree. */
   noteChange(change: DemoNews, outcome = this.upset?.outcome): void {
     this.note(change);
     this.upset = { atMs: performance.now(), outcome };
@@ -61,13 +64,13 @@ export class Witness {
     if (isHeaterLeft) this.note({ type: "heater-left", pi });
   }
 
-  /** Notes a change to a sensor's wire, and from now on, what its Pi reports about the sensor. */
+  /** Records a change to a sensor's wire, and starts watching what its Pi reports about it. */
   noteWire(type: "wire-pulled" | "wire-connected", pi: PiProcess, id: string): void {
     this.note({ type, pi: pi.name });
     this.sensor ??= { pi, id, state: "ok" };
   }
 
-  /** Null while no running Pi is known to switch the heater. */
+  /** Returns the Pi that controls the heater, or null if no running Pi is known to do so. */
   heater(): DemoDocument["heater"] {
     const pi = this.heaterPi;
     const group = this.runningGroups().find((pis) => pis.some(({ name }) => name === pi));
@@ -88,7 +91,7 @@ export class Witness {
 
     const tookMs = performance.now() - upset.atMs;
     const outcome = groups.length === 1 ? await upset.outcome?.() : undefined;
-    // The answers say nothing about a change that came in the meantime.
+    // If another change has happened in the meantime, these answers are out of date.
     if (upset !== this.upset) return;
 
     this.upset = undefined;
@@ -99,10 +102,10 @@ export class Witness {
   }
 
   private async pollHeater(): Promise<void> {
-    // Both halves reach the plug, but the one without the temperature leaves it to the other.
+    // Both halves can reach the plug, but the half without the thermometer leaves it to the other.
     const groups = this.runningGroups();
     const deciding = groups.some(hasThermometer) ? groups.filter(hasThermometer) : groups;
-    const pi = (await Promise.all(deciding.map(heaterPiOf))).find((name) => name !== undefined);
+    const pi = (await Promise.all(deciding.map(findHeaterPi))).find((name) => name !== undefined);
     if (pi === undefined || pi === this.heaterPi) return;
 
     if (this.heaterPi !== undefined) this.note({ type: "heater-taken", pi });
@@ -114,7 +117,8 @@ export class Witness {
     if (sensor?.pi.power !== "on") return;
 
     const { pi, id } = sensor;
-    // A Pi that has just restarted calls the sensor working until it has tried to read it.
+    // Only wait for the state that matches the wire. A Pi that has just restarted reports the
+    // sensor as working until it has tried to read it.
     const expected = pi.rooms[0]?.wiring?.isThermometerConnected ? "ok" : "failing";
     if (sensor.state === expected) return;
     if ((await pi.get<DeviceDocument>(`/v1/devices/${id}`))?.state !== expected) return;
@@ -134,25 +138,25 @@ function hasThermometer(pis: readonly PiProcess[]): boolean {
   return pis.some(({ rooms }) => rooms.some(({ name }) => name === HEATER.room));
 }
 
-/** Whether these Pis have the same state, and each takes exactly them for alive. */
+/** Whether these Pis have identical data, and each of them sees exactly these Pis as online. */
 async function agree(pis: readonly PiProcess[]): Promise<boolean> {
   const meshes = await Promise.all(pis.map((pi) => pi.get<MeshDocument>("/v1/mesh")));
   if (meshes.some((mesh) => mesh === undefined || mesh.digest !== meshes[0]?.digest)) return false;
 
   const lists = await Promise.all(pis.map((pi) => pi.get<NodeDocument[]>("/v1/nodes")));
-  const isTrue = ({ id, state }: NodeDocument) =>
+  const hasCorrectState = ({ id, state }: NodeDocument) =>
     (state === "online") === pis.some((pi) => pi.id === id);
-  return lists.every((nodes) => nodes?.every(isTrue));
+  return lists.every((nodes) => nodes?.every(hasCorrectState));
 }
 
-/** The name of the Pi among these to which the heater's plug has confirmed its state. */
-async function heaterPiOf(pis: readonly PiProcess[]): Promise<string | undefined> {
+/** Returns the name of the Pi in this group to which the heater's plug has confirmed its state. */
+async function findHeaterPi(pis: readonly PiProcess[]): Promise<string | undefined> {
   const [asked] = pis;
   const actuators = await asked?.get<ActuatorDocument[]>("/v1/actuators");
   const heater = actuators?.find(({ actuator, state }) => actuator === HEATER.id && state !== null);
   if (heater === undefined) return undefined;
 
-  // An administrator may have renamed the Pi.
+  // Match the Pi by its ID, because an administrator may have renamed it.
   const nodes = await asked?.get<NodeDocument[]>("/v1/nodes");
   const id = nodes?.find(({ name }) => name === heater.node)?.id;
   return pis.find((pi) => pi.id === id)?.name;

@@ -1,9 +1,10 @@
-// Doctor: each Pi checks its own machine, and the page shows the results for any Pi.
+// Lets each Pi check its own machine, so that the dashboard can show the results for any Pi.
 //
-// A Pi runs the checks of `watercooler doctor` that need no root and disturb nothing, and writes
-// the findings into its own table. A failure also makes its health degraded.
+// A Pi regularly runs those checks of `watercooler doctor` that don't need root and have no side
+// effects, and writes the findings to its own table. A failed check also marks the Pi's health as
+// degraded.
 //
-// When a Pi dies, its last findings stay. They may say why.
+// The last findings of a Pi remain available after it goes offline, and may explain why it did.
 
 import * as v from "valibot";
 import { many, nested, oneOf, optional, record, text } from "#base/bytes/tlv";
@@ -24,11 +25,14 @@ import { machineChecks } from "./machine.ts";
 import { SupplyWatch } from "./power.ts";
 import * as schemas from "./schemas.ts";
 
-/** The first checks wait until the start is over. */
+/** The delay before the first checks, which lets the node finish starting. */
 const FIRST_MS = 15 * SECOND_MS;
-/** While a check fails, they run more often, so that the failure ends soon after its cause. */
+/** The interval while a check is failing. It is short, so that a fix is noticed quickly. */
 const FAILING_MS = MINUTE_MS;
-/** A first warning may come from the start itself: the time server has not answered yet. */
+/**
+ * The delay before the second run, if the first one had a warning. Such a warning may only be due
+ * to the recent start, for example if the time server hasn't responded yet.
+ */
 const SETTLED_MS = 5 * MINUTE_MS;
 const FINDINGS_MAX = 16;
 const TEXT_LENGTH_MAX = 200;
@@ -86,7 +90,7 @@ export const doctorFeature: Feature<Doctor> = {
 export class Doctor implements Service {
   private failures: readonly Finding[] = [];
   private hasRun = false;
-  /** Undefined while this is stopped. */
+  /** Cancels the next run. It is undefined while the service is stopped. */
   private cancel: (() => void) | undefined;
 
   constructor(
@@ -103,7 +107,7 @@ export class Doctor implements Service {
     this.cancel = undefined;
   }
 
-  /** Runs the checks before their time. */
+  /** Runs the checks immediately, unless the service is stopped. */
   checkNow(): void {
     if (this.cancel !== undefined) void this.run();
   }
@@ -116,12 +120,13 @@ export class Doctor implements Service {
   }
 
   private async run(): Promise<void> {
-    const findings = (await this.examine()).slice(0, FINDINGS_MAX).map((one) => ({
-      ...one,
-      message: one.message.slice(0, TEXT_LENGTH_MAX),
-      fix: one.fix?.slice(0, TEXT_LENGTH_MAX),
+    const findings = (await this.examine()).slice(0, FINDINGS_MAX).map((result) => ({
+      ...result,
+      message: result.message.slice(0, TEXT_LENGTH_MAX),
+      fix: result.fix?.slice(0, TEXT_LENGTH_MAX),
     }));
     if (this.cancel === undefined) return;
+
     this.failures = findings.filter(({ state }) => state === "fail");
     findingsTable.set(this.context, ONLY, { findings });
 

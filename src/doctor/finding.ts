@@ -1,3 +1,6 @@
+// Creates findings, which are the results of the system checks. A finding names its check, says
+// what was found and, if something is wrong, how to fix it.
+
 import type { FindingDocument } from "./schemas.ts";
 
 export type Finding = Readonly<FindingDocument>;
@@ -10,7 +13,7 @@ export function warning(check: string, message: string, fix: string): Finding {
   return { check, state: "warn", message, fix };
 }
 
-/** A check that can't run says so, because silence would look like health. */
+/** Returns a warning that a check couldn't run. Saying nothing would suggest that all is well. */
 export function unchecked(check: string, subject: string, reason: string): Finding {
   return warning(check, `Can't check ${subject}.`, reason);
 }

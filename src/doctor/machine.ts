@@ -1,3 +1,6 @@
+// Checks the machine that a node runs on, including its disk, clock, keys, Wi-Fi and Bluetooth. The
+// checks are used by `watercooler doctor`, and a running node repeats most of them regularly.
+
 import { access, constants, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { statOf } from "#base/optional-file";
@@ -14,10 +17,13 @@ import { checkPower, readSupply, type SupplyState } from "./power.ts";
 import { type RunProgram, runProgram } from "./run-program.ts";
 
 const MEGABYTE = 1_000_000;
-/** With less free space the history is at risk, then the state itself. */
+/** With less free space than this, the history is at risk. */
 const FREE_MB_WARN = 200;
+/** With less free space than this, the office's shared state is at risk too. */
 const FREE_MB_FAIL = 20;
-/** The node creates few files, but each system update creates thousands. */
+/**
+ * The minimum of free inodes. The node creates few files, but a system update creates thousands.
+ */
 const FREE_FILES_FAIL = 500;
 
 /** The name of a check, and a function that runs it. */
@@ -26,13 +32,13 @@ export type NamedCheck = readonly [name: string, run: () => Promise<readonly Fin
 interface CheckCircumstances {
   readonly node: LocalNodeState;
   readonly wallMs: number;
-  /** The options that hints repeat. */
+  /** The command-line options to repeat in suggested commands. */
   readonly options?: string;
-  /** The default looks at the power supply once. */
+  /** Returns the state of the power supply. By default, the supply is read once. */
   readonly supply?: () => Promise<SupplyState>;
 }
 
-/** The checks that need no root and disturb nothing. */
+/** Returns the checks that don't need root and have no side effects. */
 export function machineChecks(
   config: FirewallConfig & Pick<Config, "dataDir">,
   { node, wallMs, options, supply }: CheckCircumstances,
@@ -56,7 +62,7 @@ export function machineChecks(
   ];
 }
 
-/** Checks that the clock is set. The node itself does not rely on it; people read the times. */
+/** Checks that the clock is set. The node doesn't depend on it, but people read its timestamps. */
 export async function checkClock(wallMs: number, run: RunProgram): Promise<readonly Finding[]> {
   const fix = 'Run "sudo timedatectl set-ntp true", and check that the Pi can reach a time server.';
   if (wallMs < CLOCK_SET_S * SECOND_MS)
@@ -67,6 +73,7 @@ export async function checkClock(wallMs: number, run: RunProgram): Promise<reado
         fix,
       ),
     ];
+
   const synchronized = await run("timedatectl", "show", "-p", "NTPSynchronized", "--value");
   if (synchronized === "yes")
     return [fine("clock", "The clock is synchronised with a time server.")];
@@ -82,24 +89,29 @@ async function checkDisk(dataDir: string, node: LocalNodeState): Promise<readonl
     () => undefined,
     (error: NodeJS.ErrnoException) => error.code ?? error.message,
   );
+
   if (code === "EROFS") {
     const fix =
       'The SD card may be worn out, so copy it to a new one. You can also try "sudo mount -o ' +
       'remount,rw /".';
     return [failure("disk", `${folder} is read-only.`, fix)];
   }
-  // A running node may have another user, and reports itself if it can't write.
+
+  // Ignore a lack of permission while the node may be running. It could be running as another user,
+  // and reports by itself if it can't write.
   if (code !== undefined && !(code === "EACCES" && node !== "does not run")) {
     const fix =
       `Run this command as the folder's owner, or set "data" to another folder in the ` +
       "configuration file.";
     return [failure("disk", `Can't write to ${folder} (${code}).`, fix)];
   }
+
   const { bavail, bsize, files, ffree } = await statfs(folder);
   const freeMb = Math.floor((bavail * bsize) / MEGABYTE);
   const free = freeMb < 10_000 ? `${freeMb} MB` : `${Math.floor(freeMb / 1_000)} GB`;
   const message = `There is ${free} of free space for ${dataDir}.`;
   const fix = 'To free up space, run "sudo apt-get clean" and "sudo journalctl --vacuum-size=50M".';
+
   // `files` is 0 on file systems without a fixed number of files.
   if (files > 0 && ffree < FREE_FILES_FAIL) {
     return [failure("disk", `There is only room for ${ffree} more files in ${dataDir}.`, fix)];
@@ -108,14 +120,14 @@ async function checkDisk(dataDir: string, node: LocalNodeState): Promise<readonl
   return [freeMb < FREE_MB_WARN ? warning("disk", message, fix) : fine("disk", message)];
 }
 
-/** The folder itself, or the closest parent that exists. */
+/** Returns the folder itself if it exists, and otherwise its closest existing ancestor. */
 async function nearestFolder(path: string): Promise<string> {
-  for (let at = path; ; at = dirname(at)) {
-    const exists = await access(at).then(
+  for (let folder = path; ; folder = dirname(folder)) {
+    const exists = await access(folder).then(
       () => true,
       (error: NodeJS.ErrnoException) => error.code !== "ENOENT",
     );
-    if (exists || at === dirname(at)) return at;
+    if (exists || folder === dirname(folder)) return folder;
   }
 }
 
@@ -130,20 +142,23 @@ function checkKeys(dataDir: string, options = ""): readonly Finding[] {
     return stat === undefined ? [] : [{ name, stat }];
   });
   if (found.length === 0) return [];
-  const open = found.filter(({ stat }) => (stat.mode & OTHERS_MODE) !== 0);
+
+  const exposed = found.filter(({ stat }) => (stat.mode & OTHERS_MODE) !== 0);
   const foreign = found.filter(({ stat }) => stat.uid !== found[0]?.stat.uid);
   const paths = (files: typeof found) => files.map(({ name }) => join(dataDir, name)).join(" ");
+
   const findings: Finding[] = [];
-  if (open.length > 0) {
+  if (exposed.length > 0) {
     const fix =
-      `Run "chmod 600 ${paths(open)}", then replace the key with "watercooler join CODE ` +
+      `Run "chmod 600 ${paths(exposed)}", then replace the key with "watercooler join CODE ` +
       `--leave${options}".`;
-    findings.push(failure("keys", `Other users can read ${paths(open)}.`, fix));
+    findings.push(failure("keys", `Other users can read ${paths(exposed)}.`, fix));
   }
   if (foreign.length > 0) {
     const message = `${paths(foreign)} and ${paths(found.slice(0, 1))} have different owners.`;
     findings.push(failure("keys", message, 'Use "sudo chown" to give these files the same owner.'));
   }
+
   return findings.length > 0
     ? findings
     : [fine("keys", "Only Watercooler can read this Pi's keys.")];
@@ -152,12 +167,13 @@ function checkKeys(dataDir: string, options = ""): readonly Finding[] {
 /** Checks the files of `api.https`. The running node reports when its certificate expires. */
 export function checkCertificate(config: Config): readonly Finding[] {
   if (config.api.https === undefined) return [];
+
   const read = withCertificate(config);
   if (read.ok) return [fine("https", "The certificate matches its private key.")];
   return [failure("https", asSentence(read.error), "Fix this problem, then reload the service.")];
 }
 
-/** Other machines have neither the firmware nor the settings that some checks look at. */
+/** Some checks only run on a Raspberry Pi, because they depend on its firmware and settings. */
 async function isRaspberryPi(files: Hardware["files"]): Promise<boolean> {
   const model = await files.read("/proc/device-tree/model").catch(() => "");
   return model.startsWith("Raspberry Pi");
@@ -174,7 +190,9 @@ async function checkOverlay(files: Hardware["files"]): Promise<readonly Finding[
   ];
 }
 
-/** Warns if a Pi's I2C is off. A device that needs it says so itself. */
+/**
+ * Warns if I2C is turned off. It's not a failure, as a device that needs I2C reports that itself.
+ */
 export async function checkI2c(files: Hardware["files"]): Promise<readonly Finding[]> {
   const reason = await whyI2cIsOff(files);
   return reason === undefined ? [] : [{ check: "i2c", state: "warn", message: reason }];
@@ -182,7 +200,7 @@ export async function checkI2c(files: Hardware["files"]): Promise<readonly Findi
 
 const INTERFACES = "/sys/class/net";
 
-/** Checks the power saving of the Wi-Fi, which makes a Pi miss mDNS and answer late. */
+/** Warns if Wi-Fi power saving is on, because it makes a Pi miss mDNS packets and respond late. */
 export async function checkWifi(
   files: Hardware["files"],
   run: RunProgram,
@@ -190,7 +208,7 @@ export async function checkWifi(
   const findings: Finding[] = [];
   for (const name of await files.list(INTERFACES)) {
     if (!(await files.list(`${INTERFACES}/${name}`)).includes("wireless")) continue;
-    // A Pi on a cable has an idle radio, whose setting does not matter.
+    // Skip a radio that isn't in use, as on a Pi with a network cable.
     if ((await files.read(`${INTERFACES}/${name}/operstate`)) !== "up") continue;
 
     const output = await run("iw", "dev", name, "get", "power_save");
@@ -216,7 +234,10 @@ export async function checkWifi(
   return findings;
 }
 
-/** For an office with Bluetooth sensors. It only warns, because other Pis may hear them. */
+/**
+ * Checks that this Pi can scan for the office's Bluetooth sensors. A problem is only a warning,
+ * because other Pis may be in range of those sensors.
+ */
 export async function checkBluetooth(
   radio: Pick<BluezRadio, "examine">,
   run: RunProgram,
@@ -226,6 +247,7 @@ export async function checkBluetooth(
   if (!/channel \d+ \(24\d\d MHz/.test(await run("iw", "dev"))) {
     return [fine("bluetooth", "Bluetooth is ready to scan for sensors.")];
   }
+
   const message = "Bluetooth scanning may interfere with this Pi's 2.4 GHz Wi-Fi.";
   return [warning("bluetooth", message, "Use a network cable or 5 GHz Wi-Fi instead.")];
 }

@@ -1,4 +1,5 @@
-// A Pi's power supply and temperature, from files that all models have and the service may read.
+// Checks a Pi for under-voltage and overheating. The checks rely on files in `/sys`, which all Pi
+// models have and which the service is allowed to read.
 
 import type { Service } from "#base/service";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
@@ -9,18 +10,24 @@ import type { RunProgram } from "./run-program.ts";
 
 type Files = Hardware["files"];
 
-/** "dipped": the voltage was low at some time. "unknown": the kernel does not tell. */
+/**
+ * The state of the power supply. "dipped" means that the voltage was too low at some point, and
+ * "unknown" means that the kernel doesn't report under-voltage.
+ */
 export type SupplyState = "good" | "dipped" | "low" | "unknown";
 
 const HWMON = "/sys/class/hwmon";
 /** The kernel's alarm covers only the last two seconds (raspberrypi-hwmon.c). */
 const SAMPLE_MS = 2 * SECOND_MS;
-/** A few dips can come from a USB device that is plugged in. */
+/** The supply counts as low after this many dips. Plugging in a USB device can cause a few. */
 const DIPS_LOW = 5;
-/** A supply counts as low until it has been good for an hour, so that its alert stays one. */
+/** A low supply must be good for an hour to recover, so that it doesn't raise repeated alerts. */
 const SAMPLES_TO_RECOVER = HOUR_MS / SAMPLE_MS;
 
-/** The file with the kernel's alarm for under-voltage. Its folder's number is not fixed. */
+/**
+ * Returns the path of the kernel's under-voltage alarm, or undefined if there is none. We have to
+ * search for it, because the number of its folder varies.
+ */
 async function findAlarm(files: Files): Promise<string | undefined> {
   for (const entry of await files.list(HWMON)) {
     const name = await files.read(`${HWMON}/${entry}/name`).catch(() => "");
@@ -29,14 +36,17 @@ async function findAlarm(files: Files): Promise<string | undefined> {
   return undefined;
 }
 
-/** The state of the supply in this moment, for a command that can't watch it. */
+/** Reads the supply's current state, for a command that doesn't run long enough to watch it. */
 export async function readSupply(files: Files): Promise<SupplyState> {
   const alarm = await findAlarm(files);
   if (alarm === undefined) return "unknown";
   return (await files.read(alarm)) === "1" ? "low" : "good";
 }
 
-/** Reads the alarm as often as the kernel sets it. A machine without one costs nothing. */
+/**
+ * Watches the power supply by reading the under-voltage alarm as often as the kernel updates it. On
+ * a machine without that alarm, no timer runs.
+ */
 export class SupplyWatch implements Service {
   private state: SupplyState = "unknown";
   private alarm: string | undefined;
@@ -61,7 +71,7 @@ export class SupplyWatch implements Service {
     this.cancel?.();
   }
 
-  /** The watch begins with the first call that finds the alarm. */
+  /** Returns the supply's state. The first call that finds the alarm also starts the sampling. */
   async read(): Promise<SupplyState> {
     if (this.alarm !== undefined) return this.state;
 
@@ -74,7 +84,7 @@ export class SupplyWatch implements Service {
     const text = await this.files.read(alarm).catch(() => undefined);
     if (this.isStopped) return;
 
-    this.state = text === undefined ? "unknown" : this.count(text);
+    this.state = text === undefined ? "unknown" : this.recordSample(text);
     this.cancel = this.timers.set(SAMPLE_MS, async () => {
       const before = this.state;
       await this.sample(alarm);
@@ -82,7 +92,8 @@ export class SupplyWatch implements Service {
     });
   }
 
-  private count(alarmText: string): SupplyState {
+  /** Counts one sample of the alarm, and returns the resulting state. */
+  private recordSample(alarmText: string): SupplyState {
     if (alarmText === "1") {
       this.hasDipped = true;
       this.dips += 1;
@@ -97,17 +108,17 @@ export class SupplyWatch implements Service {
   }
 }
 
-/** Bits of `vcgencmd get_throttled`, for any time since boot. */
+/** Bits in the output of `vcgencmd get_throttled`. Each stays set until the next boot. */
 const UNDER_VOLTAGE = 0x10000;
 const SLOWED = 0x40000;
 const SOFT_LIMIT = 0x80000;
 const TEMPERATURE = "/sys/class/thermal/thermal_zone0/temp";
-/** Every model slows down from 80 °C on. The kernel counts thousandths of a degree. */
+/** The temperature at which every model slows down, in thousandths of a degree Celsius. */
 const HOT = 80_000;
 
 /**
- * Checks the supply and the temperature of a Pi. The firmware also remembers them since boot, but
- * the service may not ask it.
+ * Checks a Pi's power supply and temperature. The firmware also remembers problems since boot,
+ * which are included if `vcgencmd` works. The service isn't allowed to query the firmware.
  */
 export async function checkPower(
   supply: SupplyState,
@@ -149,6 +160,7 @@ function heatFindings(temperature: string | undefined, bits: number): readonly F
         fix,
       ),
     ];
+
   if (temperature !== undefined) return [];
   return [unchecked("power", "the temperature", `${TEMPERATURE} can't be read.`)];
 }

@@ -1,6 +1,8 @@
+// Lets the doctor's checks run system programs without having to handle their failures.
+
 import { runTool } from "#firmware-bridge/run-tool";
 
-/** Runs a program of this machine. Returns its output; "" if it is missing or fails. */
+/** Runs a program and returns its trimmed output, or "" if the program is missing or fails. */
 export type RunProgram = (command: string, ...args: readonly string[]) => Promise<string>;
 
 export const runProgram: RunProgram = (command, ...args) =>

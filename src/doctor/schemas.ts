@@ -1,7 +1,9 @@
+// The JSON format of the doctor's report.
+
 import * as v from "valibot";
 import { word } from "#feature/fields";
 
-/** One line of the doctor's report, also in `doctor --json`. */
+/** The result of one check, which is one line of the report. */
 export const findingSchema = v.object({
   check: v.pipe(v.string(), v.description("A short name for what was checked.")),
   state: v.pipe(

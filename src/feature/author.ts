@@ -1,6 +1,7 @@
-import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 // Describes who made a change. The author is stored with each value, so that the dashboard and the
 // audit log can show it.
+
+import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 
 /**
  * The author of a change, as it is stored with the value.

@@ -139,7 +139,7 @@ export interface UpdaterFiles {
   request(line: string): void;
 }
 
-/** The differences of a Pi in a simulated office. */
+/** The settings in which a Pi in a simulated office differs from a real Pi. */
 interface SimulatedOffice {
   /** The IP address of the simulated host that requests from this machine appear to come from. */
   readonly machineIp: string;
@@ -268,6 +268,7 @@ export async function createFeatures<Node extends BareNode>(
     const created = await feature.create(context);
     if (created !== undefined) features.set(feature, created);
   }
+
   return { context, before, after };
 }
 

@@ -12,8 +12,8 @@ import type { Millis } from "#base/time/time";
 import { SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 
 /** Adds a description to a schema, which appears in `/openapi.json`. */
-export const described = <const S extends v.GenericSchema>(schema: S, says: string) =>
-  v.pipe(schema, v.description(says));
+export const described = <const S extends v.GenericSchema>(schema: S, description: string) =>
+  v.pipe(schema, v.description(description));
 
 /** An array schema. Its type is read-only, so that it accepts the read-only arrays of views. */
 export const list = <const S extends v.GenericSchema>(items: S) =>
@@ -66,8 +66,8 @@ export const name = (message: string) => v.pipe(v.string(message), v.regex(NAME_
  * 0 to `WALL_MS_MAX`, and NaN is treated as 0, so this never throws.
  */
 export function instant(wallMs: Millis): string {
-  const known = Number.isNaN(wallMs) ? 0 : wallMs;
-  return new Date(Math.min(WALL_MS_MAX, Math.max(0, known))).toISOString();
+  const validMs = Number.isNaN(wallMs) ? 0 : wallMs;
+  return new Date(Math.min(WALL_MS_MAX, Math.max(0, validMs))).toISOString();
 }
 
 /** Converts a duration in milliseconds to seconds, rounded to one decimal place. */
@@ -80,8 +80,8 @@ export const textParameter = (example: string, pattern?: string) =>
   v.pipe(v.string(), v.metadata({ ...(pattern && { pattern }), examples: [example] }));
 
 /** An optional field or query parameter, with its description. */
-export const optionalField = <const S extends v.GenericSchema>(schema: S, says: string) =>
-  v.exactOptional(described(schema, says));
+export const optionalField = <const S extends v.GenericSchema>(schema: S, description: string) =>
+  v.exactOptional(described(schema, description));
 
 export const roomParameter = described(
   textParameter("meeting-room", ROOM_NAME_PATTERN.source),

@@ -35,7 +35,8 @@ export function listOperations<T, S extends v.GenericSchema>(
   const { field, example, versionOf } = item;
   const schema: v.GenericSchema = declared.schema;
   const parameter = described(textParameter(example), `The \`${field}\` of an item in the list.`);
-  const unknown = `Nothing was found for this ${field === "id" ? "ID" : field}.`;
+  const notFoundMessage = `Nothing was found for this ${field === "id" ? "ID" : field}.`;
+
   return [
     operation({ at: `GET ${path}`, summary, returns: list(schema), run: declared.read }),
     operation({
@@ -43,13 +44,13 @@ export function listOperations<T, S extends v.GenericSchema>(
       summary: item.summary,
       params: v.object({ [field as string]: parameter }),
       returns: schema,
-      answers: { 404: unknown },
+      answers: { 404: notFoundMessage },
       ...(versionOf && { versionOf }),
       run: (call, feature: T) => {
         const text = String(call.params[field]);
         const wanted = item.resolve?.(text, call.context) ?? text;
-        const found = declared.read(call, feature).find((one) => one[field] === wanted);
-        if (found === undefined) throw new Refused(404, `${unknown} See GET ${path}.`);
+        const found = declared.read(call, feature).find((candidate) => candidate[field] === wanted);
+        if (found === undefined) throw new Refused(404, `${notFoundMessage} See GET ${path}.`);
         return found;
       },
     }),

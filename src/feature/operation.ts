@@ -166,6 +166,7 @@ export function operation<
 ): Operation<T> {
   const { at, needs = "view", answers = {}, returns } = declared;
   const [method = "", path = ""] = at.split(" ");
+
   const [lowest = 400] = Object.keys(answers).map(Number);
   const defaultStatus = returns === undefined ? 204 : 200;
   const status = lowest < 400 ? lowest : defaultStatus;

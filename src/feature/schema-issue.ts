@@ -11,6 +11,7 @@ export function explainIssue(issue: v.BaseIssue<unknown>): string {
     const [furthest] = [...choices].sort((a, b) => (b.path?.length ?? 0) - (a.path?.length ?? 0));
     return furthest === undefined ? messageOf(issue) : explainIssue(furthest);
   }
+
   if (issue.type === "strict_object" && issue.expected === "never")
     return `The field "${path}" is unknown. Check its spelling, or remove it.`;
   return issue.received === "undefined"

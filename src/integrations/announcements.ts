@@ -1,6 +1,9 @@
-// The record of sent announcements. Alerts and the weekly report both work the same way: one
-// Pi compares the topics that were announced with the present, sends the difference, and writes the
-// new list of topics.
+// Keeps track of the notifications that have been sent, so that the office sends each only once.
+//
+// A topic is a string that identifies something to announce, such as an alert or a weekly report.
+// One Pi, the announcer, compares the announced topics with the current situation. The difference
+// is the news. The announcer sends it, and then writes a replicated record with the new list of
+// topics, from which any other Pi can continue.
 
 import { utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -11,7 +14,7 @@ import { RECORD_ID_MAX, REPLACED_MAX, TOPIC_BYTES_MAX, TOPICS_BYTES_MAX } from "
 /** A row of `announcedTable`. */
 export interface AnnouncementRecord {
   readonly id: number;
-  /** The ids of the records that its writer knew. They no longer count. */
+  /** The IDs of the records that the writer knew. This record supersedes them. */
   readonly replaces: readonly number[];
   readonly topics: readonly string[];
 }
@@ -20,66 +23,77 @@ export interface RecordOfPi extends AnnouncementRecord {
   readonly by: NodeId;
 }
 
-/** A change of the announced topics. */
+/** A change to the list of announced topics. */
 export interface News {
   readonly begun: readonly string[];
   readonly ended: readonly string[];
-  /** Makes its message. Without this, only the record changes. */
+  /** Builds the message. If this is omitted, the record is updated and nothing is sent. */
   readonly content?: () => Content | Promise<Content>;
 }
 
 /** Whether this Pi sends a destination's messages now, or would take over from the Pi that does. */
 export type AnnouncerRole = "announcer" | "standby";
 
+/** Decides what to announce for one type of notification. `nowMs` is on the monotonic clock. */
 export interface NewsSource {
-  /** Keeps times, so that any Pi can take over. Every Pi calls it, and before each `next`. */
-  watch?(told: readonly string[], nowMs: Millis, role: AnnouncerRole): void;
-  /** Finds the next news, from the announced topics. Only the Pi that announces calls it. */
-  next(told: readonly string[], nowMs: Millis): News | undefined;
+  /**
+   * Updates the source's timing. Every Pi calls this, so that any Pi can take over. It is always
+   * called before `next`.
+   */
+  watch?(announced: readonly string[], nowMs: Millis, role: AnnouncerRole): void;
+  /** Returns the next news, or undefined if there is none. Only the announcer calls this. */
+  next(announced: readonly string[], nowMs: Millis): News | undefined;
 }
 
 /**
- * The records that count. There are several if both parts of a partitioned office have announced.
+ * Returns the records that haven't been superseded. There are several if both sides of a network
+ * partition have announced something.
  */
 export function currentRecords(records: readonly RecordOfPi[]): readonly RecordOfPi[] {
   return records.filter(({ id }) => !records.some(({ replaces }) => replaces.includes(id)));
 }
 
-export function toldTopics(records: readonly RecordOfPi[]): readonly string[] {
+export function listAnnouncedTopics(records: readonly RecordOfPi[]): readonly string[] {
   return [...new Set(currentRecords(records).flatMap(({ topics }) => topics))];
 }
 
 /**
- * The Pi that announces. The last one goes on while it is able to, so a Pi that comes back does not
- * take over with old knowledge.
+ * Chooses the announcer from the Pis that can send to the destination. The previous announcer
+ * continues for as long as it can, so that a returning Pi doesn't take over with outdated records.
  */
-export function announcerOf(
+export function chooseAnnouncer(
   records: readonly RecordOfPi[],
-  able: readonly NodeId[],
+  candidates: readonly NodeId[],
 ): NodeId | undefined {
-  const writers = currentRecords(records).flatMap(({ by }) => (able.includes(by) ? by : []));
-  return (writers.length > 0 ? writers : able).toSorted()[0];
+  const writers = currentRecords(records).flatMap(({ by }) => (candidates.includes(by) ? by : []));
+  return (writers.length > 0 ? writers : candidates).toSorted()[0];
 }
 
-/** The record that replaces all known ones. `random` is in [0, 1). */
-export function recordAfter(
+/** Builds the record that applies the news and supersedes all others. `random` is in [0, 1). */
+export function buildNextRecord(
   records: readonly RecordOfPi[],
   { begun, ended }: News,
   random: number,
 ): AnnouncementRecord {
-  const kept = toldTopics(records).filter((topic) => !ended.includes(topic));
+  const kept = listAnnouncedTopics(records).filter((topic) => !ended.includes(topic));
   const ids = new Set([...currentRecords(records), ...records].map(({ id }) => id));
   return {
     id: Math.floor(random * RECORD_ID_MAX),
     replaces: [...ids].slice(0, REPLACED_MAX),
-    topics: fitting([], [...new Set([...kept, ...begun])]),
+    topics: selectTopicsThatFit([], [...new Set([...kept, ...begun])]),
   };
 }
 
-/** The new topics for which a record has space. Others wait, or they would be repeated for ever. */
-export function fitting(told: readonly string[], wanted: readonly string[]): readonly string[] {
+/**
+ * Returns the wanted topics that fit into a record beside the announced ones. The rest must wait,
+ * because a topic that can't be recorded would be sent again and again.
+ */
+export function selectTopicsThatFit(
+  announced: readonly string[],
+  wanted: readonly string[],
+): readonly string[] {
   const sizeOf = (topic: string) => utf8(topic).length + 2;
-  let bytes = told.reduce((sum, topic) => sum + sizeOf(topic), 0);
+  let bytes = announced.reduce((sum, topic) => sum + sizeOf(topic), 0);
   return wanted.filter((topic) => {
     bytes += sizeOf(topic);
     return bytes <= TOPICS_BYTES_MAX && sizeOf(topic) <= TOPIC_BYTES_MAX;

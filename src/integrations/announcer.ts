@@ -1,3 +1,9 @@
+// Sends alerts and reports to the office's destinations, and retries failed deliveries.
+//
+// Each destination has one job for each type of notification that it receives. Every Pi polls all
+// jobs, but only sends the messages of those for which it is the announcer. `announcements.ts`
+// explains how the Pis agree on the announcer and on what has been sent.
+
 import { reasonOf } from "#base/http-request";
 import { type Fault, fault } from "#base/problems/fault";
 import { LASTING_MS } from "#base/problems/problem-types";
@@ -8,12 +14,12 @@ import { AlertNews, type AlertSource } from "./alerts/alert-news.ts";
 import { isReminderMark, Reminders } from "./alerts/reminders.ts";
 import {
   type AnnouncerRole,
-  announcerOf,
+  buildNextRecord,
+  chooseAnnouncer,
   currentRecords,
+  listAnnouncedTopics,
   type News,
   type NewsSource,
-  recordAfter,
-  toldTopics,
 } from "./announcements.ts";
 import type { IntegrationContext } from "./context.ts";
 import { Attempts, type Delivery, pauseMs, REFUSED_MS } from "./delivery.ts";
@@ -22,18 +28,20 @@ import type { Content, Notifier } from "./notifier.ts";
 import type { IntegrationDocument } from "./schemas.ts";
 
 const CHECK_INTERVAL_MS = SECOND_MS;
-/** Announcements of one type to one destination in a minute. The rest waits. */
+/** The most messages of one type that a destination gets per minute. Further messages wait. */
 const PER_MINUTE_MAX = 12;
 /**
- * A Pi that reaches neither the office nor the destination is cut off. If it tried again soon, its
- * old news could get out just before it hears from the others.
+ * How long a Pi holds back a message when it is cut off, meaning that it reaches neither most of
+ * the office nor the destination. If it retried sooner, it could send outdated news just before it
+ * hears from the other Pis again.
  */
 const CUT_OFF_MS = HOUR_MS;
 /** A Pi counts as cut off after this many failed attempts in a row, which take about 15 s. */
 const CUT_OFF_FAILURES = 5;
 /**
- * After its start, a Pi leaves warnings to those that have timed the problems for longer. This ends
- * before its first alert can be due, so Pis that start together agree on the announcer by then.
+ * For this long after starting, a Pi leaves warnings to the Pis that have tracked the problems for
+ * longer. The period ends before its first alert can be due, so that Pis that start together have
+ * agreed on the announcer by then.
  */
 const FRESH_MS = LASTING_MS - 30 * SECOND_MS;
 /**
@@ -55,24 +63,27 @@ const POLL_MS: Readonly<Record<JobType, Millis>> = {
   report: 20 * SECOND_MS,
 };
 
+/** The delivery state of a job's current message. */
 interface Pending {
+  /** Identifies the message by its job, and by the topics that it begins and ends. */
   readonly topics: string;
-  /** When this node first wanted to send it, by its own clock, for people only. */
+  /** When this node first wanted to send the message. This is not used for scheduling. */
   readonly atWallMs: Millis;
   state: "waiting" | "sending" | "sent";
   failures: number;
   /** When to try again. */
   nextMs: Millis;
-  /** Until then it waits for the other Pis, because this one seems to have no network. */
+  /** Until this time, the message is held back for as long as this Pi seems to be cut off. */
   cutOffUntilMs?: Millis;
 }
 
-/** One of the things that a destination gets. It has its own records and its own announcer. */
+/** One type of notification for one destination. Each job has its own records and announcer. */
 interface Job {
   readonly type: JobType;
   readonly source: NewsSource;
-  /** Times of the announcements in the last minute. */
+  /** The times of the delivery attempts in the last minute. */
   readonly sentMs: Millis[];
+  /** When to poll the source next, on the monotonic clock. */
   pollMs: Millis;
   pending?: Pending | undefined;
 }
@@ -88,11 +99,10 @@ interface Destination {
   knownSinceMs?: Millis;
 }
 
-/** Sends this node's share of the announcements, each once for the whole mesh. */
 export class Announcer implements Service {
-  private readonly all: readonly Destination[];
+  private readonly allDestinations: readonly Destination[];
   private readonly startedMs: Millis;
-  /** The jobs of one update share the lists of problems. */
+  /** Caches the lists of problems, so that all jobs in one update share them. */
   private problems: Partial<Record<AnnouncerRole, readonly AlertDocument[]>> = {};
 
   constructor(
@@ -103,7 +113,7 @@ export class Announcer implements Service {
     const addressed = notifiers.flatMap((notifier) =>
       (notifier.recipients ?? [undefined]).map((recipient) => ({ notifier, recipient })),
     );
-    this.all = addressed.map(({ notifier, recipient }) => ({
+    this.allDestinations = addressed.map(({ notifier, recipient }) => ({
       notifier,
       recipient,
       jobs: [...new Set(notifier.events)].map((type) => {
@@ -119,12 +129,15 @@ export class Announcer implements Service {
     this.context.records.every(CHECK_INTERVAL_MS, () => this.update());
   }
 
-  /** Ids of the destinations that this node can send to, and of those that fail here. */
+  /** Returns the IDs of this node's destinations, and of those that it fails to send to. */
   destinations(): { readonly configured: readonly string[]; readonly failing: readonly string[] } {
-    const failing = this.all.flatMap((to) => (to.attempts.isFailing() ? to.notifier : []));
+    const failing = this.allDestinations.flatMap((destination) =>
+      destination.attempts.isFailing() ? destination.notifier : [],
+    );
     return { configured: idsOf(this.notifiers), failing: idsOf(failing) };
   }
 
+  /** Whether this Pi started too recently to be preferred as the announcer of warnings. */
   isFresh(): boolean {
     const hasAlerts = this.notifiers.some(({ events }) => events.includes("warning"));
     return hasAlerts && this.context.clock.monotonicMs() - this.startedMs < FRESH_MS;
@@ -132,22 +145,24 @@ export class Announcer implements Service {
 
   faults(): readonly Fault[] {
     return this.notifiers.flatMap((notifier) => {
-      const failed = this.all.find((to) => to.notifier === notifier && isHeldUp(to));
+      const failed = this.allDestinations.find((to) => to.notifier === notifier && isHeldUp(to));
       const reason = failed?.attempts.reason;
       if (reason === undefined) return [];
       return fault("destination-failing", { destination: notifier.name, reason });
     });
   }
 
+  /** Describes the status of each destination. */
   states(): readonly IntegrationDocument[] {
-    return this.all.map((to) => {
-      const { notifier, recipient, jobs, attempts, isUsed } = to;
-      const told = jobs.flatMap((job) =>
+    return this.allDestinations.map((destination) => {
+      const { notifier, recipient, jobs, attempts, isUsed } = destination;
+      const announced = jobs.flatMap((job) =>
         job.type === "report"
           ? []
-          : toldTopics(this.context.records.announcements(this.keyOf(to, job))),
+          : listAnnouncedTopics(this.context.records.announcements(this.keyOf(destination, job))),
       );
-      const count = told.filter((topic) => !isReminderMark(topic)).length;
+
+      const count = announced.filter((topic) => !isReminderMark(topic)).length;
       const active = `${count} active notification${count === 1 ? "" : "s"}`;
       const working = `${isUsed ? "in use" : "not used yet"}, ${active}`;
       const name = recipient === undefined ? notifier.name : `${notifier.name} to ${recipient}`;
@@ -155,9 +170,12 @@ export class Announcer implements Service {
     });
   }
 
-  /** Sends a test to the destination at this place of `notifications`. Never rejects. */
-  test(at: number): Promise<Delivery> | undefined {
-    const notifier = this.notifiers[at];
+  /**
+   * Sends a test message to the destination at this index of `notifications`. Returns undefined if
+   * there is no such destination. The promise never rejects.
+   */
+  test(index: number): Promise<Delivery> | undefined {
+    const notifier = this.notifiers[index];
     const atWallMs = Math.round(this.context.clock.wallMs());
     const content = () => ({ type: "test", text: TEST_TEXT }) as const;
     return (
@@ -168,29 +186,34 @@ export class Announcer implements Service {
 
   private update(): void {
     const { records, readiness, clock } = this.context;
-    for (const to of this.all) {
+    for (const to of this.allDestinations) {
       if (to.notifier.id() !== undefined) to.knownSinceMs ??= clock.monotonicMs();
     }
 
     if (!readiness.isReady()) return;
+
     this.problems = {};
     const keys: string[] = [];
-    for (const to of this.all) {
-      const destination = to.notifier.id();
-      if (destination === undefined) continue;
+    for (const to of this.allDestinations) {
+      const destinationId = to.notifier.id();
+      if (destinationId === undefined) continue;
+
       for (const job of to.jobs) {
         const key = this.keyOf(to, job);
         keys.push(key);
         if (clock.monotonicMs() < job.pollMs || job.pending?.state === "sending") continue;
+
         job.pollMs = nextMultiple(clock.monotonicMs(), POLL_MS[job.type]);
-        this.poll(to, job, key, destination);
+        this.poll(to, job, key, destinationId);
       }
     }
-    // The others belong to destinations that were removed or changed.
+
+    // Delete the records of destinations that were removed or changed. This is only safe once every
+    // destination has its ID.
     if (idsOf(this.notifiers).length === this.notifiers.length) records.keepAnnouncements(keys);
   }
 
-  private createSource(type: JobType, to: Notifier): NewsSource {
+  private createSource(type: JobType, notifier: Notifier): NewsSource {
     const { context } = this;
     if (type === "report") return reportNews(context);
 
@@ -200,35 +223,44 @@ export class Announcer implements Service {
       this.problems[role] ??= this.listProblems(role);
       return this.problems[role];
     };
-    const news = new AlertNews(context, to, type, list);
+    const news = new AlertNews(context, notifier, type, list);
     return type === "critical" ? new Reminders(context, news) : news;
   }
 
-  /** Only the announcer computes rooms. A Pi that takes over begins to time their problems. */
+  /**
+   * Lists the problems to track. Only the announcer checks rooms, so a Pi that takes over starts
+   * timing the problems of rooms from zero.
+   */
   private listProblems(role: AnnouncerRole): readonly AlertDocument[] {
     const { alerts } = this.context.services;
     return role === "announcer" ? alerts.listToAnnounce() : alerts.listWithoutRooms();
   }
 
-  private poll(to: Destination, job: Job, key: string, destination: string): void {
+  /** Updates a job's source, and sends its next message if this Pi is the announcer. */
+  private poll(to: Destination, job: Job, key: string, destinationId: string): void {
     const { records, clock } = this.context;
-    const all = records.announcements(key);
+    const announcements = records.announcements(key);
     const nowMs = clock.monotonicMs();
-    const own = all.find(({ by }) => by === records.self);
-    if (own && !currentRecords(all).includes(own)) records.deleteAnnouncement(key);
+    const ownRecord = announcements.find(({ by }) => by === records.self);
+    if (ownRecord && !currentRecords(announcements).includes(ownRecord))
+      records.deleteAnnouncement(key);
 
-    const told = toldTopics(all);
-    const able = records.able(destination);
-    const announcer = announcerOf(all, job.type === "warning" ? records.seasoned(able) : able);
+    const announced = listAnnouncedTopics(announcements);
+    const candidates = records.findCapableNodes(destinationId);
+    const announcer = chooseAnnouncer(
+      announcements,
+      job.type === "warning" ? records.preferLongRunning(candidates) : candidates,
+    );
     const role = announcer === records.self ? "announcer" : "standby";
-    job.source.watch?.(told, nowMs, role);
+    job.source.watch?.(announced, nowMs, role);
 
-    const news = role === "announcer" ? job.source.next(told, nowMs) : undefined;
+    const news = role === "announcer" ? job.source.next(announced, nowMs) : undefined;
     if (news?.content === undefined) {
       job.pending = undefined;
       if (news !== undefined) this.record(key, news);
       return;
     }
+
     const topics = JSON.stringify([key, news.begun, news.ended]);
     if (job.pending?.topics !== topics) {
       const atWallMs = Math.round(clock.wallMs());
@@ -242,10 +274,11 @@ export class Announcer implements Service {
     const isCutOff = (pending.cutOffUntilMs ?? nowMs) > nowMs;
     if (isCutOff && this.context.services.nodes.isInSmallerPart()) return;
     if (sentMs.length >= PER_MINUTE_MAX) return;
+
     sentMs.push(nowMs);
     pending.state = "sending";
     void this.deliver(to, news.content, pending).then((delivery) => {
-      this.note(to, job, pending, delivery);
+      this.handleDelivery(to, job, pending, delivery);
       if (delivery.outcome === "delivered") this.record(key, news);
     });
   }
@@ -265,18 +298,21 @@ export class Announcer implements Service {
     }
   }
 
-  private note(to: Destination, job: Job, pending: Pending, delivery: Delivery): void {
+  /** Records the outcome of a delivery, and schedules a retry if it failed. */
+  private handleDelivery(to: Destination, job: Job, pending: Pending, delivery: Delivery): void {
     const { counters, random, services, clock } = this.context;
     to.isUsed = true;
     counters.add("watercooler_notifications_total", delivery.outcome);
-    // Even if the record can't be written, this process does not send it again.
+
+    // Mark the message as sent, so that it isn't repeated even if the record can't be written.
     pending.state = delivery.outcome === "delivered" ? "sent" : "waiting";
     if (delivery.outcome === "delivered") return to.attempts.succeed();
+
     to.attempts.fail(delivery);
     pending.failures += 1;
-    const requested = delivery.outcome === "later" ? (delivery.afterMs ?? 0) : REFUSED_MS;
-    const usual = pauseMs(pending.failures, random.next());
-    pending.nextMs = clock.monotonicMs() + Math.max(requested, usual);
+    const requestedDelayMs = delivery.outcome === "later" ? (delivery.afterMs ?? 0) : REFUSED_MS;
+    const backoffMs = pauseMs(pending.failures, random.next());
+    pending.nextMs = clock.monotonicMs() + Math.max(requestedDelayMs, backoffMs);
 
     const isSilent = delivery.outcome === "later" && !delivery.isAnswer;
     const isCutOff =
@@ -288,9 +324,13 @@ export class Announcer implements Service {
 
   private record(key: string, news: News): void {
     const { records, random } = this.context;
-    records.writeAnnouncement(key, recordAfter(records.announcements(key), news, random.next()));
+    records.writeAnnouncement(
+      key,
+      buildNextRecord(records.announcements(key), news, random.next()),
+    );
   }
 
+  /** Returns the key of a job's records, which changes with the destination's filters. */
   private keyOf({ notifier, recipient = "" }: Destination, { type }: Job): string {
     const { id, rooms, kinds } = notifier;
     return this.context.records.idOf(`${id() ?? ""}${recipient}`, type, ...rooms, "/", ...kinds);
@@ -303,12 +343,15 @@ function isHeldUp({ jobs, attempts }: Destination): boolean {
   return isWaiting && attempts.reason !== undefined;
 }
 
-/** Jobs of one type poll at the same times, also after one of them was busy sending. */
+/**
+ * Returns the next multiple of `everyMs`. This keeps the jobs of one type polling together, even
+ * after one of them was busy sending.
+ */
 function nextMultiple(nowMs: Millis, everyMs: Millis): Millis {
   return everyMs === 0 ? nowMs : (Math.floor(nowMs / everyMs) + 1) * everyMs;
 }
 
-/** The ids of the destinations or connections that know theirs. */
-export function idsOf(all: readonly Pick<Notifier, "id">[]): readonly string[] {
-  return all.flatMap((one) => one.id() ?? []);
+/** Returns the IDs of destinations or connections, skipping those whose ID isn't known yet. */
+export function idsOf(items: readonly Pick<Notifier, "id">[]): readonly string[] {
+  return items.flatMap((item) => item.id() ?? []);
 }

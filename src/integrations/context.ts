@@ -1,3 +1,5 @@
+// Defines what an integration is, and which parts of the node it can use.
+
 import type { Service } from "#base/service";
 import type { OfficeSettings } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
@@ -17,13 +19,13 @@ import type { Readiness } from "./readiness.ts";
 import type { IntegrationRecords } from "./records.ts";
 import type { IntegrationDocument } from "./schemas.ts";
 
-/** The parts of the office that integrations read, besides those that questions need. */
+/** The office data that integrations need, in addition to the data for answering questions. */
 interface OfficeSource {
-  /** The rooms without their values, which is much cheaper. */
+  /** Returns the rooms without their readings, which is much cheaper than computing room views. */
   knownRooms(): readonly KnownRoom[];
-  /** The readings of every kind, of all sensors or only of those in these rooms. */
+  /** Returns the readings of all sensors, or only of the sensors in the given rooms. */
   readings(rooms?: ReadonlySet<string>): readonly ReadingView[];
-  /** See `urgentlyChangedRooms`. */
+  /** Returns the rooms that these entries affect. See `urgentlyChangedRooms`. */
   changedRooms(entries: readonly Entry[]): ReadonlySet<string> | "unknown";
   readonly subscribe: FeatureContext["subscribe"];
 }
@@ -52,9 +54,9 @@ export interface IntegrationContext extends NodeContext {
 
 /** A connection to a system outside the mesh. */
 export interface Integration extends Service {
-  /** The same on all nodes that have the system configured. Undefined until it is known. */
+  /** Returns the system's ID, which is the same on all nodes, or undefined until it is known. */
   id(): string | undefined;
-  /** Whether this node can't reach the system now, so that another node should. */
+  /** Whether this node can't reach the system, so that another node should take over. */
   isFailing(): boolean;
   /** Whether this node is connected to the system, or its last request succeeded. */
   isConnected(): boolean;

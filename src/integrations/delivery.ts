@@ -1,10 +1,13 @@
+// The outcome of sending something to another system, and the rules that all integrations share for
+// retrying and for handing the work over to another node.
+
 import { type HttpReply, type HttpRequest, reasonOf, request } from "#base/http-request";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** The result of sending something to another system. */
 export type Delivery =
   | { readonly outcome: "delivered"; readonly answer?: string }
-  /** Try again, not before `afterMs` if the other system asked for a pause. */
+  /** A temporary failure. If the other system requested a delay, `afterMs` holds it. */
   | {
       readonly outcome: "later";
       readonly reason: string;
@@ -12,7 +15,7 @@ export type Delivery =
       /** The other system has answered, so the network works. */
       readonly isAnswer?: true;
     }
-  /** Somebody has to change something first: the same message would be refused again. */
+  /** A permanent failure. The message will be refused until someone fixes the cause. */
   | {
       readonly outcome: "refused";
       readonly reason: string;
@@ -24,30 +27,33 @@ export type Failure = Exclude<Delivery, { readonly outcome: "delivered" }>;
 
 export const DELIVERED: Delivery = { outcome: "delivered" };
 
-/** Pauses between attempts double up to a limit: a failure outlives its cause by that. */
+/** The retry delay doubles up to a maximum, which limits how long a recovery can take. */
 const PAUSE_MS_MIN = SECOND_MS;
 const PAUSE_MS_MAX = MINUTE_MS;
 const DOUBLINGS_MAX = 20;
-/** A refused message is tried again after this, in case somebody fixed the problem. */
+/** A refused message is retried after this time, in case someone has fixed the problem. */
 export const REFUSED_MS = 10 * MINUTE_MS;
 /** After this long without success, another node takes over. */
 const FAILING_MS = MINUTE_MS;
 /** The longest pause that another system can ask for. */
 const AFTER_MS_MAX = 60 * MINUTE_MS;
 
-/** The pause after a number of failures in a row. `jitter` in [0, 1) spreads the nodes. */
+/**
+ * Returns the delay before the next attempt, after a number of consecutive failures. `jitter` is a
+ * random number in [0, 1), which keeps the nodes from retrying at the same time.
+ */
 export function pauseMs(failures: number, jitter: number): Millis {
   const doubled = PAUSE_MS_MIN * 2 ** Math.min(Math.max(0, failures - 1), DOUBLINGS_MAX);
   return Math.min(PAUSE_MS_MAX, doubled) * (0.75 + jitter / 2);
 }
 
-/** The pause that another system asks for. */
+/** Converts a requested delay in seconds to capped milliseconds, or to undefined if invalid. */
 export function requestedPauseMs(seconds: unknown): Millis | undefined {
   const spanMs = Number(seconds) * SECOND_MS;
   return Number.isFinite(spanMs) && spanMs >= 0 ? Math.min(AFTER_MS_MAX, spanMs) : undefined;
 }
 
-/** Remembers how the attempts to reach one system went. */
+/** Tracks the outcomes of this node's attempts to reach one system. */
 export class Attempts {
   /** The number of failures in a row. */
   failures = 0;
@@ -64,7 +70,7 @@ export class Attempts {
     this.failures = 0;
   }
 
-  /** Shows a failure as a fault, without counting it against this node. */
+  /** Records a failure so that it is reported, without making another node take over. */
   note(failure: Failure): void {
     this.last = { failure, atMs: this.clock.monotonicMs() };
   }
@@ -72,12 +78,13 @@ export class Attempts {
   fail(failure: Failure): void {
     this.hasSucceeded = false;
     if (this.failures === 0) this.failingSinceMs = this.clock.monotonicMs();
+
     const isShared = failure.outcome === "refused" && failure.isSameForAllPis;
     this.failures = isShared ? 0 : this.failures + 1;
     this.note(failure);
   }
 
-  /** Whether another node should take over. After a while this one tries again. */
+  /** Whether another node should take over. This expires, so that this node can try again. */
   isFailing(): boolean {
     const nowMs = this.clock.monotonicMs();
     if (!this.last || this.failures === 0 || nowMs - this.last.atMs >= REFUSED_MS) return false;
@@ -85,21 +92,21 @@ export class Attempts {
   }
 
   /**
-   * Why the last attempt failed, if it did. That is a fault only while this node has work that is
-   * waiting, because without another attempt nothing would end it.
+   * The reason why the last attempt failed, or undefined if it didn't. Only report this as a fault
+   * while the node has work waiting, because otherwise no further attempt would clear it.
    */
   get reason(): string | undefined {
     return this.last?.failure.reason;
   }
 
-  /** Describes the connection. `working` says what it does while it works. */
+  /** Returns the status text `working`, followed by the last attempt's error if there is one. */
   describe(working: string): string {
     const { reason } = this;
     return reason === undefined ? working : `${working}; this Pi's last attempt failed: ${reason}`;
   }
 }
 
-/** Never rejects. */
+/** Sends an HTTP request and returns its outcome. The promise never rejects. */
 export async function deliver(options: HttpRequest): Promise<Delivery> {
   try {
     return deliveryOf(await request(options));
@@ -108,13 +115,16 @@ export async function deliver(options: HttpRequest): Promise<Delivery> {
   }
 }
 
+/** Classifies an HTTP response. Timeouts, rate limits and server errors are temporary. */
 export function deliveryOf({ status, headers }: HttpReply): Delivery {
   const reason = `HTTP ${status}`;
   if (status >= 200 && status < 300) return { outcome: "delivered", answer: reason };
+
   if (status !== 408 && status !== 425 && status !== 429 && status < 500) {
     return { outcome: "refused", reason };
   }
-  // A date is ignored: the clock of this machine can be years off.
+
+  // A header that holds a date is ignored, because this machine's clock can be years off.
   const afterMs = requestedPauseMs(headers["retry-after"] ?? headers["x-ratelimit-reset"]);
   return {
     outcome: "later",

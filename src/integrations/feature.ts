@@ -1,9 +1,9 @@
-// Integrations: chats, Home Assistant, MQTT, InfluxDB, ntfy, Teams, webhooks and the heartbeat URL.
+// The integrations feature connects the office to chats, Home Assistant, MQTT, InfluxDB, email,
+// ntfy, Teams, webhooks and the heartbeat URL.
 //
-// All Pis have the same settings for them, and one Pi at a time does each job. Each Pi writes which
-// systems it can reach and what it has announced, so that nothing is said twice.
-//
-// When that Pi dies, the next one takes over once the others have had no contact with it for 20 s.
+// All Pis share the same settings, but only one Pi at a time does each job. Each Pi records which
+// systems it can reach and what it has announced, so that nothing is sent twice. If the Pi that
+// does a job fails, another Pi takes over after 20 s without contact.
 
 import * as v from "valibot";
 import type { Feature } from "#feature/feature";
@@ -25,7 +25,7 @@ import { IntegrationsService } from "./load.ts";
 import * as schemas from "./schemas.ts";
 import { INTEGRATION_TABLES } from "./tables.ts";
 
-const UNKNOWN =
+const UNKNOWN_DESTINATION =
   'There is no destination with this name. Run "watercooler settings" and look under ' +
   '"notifications" for the names.';
 
@@ -53,7 +53,7 @@ export const integrationsFeature: Feature<IntegrationsService> = {
       },
       async run({ params, caller }, integrations: IntegrationsService) {
         const sent = await integrations.test(params.name);
-        if (sent === undefined) throw new Refused(404, UNKNOWN);
+        if (sent === undefined) throw new Refused(404, UNKNOWN_DESTINATION);
 
         caller.record("test-notification", { name: params.name });
         const delivered = sent.outcome === "delivered";

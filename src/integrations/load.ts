@@ -1,3 +1,6 @@
+// The service that runs a node's integrations, and restarts them when their settings change. It
+// only loads their code if at least one integration is configured.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { type Fault, fault } from "#base/problems/fault";
 import type { Metric, Service } from "#base/service";
@@ -21,16 +24,15 @@ const COUNTERS = {
   watercooler_influx_points_total: "Number of points sent to InfluxDB, by outcome.",
 };
 
-/** All integrations of a node. Without configured ones, it loads no more code than this. */
 export class IntegrationsService implements Service {
   private running: (Service & Pick<Announcer, "test" | "states">) | undefined;
   private failure: string | undefined;
   private records: IntegrationRecords | undefined;
   private readonly readiness: Readiness;
-  /** The configuration that the running integrations have. */
+  /** The settings of the running integrations, as JSON. */
   private applied = "";
-  /** Starts and stops one after the other. */
-  private change: Promise<void> = Promise.resolve();
+  /** The latest restart. Restarts are chained onto this promise, so that they never overlap. */
+  private restarting: Promise<void> = Promise.resolve();
   private isStopped = false;
 
   constructor(
@@ -62,7 +64,8 @@ export class IntegrationsService implements Service {
 
   start(): Promise<void> {
     this.settings.subscribe(() => void this.apply());
-    // So that a change of the settings later applies at once.
+
+    // Track readiness from the start, so that an integration that is added later can act at once.
     const isReady = () => (this.readiness.isReady() ? "stop" : undefined);
     this.context.mesh.every(SECOND_MS, isReady);
     return this.apply();
@@ -70,17 +73,18 @@ export class IntegrationsService implements Service {
 
   async stop(): Promise<void> {
     this.isStopped = true;
-    await this.change;
+    await this.restarting;
     await this.running?.stop?.();
   }
 
-  /** Sends a test to an item of `notifications`. Undefined: none has this name. */
+  /** Sends a test notification. Returns undefined if no destination has this name. */
   async test(name: string): Promise<Delivery | undefined> {
-    const at = currentSettings(this.context.replica).notificationNames.indexOf(name);
-    if (at < 0) return undefined;
+    const index = currentSettings(this.context.replica).notificationNames.indexOf(name);
+    if (index < 0) return undefined;
+
     await this.apply();
     return (
-      this.running?.test(at) ?? {
+      this.running?.test(index) ?? {
         outcome: "later",
         reason: this.failure ?? diagnose("integrations-stopping"),
       }
@@ -93,15 +97,17 @@ export class IntegrationsService implements Service {
     const { notifications, chat, mqtt, influx, heartbeat, office, neighbours } = config;
     const systems = [notifications, chat, mqtt, influx, heartbeat];
     const wanted = JSON.stringify([systems, office, neighbours.record]);
-    if (wanted === this.applied) return this.change;
+    if (wanted === this.applied) return this.restarting;
+
     this.applied = wanted;
-    this.change = this.change.then(() => this.restart(config));
-    return this.change;
+    this.restarting = this.restarting.then(() => this.restart(config));
+    return this.restarting;
   }
 
-  /** Never rejects: the node also works without integrations. */
+  /** Restarts all integrations. This never rejects, because the node also works without them. */
   private async restart(config: OfficeSettings): Promise<void> {
     if (this.isStopped) return;
+
     try {
       this.records?.stop();
       await this.running?.stop?.();
@@ -109,7 +115,7 @@ export class IntegrationsService implements Service {
       this.failure = undefined;
       await this.load(config);
     } catch (error) {
-      // Probably a package that is not installed.
+      // The most likely cause is a package that isn't installed.
       this.failure = (error as Error).message;
       this.context.log.write("error", `integrations are off: ${this.failure}`);
     }
@@ -119,10 +125,12 @@ export class IntegrationsService implements Service {
     const { context, services, readiness } = this;
     const records = new IntegrationRecords(context, context.hash);
     this.records = records;
+
     const { notifications, chat, mqtt, influx, heartbeat } = config;
     const hasUrl = [mqtt, influx, heartbeat].some(({ url }) => url !== "");
     const isConfigured = notifications.length > 0 || chat.slack || chat.mattermost || hasUrl;
     if (!isConfigured) return records.deleteOwn();
+
     const { startIntegrations } = await import("./start.ts");
     this.running = await startIntegrations({ ...context, config, records, readiness, services });
   }

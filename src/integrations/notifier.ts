@@ -1,3 +1,6 @@
+// Defines notifications and the senders that deliver them, and formats a notification as text or
+// JSON.
+
 import { cutToBytes } from "#base/bytes/bytes";
 import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
@@ -21,13 +24,13 @@ export interface Content {
   readonly causes?: readonly string[];
 }
 
-/** An announcement, sent once for the whole mesh. */
+/** A message that is ready to send. Only one node of the office sends it. */
 export interface Notification extends Content {
-  /** The same for each attempt, so that the receiver can ignore duplicates. */
+  /** An ID that stays the same across retries, so that the receiver can ignore duplicates. */
   readonly id: string;
   /** The name of the node that sends it. */
   readonly node: string;
-  /** By the clock of this node, for people only. */
+  /** The time of the notification by this node's clock. It is only meant for display. */
   readonly atWallMs: number;
   /** One of the sender's `recipients`. A test has none, and goes to all of them. */
   readonly recipient?: string | undefined;
@@ -35,9 +38,9 @@ export interface Notification extends Content {
 
 /** Sends notifications to one destination outside the mesh. */
 export interface Sender {
-  /** The same on all nodes that have the destination configured. Undefined until it is known. */
+  /** Returns the destination's ID, which is the same on all nodes, or undefined until known. */
   id(): string | undefined;
-  /** Type and host for people, without the path or secrets. */
+  /** A display name with the type and host. It never contains the URL's path or a secret. */
   readonly name: string;
   /** The chat through which it sends, such as "slack". */
   readonly chat?: string;
@@ -46,11 +49,11 @@ export interface Sender {
    * address then neither holds up the others nor makes them get a message twice.
    */
   readonly recipients?: readonly string[];
-  /** Never rejects. */
+  /** Sends a message. The promise never rejects, because a failure is part of the result. */
   send(message: Notification): Promise<Delivery>;
 }
 
-/** A destination with the rooms and kinds that are announced there. An empty list means all. */
+/** A sender with the filters for its destination. Empty `rooms` or `kinds` allow everything. */
 export interface Notifier extends Sender {
   readonly events: readonly (Severity | "report")[];
   readonly rooms: readonly string[];
@@ -65,22 +68,24 @@ export function isUrgent({ type, severity }: Content): boolean {
   return type === "alert" && severity === "critical";
 }
 
+/** Returns a message as plain text, starting with the room's name if it has a room. */
 export function textOf({ room, roomName, text }: Content): string {
   if (room === undefined) return cutToBytes(text, TEXT_BYTES_MAX);
-  return `${harmless(roomName ?? nameOfRoomKey(room))}: ${visibleText(text)}`;
+  return `${sanitiseLine(roomName ?? nameOfRoomKey(room))}: ${visibleText(text)}`;
 }
 
 /**
- * A line that may have come from any Pi, without mentions, tags, links or URLs, which can contain a
- * secret. A webhook may lead to any chat, so escaping for one of them is not enough.
+ * Makes a line that may have come from any Pi safe to send. It breaks up mentions, tags and links,
+ * and removes URLs, which can contain secrets. Escaping for one chat service wouldn't be enough,
+ * because a webhook can lead to any of them.
  */
-export function harmless(line: string): string {
+export function sanitiseLine(line: string): string {
   return visibleText(line)
     .replace(/\w+:\/\/\S+/g, "(address)")
     .replace(/[@<](?! )|\](?=\()/g, "$& ");
 }
 
-/** The JSON for programs. */
+/** Returns a notification as JSON, for destinations that are programs. */
 export function documentOf(message: Notification): string {
   const { type, severity, id, room, kind, text, value, unit, causes, node, atWallMs } = message;
   const at = new Date(atWallMs).toISOString();

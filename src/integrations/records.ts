@@ -1,3 +1,7 @@
+// Reads and writes the replicated records with which nodes divide the work of the integrations: the
+// systems that each node can reach, the topics that it has announced, and the chat questions that
+// it has claimed.
+
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { type Hash, rendezvous } from "#base/rendezvous";
@@ -8,10 +12,10 @@ import { silentNodes } from "#office/nodes/contact";
 import type { AnnouncementRecord, RecordOfPi } from "./announcements.ts";
 import { announcedTable, answeredTable, systemsTable } from "./tables.ts";
 
-/** 128 bits. */
+/** The length of an ID in hexadecimal digits, which gives 128 bits. */
 const ID_DIGITS = 32;
 
-/** A node is answering a question, or has answered it. */
+/** A record that a node is answering a question, or has answered it. */
 export interface QuestionClaim {
   readonly id: string;
   readonly by: NodeId;
@@ -26,7 +30,6 @@ type RecordsContext = Pick<NodeContext, "self" | "replica" | "clock"> & {
   >;
 };
 
-/** Reads and writes the records by which nodes share the work of the integrations. */
 export class IntegrationRecords {
   private published = "";
   private isStopped = false;
@@ -40,7 +43,7 @@ export class IntegrationRecords {
     return this.context.self;
   }
 
-  /** A cloned node leaves all work to the original. */
+  /** Whether this node is a clone of another node. A clone leaves all work to the original. */
   get isClone(): boolean {
     return this.context.mesh.isClone;
   }
@@ -50,41 +53,44 @@ export class IntegrationRecords {
     return [...this.context.replica.origins()].length;
   }
 
-  /** An id that is the same on all nodes and does not reveal the words. */
+  /** Hashes the words into an ID that is the same on all nodes, and doesn't reveal them. */
   idOf(...words: readonly string[]): string {
     return toHex(this.hash(utf8(JSON.stringify(words)))).slice(0, ID_DIGITS);
   }
 
-  /** Nodes that are online as far as this node knows, including itself. */
+  /** Returns the nodes that this node considers online, including itself. */
   online(): readonly NodeId[] {
     const { replica, self, clock } = this.context;
     const silent = new Set(silentNodes(replica, self, clock.monotonicMs()));
     return [...replica.origins()].map(({ origin }) => origin).filter((id) => !silent.has(id));
   }
 
-  /** Online nodes that can reach a system. If none can, all that have it configured. */
-  able(system: string): readonly NodeId[] {
+  /**
+   * Returns the online nodes that can reach a system. If none can, it returns all online nodes that
+   * have the system configured.
+   */
+  findCapableNodes(system: string): readonly NodeId[] {
     const configured: NodeId[] = [];
-    const able: NodeId[] = [];
+    const capable: NodeId[] = [];
     for (const id of this.online()) {
       const systems = systemsTable.get(this.context.replica, id, ONLY);
       if (!systems?.configured.includes(system)) continue;
       configured.push(id);
-      if (!systems.failing.includes(system)) able.push(id);
+      if (!systems.failing.includes(system)) capable.push(id);
     }
-    return able.length > 0 ? able : configured;
+    return capable.length > 0 ? capable : configured;
   }
 
   /** Whether this node comes first, by rendezvous hashing, among those that can reach a system. */
   isChosenFor(system: string): boolean {
-    return rendezvous(system, this.able(system), this.hash)[0] === this.self;
+    return rendezvous(system, this.findCapableNodes(system), this.hash)[0] === this.self;
   }
 
-  /** Those of these nodes that have timed the problems for a while. If none has, all of them. */
-  seasoned(nodes: readonly NodeId[]): readonly NodeId[] {
+  /** Leaves out the nodes that have only just started, unless that applies to all of them. */
+  preferLongRunning(nodes: readonly NodeId[]): readonly NodeId[] {
     const { replica } = this.context;
-    const seasoned = nodes.filter((id) => systemsTable.get(replica, id, ONLY)?.fresh !== 1);
-    return seasoned.length > 0 ? seasoned : nodes;
+    const longRunning = nodes.filter((id) => systemsTable.get(replica, id, ONLY)?.fresh !== 1);
+    return longRunning.length > 0 ? longRunning : nodes;
   }
 
   /** Publishes which systems this node has configured, and which of them it can't reach. */
@@ -94,14 +100,14 @@ export class IntegrationRecords {
     if (systemsTable.set(this.context, ONLY, systems).ok) this.published = text;
   }
 
-  /** Deletes all records of this node, which now has no integrations. */
+  /** Deletes all of this node's records. Call this when no integration is configured. */
   deleteOwn(): void {
     systemsTable.delete(this.context, ONLY);
     this.keepAnnouncements([]);
     for (const { id } of this.ownClaims()) this.deleteClaim(id);
   }
 
-  /** The records of all nodes about one job of a destination. */
+  /** Returns all nodes' records for one job of a destination. */
   announcements(key: string): readonly RecordOfPi[] {
     return [...this.context.replica.origins()].flatMap((state) => {
       const record = announcedTable.valueIn(state, key);
@@ -109,7 +115,10 @@ export class IntegrationRecords {
     });
   }
 
-  /** A full disk refuses a durable write. The other Pis keep the record then. */
+  /**
+   * Stores a record durably. If that fails, as on a full disk, the record is still replicated, so
+   * that the other Pis keep it.
+   */
   writeAnnouncement(key: string, record: AnnouncementRecord): void {
     const saved = announcedTable.set(this.context, key, record);
     if (!saved.ok) announcedTable.set(this.context, key, record, "batched");
@@ -119,18 +128,19 @@ export class IntegrationRecords {
     announcedTable.delete(this.context, key);
   }
 
-  /** Deletes this node's records that have none of these keys. */
+  /** Deletes all of this node's announcement records, except those with the given keys. */
   keepAnnouncements(keys: readonly string[]): void {
-    const own = announcedTable.rowsIn(this.context.replica.state(this.self));
-    for (const { key } of own) if (!keys.includes(key)) this.deleteAnnouncement(key);
+    const ownRows = announcedTable.rowsIn(this.context.replica.state(this.self));
+    for (const { key } of ownRows) if (!keys.includes(key)) this.deleteAnnouncement(key);
   }
 
+  /** Returns all nodes' claims on a question. */
   claims(id: string): readonly QuestionClaim[] {
     const { replica } = this.context;
     return [...replica.origins()].flatMap(({ origin }) => this.claimOf(origin, id));
   }
 
-  /** The claims of this node, oldest first. */
+  /** Returns this node's claims, oldest first. */
   ownClaims(): readonly QuestionClaim[] {
     const { replica, self } = this.context;
     return answeredTable
@@ -159,6 +169,7 @@ export class IntegrationRecords {
   private claimOf(node: NodeId, id: string): readonly QuestionClaim[] {
     const row = answeredTable.row(this.context.replica, node, id);
     if (row === undefined) return [];
+
     const state = row.value.done === 1 ? "answered" : "claimed";
     const ageMs = Math.max(0, this.context.clock.monotonicMs() - row.heardMs);
     return [{ id, by: node, ageMs, state }];

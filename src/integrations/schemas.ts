@@ -1,3 +1,5 @@
+// The API's response formats for the status of integrations and for test notifications.
+
 import * as v from "valibot";
 
 export const testResultSchema = v.object({
@@ -11,7 +13,7 @@ export const testResultSchema = v.object({
 });
 export type TestResultDocument = v.InferOutput<typeof testResultSchema>;
 
-/** This Pi's part in the connection to another system. A failure is in `/v1/alerts`. */
+/** The status of an integration on this Pi. Failures are reported as alerts. */
 export const integrationSchema = v.object({
   system: v.picklist(["chat", "notifications", "mqtt", "influx", "heartbeat"]),
   name: v.string(),

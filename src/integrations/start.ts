@@ -1,3 +1,6 @@
+// Creates and starts the integrations and notification senders that the settings ask for. Each is
+// imported on demand, so that unused integrations and their libraries take no memory.
+
 import type { Service } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import type { OfficeSettings } from "#config/office-schema";
@@ -11,14 +14,14 @@ import { describeIntegration, findOwnOutcome } from "./outcomes.ts";
 
 const PUBLISH_MS = SECOND_MS;
 
-type Announcement = OfficeSettings["notifications"][number];
+type DestinationSettings = OfficeSettings["notifications"][number];
 
 export const CHAT_MODULES = {
   slack: () => import("./chat/slack/slack.ts"),
   mattermost: () => import("./chat/mattermost/mattermost.ts"),
 };
 
-/** The integrations that pass on the office's values, by the key of their settings. */
+/** The integrations that export the office's values, by the key of their settings. */
 export const EXPORTERS = {
   mqtt: async (context: IntegrationContext) =>
     (await import("./home-assistant/bridge.ts")).create(context.config.mqtt, context),
@@ -33,26 +36,30 @@ export const URL_INTEGRATIONS = {
     (await import("./heartbeat/heartbeat.ts")).create(context),
 };
 
-/** Starts the configured integrations. The code of the others is not loaded. */
+/** Starts the configured integrations, and returns one service that represents them all. */
 export async function startIntegrations(
   context: IntegrationContext,
 ): Promise<Service & Pick<Announcer, "test" | "states">> {
   const { config, records } = context;
   const chats = await createChats(context);
   const others = await createUrlIntegrations(context);
+
   const notifiers: Notifier[] = [];
   for (const settings of config.notifications) {
     const { events, rooms, kinds } = settings;
     notifiers.push({ ...(await createSender(settings, chats, context)), events, rooms, kinds });
   }
+
   const integrations = [...chats, ...others];
   const announcer = new Announcer(context, notifiers);
   const answerer = new Answerer(context, (question) => replyTo(question, context));
+
+  // Tell the other nodes which systems this node can reach, so that they can divide the work.
   const publishSystems = () => {
     const { configured, failing } = announcer.destinations();
-    const unreachable = integrations.filter((one) => one.isFailing());
-    const chatIds = (some: readonly ChatService[]) =>
-      some.map(({ name }) => records.idOf("chat", name));
+    const unreachable = integrations.filter((integration) => integration.isFailing());
+    const chatIds = (services: readonly ChatService[]) =>
+      services.map(({ name }) => records.idOf("chat", name));
     const refused = chats.filter((chat) => chat.faults?.().length);
     records.publishSystems({
       configured: [...new Set([...configured, ...idsOf(integrations), ...chatIds(chats)])],
@@ -63,10 +70,12 @@ export async function startIntegrations(
   };
   publishSystems();
   records.every(PUBLISH_MS, publishSystems);
+
   for (const chat of chats) chat.onQuestion((question) => answerer.receive(chat, question));
   for (const service of [announcer, answerer, ...integrations]) await service.start?.();
+
   return {
-    test: (at) => announcer.test(at),
+    test: (index) => announcer.test(index),
     faults: () => [...integrations, announcer].flatMap((service) => service.faults?.() ?? []),
     states: () => [
       ...integrations.map((integration) => describeIntegration(integration, context)),
@@ -96,7 +105,7 @@ async function createUrlIntegrations(context: IntegrationContext): Promise<reado
 }
 
 async function createSender(
-  settings: Announcement,
+  settings: DestinationSettings,
   chats: readonly ChatService[],
   context: IntegrationContext,
 ): Promise<Sender> {
@@ -122,10 +131,10 @@ async function createSender(
 
 function chatSender(
   chat: ChatService,
-  own: string | undefined,
+  channelOverride: string | undefined,
   { config, records }: IntegrationContext,
 ): Sender {
-  const channel = own ?? config.chat[chat.name]?.channel ?? "";
+  const channel = channelOverride ?? config.chat[chat.name]?.channel ?? "";
   return {
     id: () => {
       const bot = chat.id();

@@ -1,9 +1,9 @@
+// The tables with which Pis divide the work of the integrations, so that only one Pi does each
+// task. The IDs are hashes, so they reveal neither a question nor a destination's address.
+
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { singleKey, textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
-
-// Pis share these tables, so that only one of them does each task. Ids are hashes, so the rows
-// contain no question or address.
 
 const SYSTEMS_MAX = 64;
 const ID_LENGTH_MAX = 64;
@@ -12,7 +12,7 @@ const idKey = textKey((id) => /^[0-9a-f]{8,64}$/.test(id));
 export const FAILURE_BYTES_MAX = 300;
 const OUTCOMES_MAX = 8;
 
-/** The outcome of a Pi's last attempt to connect to a system. It has no failure if it worked. */
+/** The outcome of a Pi's last attempt to connect to a system. `failure` is absent on success. */
 const outcomeRecord = record({
   id: text(1, ID_LENGTH_MAX),
   failure: optional(text(2, FAILURE_BYTES_MAX)),
@@ -26,7 +26,7 @@ export const systemsTable = singleWriterTable({
   record: record({
     configured: many(text(1, ID_LENGTH_MAX), SYSTEMS_MAX),
     failing: many(text(2, ID_LENGTH_MAX), SYSTEMS_MAX),
-    /** It has only just begun to time the problems. */
+    /** Set to 1 if the Pi has only just started to track how long problems last. */
     fresh: optional(uint(3, 1)),
     outcomes: many(nested(4, outcomeRecord), OUTCOMES_MAX),
   }),
@@ -38,7 +38,7 @@ export const REPLACED_MAX = 128;
 export const TOPIC_BYTES_MAX = 240;
 export const TOPICS_BYTES_MAX = 7_000;
 
-/** The topics that a destination has been told and that are not over. See `announcements.ts`. */
+/** The topics that were announced to a destination and haven't ended. See `announcements.ts`. */
 export const announcedTable = singleWriterTable({
   name: "announced",
   key: idKey,
@@ -48,14 +48,14 @@ export const announcedTable = singleWriterTable({
     topics: many(text(3, TOPIC_BYTES_MAX), TOPICS_BYTES_MAX / 2),
   }),
   durability: "durable",
-  // Without a copy, the removal of the announcing Pi would repeat everything.
+  // Copy the records of a Pi that is removed, or its announcements would all be sent again.
   kept: (replica, self, removed) =>
     removed.flatMap(({ key, value }) =>
       value === undefined || replica.get(self, key)?.entry.value ? [] : { key, value },
     ),
 });
 
-/** A Pi is answering a question in a chat, or has answered it. */
+/** The chat questions that a Pi has claimed. `done` is set once the Pi has answered. */
 export const answeredTable = singleWriterTable({
   name: "answered",
   key: idKey,

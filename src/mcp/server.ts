@@ -1,4 +1,5 @@
-// Serves the tools by the Model Context Protocol. Import it lazily: the SDK is large.
+// Offers the office's tools to AI assistants over the Model Context Protocol (MCP). Import this
+// file lazily, because the SDK is large.
 
 import type { IncomingHttpHeaders } from "node:http";
 import { createMcpHandler, McpServer } from "@modelcontextprotocol/server";
@@ -16,7 +17,7 @@ export interface McpOptions {
   readonly version: string;
   /** Whether to offer the writing tools. The API still checks each change. */
   readonly writes: boolean;
-  /** Asked for each call of a tool. */
+  /** Returns the API with the caller's permissions. It is called again for each use of a tool. */
   api(): CallerApi;
 }
 
@@ -25,32 +26,34 @@ export function mcpServer({ version, writes, api }: McpOptions): McpServer {
     { name: "watercooler", version },
     { instructions: INSTRUCTIONS, capabilities: { tools: { listChanged: false } } },
   );
-  for (const [name, one] of Object.entries({ ...READING_TOOLS, ...(writes && WRITING_TOOLS) })) {
+
+  for (const [name, tool] of Object.entries({ ...READING_TOOLS, ...(writes && WRITING_TOOLS) })) {
     const declared = {
-      description: one.description,
-      inputSchema: toStandardJsonSchema(one.input),
+      description: tool.description,
+      inputSchema: toStandardJsonSchema(tool.input),
       annotations: { readOnlyHint: name in READING_TOOLS, openWorldHint: false },
     };
     server.registerTool(name, declared, async (input) => ({
-      content: [{ type: "text", text: await one.run(input, api()) }],
+      content: [{ type: "text", text: await tool.run(input, api()) }],
     }));
   }
   return server;
 }
 
-/** Answers one message that came by HTTP. It keeps no session and no stream open. */
+/** Answers one MCP message that arrived over HTTP, without keeping a session or a stream open. */
 export async function answerMcp(
   options: McpOptions,
   message: unknown,
-  sent: IncomingHttpHeaders,
+  requestHeaders: IncomingHttpHeaders,
 ): Promise<Encoded> {
   const headers = new Headers({
     "content-type": "application/json",
     accept: "application/json, text/event-stream",
   });
-  for (const [name, value] of Object.entries(sent)) {
+  for (const [name, value] of Object.entries(requestHeaders)) {
     if (name.startsWith("mcp-")) headers.set(name, String(value));
   }
+
   const handler = createMcpHandler(() => mcpServer(options), { maxSubscriptions: 0 });
   const request = new Request("http://localhost/mcp", { method: "POST", headers });
   const response = await handler.fetch(request, { parsedBody: message });

@@ -1,4 +1,5 @@
-// The tools for assistants. Each calls operations of the API, and keeps only what a model needs.
+// The tools that AI assistants can call over MCP. Each tool calls the HTTP API, and reduces the
+// response to what a language model needs.
 
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
@@ -27,13 +28,13 @@ import { thermostatSchema } from "#office/thermostats/schemas";
 import { type CallerApi, offset, optional, page, type Tool, tool } from "./tool.ts";
 
 const POINTS_MAX = 100;
-/** In a list of rooms, each shows this many bookings. */
+/** The number of upcoming bookings to show for each room in a list of rooms. */
 const BOOKINGS_MAX = 2;
 const ORDERS = ["used_h", "bad_air_h", "too_warm_h", "too_cold_h", "energy_kwh"] as const;
 
 const room = v.pipe(v.string(), v.minLength(1), v.description("The key or name of a room."));
 const kind = v.picklist(ROOM_KINDS);
-const deviceKind = v.picklist(KIND_NAMES.filter((one) => !isHistoryKind(one)));
+const deviceKind = v.picklist(KIND_NAMES.filter((name) => !isHistoryKind(name)));
 const place = {
   room: v.optional(room),
   floor: optional(v.string(), "Only include rooms on this floor, such as 2 or Boston/2."),
@@ -53,19 +54,21 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
     }),
     async run(input, api) {
       const { kind } = input;
-      const rooms = await roomsIn(input, api);
+      const rooms = await fetchRooms(input, api);
       const calendars = await api.get("/v1/bookings", list(bookingsSchema));
       const alerts = await api.get("/v1/alerts", list(alertSchema));
-      const rows = rooms.flatMap((one): object[] => {
-        const row = roomRow(one, alerts);
+
+      const rows = rooms.flatMap((document): object[] => {
+        const row = roomRow(document, alerts);
         if (kind !== undefined) {
           const { room, values, targets } = row;
           return values[kind] ? [{ room, value: values[kind], target: targets?.[kind] }] : [];
         }
-        const calendar = calendars.find(({ room }) => room === one.room);
+
+        const calendar = calendars.find(({ room }) => room === document.room);
         if (calendar === undefined) return [row];
         const bookings = input.room === undefined ? [] : calendar.bookings;
-        return [{ ...row, calendar: calendarOf(calendar) }, ...bookings];
+        return [{ ...row, calendar: summariseCalendar(calendar) }, ...bookings];
       });
       return page({}, rows, input.offset);
     },
@@ -80,20 +83,21 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       offset,
     }),
     async run(input, api) {
-      const rooms = new Set((await roomsIn(input, api)).map((one) => one.room));
+      const rooms = new Set((await fetchRooms(input, api)).map((document) => document.room));
       const query = new URLSearchParams({ kind: input.kind ?? "" });
       const readings = await api.get(`/v1/readings?${query}`, list(readingSchema));
 
       const rows = readings
-        .filter((one) => rooms.has(one.room))
-        .map((one) => {
-          const { room, device, sensor, channel } = one;
-          const ruledOut = !one.counts_for_room && { counts_for_room: false };
-          return { room, device, name: sensor, channel, value: readingText(one), ...ruledOut };
+        .filter((reading) => rooms.has(reading.room))
+        .map((reading) => {
+          const { room, device, sensor, channel } = reading;
+          const ruledOut = !reading.counts_for_room && { counts_for_room: false };
+          return { room, device, name: sensor, channel, value: readingText(reading), ...ruledOut };
         });
+
       // The API sorts by age, which would change the order between two pages.
       const keyOf = (row: (typeof rows)[number]) => `${row.room} ${row.device} ${row.channel}`;
-      rows.sort((one, other) => keyOf(one).localeCompare(keyOf(other), "en"));
+      rows.sort((left, right) => keyOf(left).localeCompare(keyOf(right), "en"));
       return page({}, rows, input.offset);
     },
   }),
@@ -132,9 +136,9 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
     async run(input, api) {
       const people = await api.get("/v1/people", list(personSchema));
       const rows = people.map(({ devices: _, ...person }) => person);
-      const inside = rows.filter((one) => one.in === true);
-      const unknown = rows.filter((one) => one.in === null);
-      const away = rows.filter((one) => one.in === false);
+      const inside = rows.filter((row) => row.in === true);
+      const unknown = rows.filter((row) => row.in === null);
+      const away = rows.filter((row) => row.in === false);
 
       const counts = { in: inside.length, unknown: unknown.length, away: away.length };
       return page(counts, [...inside, ...unknown, ...away], input.offset);
@@ -146,11 +150,11 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       "reason for it.",
     input: v.strictObject({ ...place, offset }),
     async run(input, api) {
-      const rooms = new Set((await roomsIn(input, api)).map((one) => one.room));
+      const rooms = new Set((await fetchRooms(input, api)).map((document) => document.room));
       const actuators = await api.get("/v1/actuators", list(actuatorSchema));
       return page(
         {},
-        actuators.filter((one) => rooms.has(one.room)).map(actuatorRow),
+        actuators.filter((actuator) => rooms.has(actuator.room)).map(actuatorRow),
         input.offset,
       );
     },
@@ -194,10 +198,11 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
           `The report is ${Math.floor(100 * progress)} % complete. Call this tool again.`,
         );
       }
+
       const findings = findingSentences(report, new Formats("en"));
       const { heat_map: _, ...total } = report.office;
       const rows = report.rooms.map(({ heat_map: _, ...row }) => row);
-      rows.sort((one, other) => (other[order] ?? -1) - (one[order] ?? -1));
+      rows.sort((left, right) => (right[order] ?? -1) - (left[order] ?? -1));
       return page({ from, until, limits, findings, total }, rows, offset);
     },
   }),
@@ -218,20 +223,20 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
       ),
     }),
     async run({ room, kind, value }, api) {
-      const { room: key } = await oneRoom(room, api);
+      const { room: key } = await fetchRoom(room, api);
       const path = `/v1/targets/${key}/${kind}`;
       if (value === null) await api.send("DELETE", path);
       else await api.send("PUT", path, { value });
 
       const thermostats = await api.get("/v1/thermostats", list(thermostatSchema));
-      const thermostat = thermostats.find((one) => one.room === key);
+      const thermostat = thermostats.find((candidate) => candidate.room === key);
       const target = value === null ? undefined : await api.get(path, roomTargetSchema);
       const notes = {
         thermostat: thermostat?.because,
         next: thermostat?.next?.text,
         warning: target?.warning,
       };
-      return page(notes, [roomRow(await oneRoom(key, api))]);
+      return page(notes, [roomRow(await fetchRoom(key, api))]);
     },
   }),
   switch_actuator: tool({
@@ -262,35 +267,44 @@ export const WRITING_TOOLS: Readonly<Record<string, Tool>> = {
   }),
 };
 
-function oneRoom(text: string, api: CallerApi): Promise<RoomDocument> {
-  return api.get(`/v1/rooms/${encodeURIComponent(text)}`, roomSchema);
+function fetchRoom(keyOrName: string, api: CallerApi): Promise<RoomDocument> {
+  return api.get(`/v1/rooms/${encodeURIComponent(keyOrName)}`, roomSchema);
 }
 
-/** Throws for an unknown room or floor, because a model takes an empty list for an answer. */
-async function roomsIn(
+/**
+ * Fetches one room, the rooms on a floor, or all rooms. Throws for an unknown room or floor,
+ * because a model would mistake an empty list for a valid answer.
+ */
+async function fetchRooms(
   { room, floor }: { readonly room?: string | undefined; readonly floor?: string | undefined },
   api: CallerApi,
 ): Promise<readonly RoomDocument[]> {
-  if (room !== undefined) return [await oneRoom(room, api)];
-  const all = await api.get("/v1/rooms", list(roomSchema));
-  if (floor === undefined) return all;
+  if (room !== undefined) return [await fetchRoom(room, api)];
 
-  const keys = floorsCalled(floor, all);
+  const rooms = await api.get("/v1/rooms", list(roomSchema));
+  if (floor === undefined) return rooms;
+
+  const keys = floorsCalled(floor, rooms);
   if (keys.length > 1) {
     throw new Error(`Several buildings have this floor. Use one of these: ${page({}, keys)}`);
   }
   if (keys.length === 0) {
-    const known = [...new Set(all.map(floorKey))];
+    const known = [...new Set(rooms.map(floorKey))];
     throw new Error(`There is no such floor. The floors are: ${page({}, known)}`);
   }
-  return all.filter((one) => floorKey(one) === keys[0]);
+  return rooms.filter((document) => floorKey(document) === keys[0]);
 }
 
 function roomRow(document: RoomDocument, alerts: readonly AlertDocument[] = []) {
   const { room, name, floor, building, readings, targets, state, state_reason } = document;
-  const values = Object.entries(readings).map(([kind, one]) => [kind, readingText(one)] as const);
+  const values = Object.entries(readings).map(
+    ([kind, reading]) => [kind, readingText(reading)] as const,
+  );
   const texts = alerts.filter((alert) => alert.room === room).map(({ text }) => text);
-  const wanted = Object.entries(targets).map(([kind, one]) => [kind, quantity(one)] as const);
+  const wanted = Object.entries(targets).map(
+    ([kind, target]) => [kind, formatQuantity(target)] as const,
+  );
+
   return {
     room,
     name,
@@ -305,21 +319,21 @@ function roomRow(document: RoomDocument, alerts: readonly AlertDocument[] = []) 
   };
 }
 
-/** A stale value is left out, because a model would repeat it as the current one. */
+/** Describes a reading. A stale value is omitted, because a model would present it as current. */
 function readingText(reading: RoomReadingDocument): string {
   const age = `${Math.round(reading.age_s)} s old`;
   if (currentValue(reading) === undefined) return `unknown, the last reading is ${age}`;
 
-  return `${quantity(reading)}, ${age}${reading.simulated ? ", simulated" : ""}`;
+  return `${formatQuantity(reading)}, ${age}${reading.simulated ? ", simulated" : ""}`;
 }
 
-/** A calendar that was never read must not look as if it had no bookings. */
-function calendarOf({ bookings, updated_at, problem }: BookingsDocument) {
+/** Summarises a calendar. If it was never fetched, `next` is null so that it doesn't look free. */
+function summariseCalendar({ bookings, updated_at, problem }: BookingsDocument) {
   if (updated_at === null) return { next: null, problem };
   return { next: bookings.slice(0, BOOKINGS_MAX), in_a_week: bookings.length, problem };
 }
 
-function quantity({ value, unit }: { value: number | boolean; unit: string }): string {
+function formatQuantity({ value, unit }: { value: number | boolean; unit: string }): string {
   return typeof value === "boolean" ? String(value) : `${rounded(value)} ${unit}`;
 }
 
@@ -342,21 +356,23 @@ function actuatorRow(document: ActuatorDocument) {
   };
 }
 
-/** Joins neighbouring points until they are few enough. */
+/** Formats a history as a page, and merges adjacent points until at most `POINTS_MAX` remain. */
 function historyPage({ points, ...history }: HistoryDocument): string {
   const fromMs = Date.parse(history.from);
   const steps = Math.floor((Date.parse(history.to) - fromMs) / SECOND_MS / history.step_s) + 1;
   const step_s = history.step_s * Math.ceil(steps / POINTS_MAX);
-  const groups = groupBy(points, ([at]) =>
-    Math.floor((Date.parse(at) - fromMs) / SECOND_MS / step_s),
+
+  const groups = groupBy(points, ([time]) =>
+    Math.floor((Date.parse(time) - fromMs) / SECOND_MS / step_s),
   );
-  const rows = [...groups.values()].map((some) => [some[0]?.[0], ...rangeOf(some)]);
-  const [lowest = null, mean = null, highest = null] = points.length > 0 ? rangeOf(points) : [];
+  const rows = [...groups.values()].map((group) => [group[0]?.[0], ...summarisePoints(group)]);
+  const [lowest = null, mean = null, highest = null] =
+    points.length > 0 ? summarisePoints(points) : [];
   return page({ ...history, step_s, lowest, mean, highest }, rows);
 }
 
-/** The lowest, mean and highest value of some points. */
-function rangeOf(points: HistoryDocument["points"]): number[] {
+/** Returns the lowest, mean and highest value of the points. */
+function summarisePoints(points: HistoryDocument["points"]): number[] {
   const lowest = Math.min(...points.map(([, , min]) => min));
   const sum = points.reduce((total, [, mean]) => total + mean, 0);
   const highest = Math.max(...points.map(([, , , max]) => max));

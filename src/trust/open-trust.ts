@@ -28,7 +28,7 @@ export interface OpenedTrust {
 export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
   const key = officeKey(membership.mesh);
   const mesh = new Mesh(key);
-  const signed = entryBytesIn(mesh.id);
+  const bytesToSign = entryBytesIn(mesh.id);
   return {
     mesh,
     signer,
@@ -38,13 +38,13 @@ export function openTrust(signer: Signer, membership: Membership): OpenedTrust {
       boot: toHex(randomBytes(BOOT_BYTES)),
       credential: membership.credential,
       machine: machineId(),
-      sign: (body) => signer.sign(signed(body)),
+      sign: (body) => signer.sign(bytesToSign(body)),
     },
     trust: {
       hash: key.hash,
-      verify: (entry) => key.verify(entry.origin, signed(entry.body), entry.signature),
+      verify: (entry) => key.verify(entry.origin, bytesToSign(entry.body), entry.signature),
       // A Pi always accepts its own entries. If it is no longer a member, the others tell it so.
-      admit: (origin, shown) => origin === signer.id || mesh.admits(origin, shown),
+      admit: (origin, credential) => origin === signer.id || mesh.admits(origin, credential),
       removalIn,
     },
   };

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { FastifyRequest } from "fastify";
-import { refusalOf } from "#api/http/problems";
+import { toClientError } from "#api/http/problems";
 
 test("an answer that breaks off is a fault of the Pi only while the client waits", () => {
   const error = { code: "ERR_STREAM_PREMATURE_CLOSE" };
   const gone = { socket: { destroyed: true } } as FastifyRequest;
   const waiting = { socket: { destroyed: false } } as FastifyRequest;
 
-  assert.equal(refusalOf(error, gone)?.status, 400);
-  assert.equal(refusalOf(error, waiting), undefined);
+  assert.equal(toClientError(error, gone)?.status, 400);
+  assert.equal(toClientError(error, waiting), undefined);
 });

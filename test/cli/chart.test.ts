@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
-import { blocks, squeezed } from "#cli/chart";
+import { downsample, drawBars } from "#cli/chart";
 
 test("columns grow in eighths of a cell, a gap is a dot", () => {
-  assert.deepEqual(blocks([0, 1, undefined, 2, 4], 2), ["   ▁█", "▁▅·██"]);
-  assert.deepEqual(blocks([1, 2, 3, 4, 5, 6, 7, 8], 1), ["▁▂▃▄▅▆▇█"]);
+  assert.deepEqual(drawBars([0, 1, undefined, 2, 4], 2), ["   ▁█", "▁▅·██"]);
+  assert.deepEqual(drawBars([1, 2, 3, 4, 5, 6, 7, 8], 1), ["▁▂▃▄▅▆▇█"]);
   // Equal values are drawn at half height.
-  assert.deepEqual(blocks([3, 3], 1), ["▄▄"]);
+  assert.deepEqual(drawBars([3, 3], 1), ["▄▄"]);
 });
 
 test("a higher value is never drawn lower", () => {
@@ -15,7 +15,7 @@ test("a higher value is never drawn lower", () => {
   const series = fc.array(value, { minLength: 1, maxLength: 40 });
   fc.assert(
     fc.property(series, fc.integer({ min: 1, max: 9 }), (values, rows) => {
-      const lines = blocks(values, rows);
+      const lines = drawBars(values, rows);
       assert.equal(lines.length, rows);
       const heights = values.map((_, column) =>
         lines.reduce((sum, line) => sum + " ▁▂▃▄▅▆▇█".indexOf(line[column] ?? " "), 0),
@@ -32,14 +32,14 @@ test("a higher value is never drawn lower", () => {
 
 test("a chart that is too wide shows means, and gaps stay gaps", () => {
   const wide = [1, 3, undefined, undefined, 5, undefined, 7];
-  assert.deepEqual(squeezed(wide, 4), [2, undefined, 5, 7]);
-  assert.deepEqual(squeezed(wide, 7), wide);
+  assert.deepEqual(downsample(wide, 4), [2, undefined, 5, 7]);
+  assert.deepEqual(downsample(wide, 7), wide);
   fc.assert(
     fc.property(
       fc.array(fc.integer(), { minLength: 1 }),
       fc.integer({ min: 1, max: 50 }),
       (all, to) => {
-        assert.ok(squeezed(all, to).length <= to);
+        assert.ok(downsample(all, to).length <= to);
       },
     ),
   );

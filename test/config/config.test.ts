@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { nearest } from "#base/text/nearest";
 import { parseDuration } from "#base/time/duration";
 import { checkConfig } from "#config/check";
-import { completeConfig, nameOf } from "#config/config";
+import { completeConfig, toNodeName } from "#config/config";
 import { jsonSchema } from "#config/json-schema";
 import { loadConfig } from "#config/load";
 import { inRepository } from "../support/repository.ts";
@@ -215,8 +215,8 @@ test("times, host names and misspelled words are understood", () => {
   assert.deepEqual(spans, [250, 10_000, 300_000, 86_400_000, 2_592_000_000, 5_400_000]);
   for (const none of ["ten", "10", "s", "-1s", "1e9h"])
     assert.equal(parseDuration(none), undefined);
-  assert.equal(nameOf("Meeting Room.local"), "meeting-room");
-  assert.equal(nameOf("---"), "pi");
+  assert.equal(toNodeName("Meeting Room.local"), "meeting-room");
+  assert.equal(toNodeName("---"), "pi");
   assert.equal(nearest("stauts", ["status", "rooms"]), "status");
   assert.equal(nearest("Rooms", ["status", "rooms"]), "rooms");
   assert.equal(nearest("xyz", ["status", "rooms"]), undefined);

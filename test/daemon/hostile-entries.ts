@@ -17,7 +17,7 @@ import { writeRecord } from "#mesh/tables/lww-map-write";
 import { SingleWriterTable } from "#mesh/tables/single-writer-table";
 import type { ToWrite } from "#mesh/tables/table";
 import { decide } from "#office/control/decide";
-import { switchEventOf } from "#office/control/switch-event";
+import { createSwitchEvent } from "#office/control/switch-event";
 import { idOfDiscovered } from "#office/devices/discovered-devices";
 import { recordOfFault } from "#office/nodes/fault-record";
 
@@ -67,7 +67,7 @@ export function hostileEntries(
 
   const [policy, facts] = twistedDecision(<T>(value: T) => twist(value, REALS, 0.03), pick);
   const switchEvent = {
-    ...switchEventOf(policy, facts, decide(policy, facts), hash),
+    ...createSwitchEvent(policy, facts, decide(policy, facts), hash),
     ...twist({ wallMs: now, number: 1 }),
   };
   const reading = { kind, value: pick([0, 1, 20]), ageMs: 0, wallMs: now, stillMs: 0, room: "lab" };

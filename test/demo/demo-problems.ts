@@ -8,7 +8,13 @@ import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { DemoRoom, OfficeDay } from "#demo/office-day";
 import { AIR_CONDITIONER, HEATER, SMALL_OFFICE, WINDOW_MAC } from "#demo/offices/small";
 import { PastActuator } from "#demo/past-actuators";
-import { addAdministrator, addDevices, furnish, type PlayedPi, sendRound } from "#demo/play-office";
+import {
+  addAdministrator,
+  addDevices,
+  configureOffice,
+  type PlayedPi,
+  sendRound,
+} from "#demo/play-office";
 import { bluetoothOffice } from "../office/devices/wireless/bluetooth-office.ts";
 import { contact } from "../support/fakes/radio.ts";
 import { settle } from "../support/settle.ts";
@@ -57,7 +63,7 @@ export async function demoProblems(context: TestContext, hour: number, spanMs: M
   await pi.addDevices({ actuators: [heater, cooler].map((one) => ({ ...one, ...quick })) });
   const first = players[0]?.at ?? assert.fail();
   await addAdministrator(first);
-  await furnish(first, SMALL_OFFICE, "http://127.0.0.1:1");
+  await configureOffice(first, SMALL_OFFICE, "http://127.0.0.1:1");
   await pi.setOffice({ office: { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } });
 
   const seen = new Set<string>();

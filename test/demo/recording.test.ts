@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import type { SeriesPart } from "#base/readings/files/series";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
-import { daysToShift, shifted } from "#demo/recording/shift";
+import { daysToShift, shiftTrack } from "#demo/recording/shift";
 import { tracksOf, valueAt } from "#demo/recording/tracks";
 
 /** Counts from a Monday, in local time. */
@@ -59,6 +59,6 @@ test("a winter recording keeps its time of day in summer", (context) => {
   context.after(() => Object.assign(process.env, { TZ: timeZone }));
   process.env.TZ = "Europe/Lisbon";
 
-  const times = tracksOf([row(9)]).flatMap((track) => [...shifted(track, 180).times]);
+  const times = tracksOf([row(9)]).flatMap((track) => [...shiftTrack(track, 180).times]);
   assert.deepEqual(times, [hourMs(9) + 180 * DAY_MS - HOUR_MS]);
 });

@@ -9,7 +9,7 @@ import { problemSentence } from "#base/problems/sentence";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { AlertNews } from "#integrations/alerts/alert-news";
 import type { IntegrationContext } from "#integrations/context";
-import { harmless, type Notifier } from "#integrations/notifier";
+import { type Notifier, sanitiseLine } from "#integrations/notifier";
 import { problemTitle } from "#office/alerts/shared/title";
 import { pattern } from "../support/catalogue-texts.ts";
 import { sentenceOf } from "../support/problems.ts";
@@ -110,7 +110,7 @@ for (const language of ["en", "pt"] as const) {
       const [alert = "", ...more] = await during(MINUTE_MS, one);
       const reader = { formats: new Formats(language), degrees: (degC: number) => `${degC} °C` };
       const sentence = problemSentence({ ...one, subject: undefined }, language, reader);
-      assert.ok(alert.endsWith(harmless(sentence)), `${type}: ${alert}`);
+      assert.ok(alert.endsWith(sanitiseLine(sentence)), `${type}: ${alert}`);
       assert.ok(alert.includes(one.subject.kind === "office" ? t("office") : "Thing"), type);
       const [end = "", ...later] = await during(5 * MINUTE_MS);
       assert.ok(end.startsWith(`${t("solved")}: `), type);

@@ -3,12 +3,12 @@ import test from "node:test";
 import fc from "fast-check";
 import type { NodeId } from "#base/id";
 import {
-  announcerOf,
+  buildNextRecord,
+  chooseAnnouncer,
   currentRecords,
-  fitting,
+  listAnnouncedTopics,
   type RecordOfPi,
-  recordAfter,
-  toldTopics,
+  selectTopicsThatFit,
 } from "#integrations/announcements";
 import { announcedTable, REPLACED_MAX } from "#integrations/tables";
 import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
@@ -28,12 +28,12 @@ class Mesh {
       const known = this.records.filter(({ by }) => seen.includes(by));
       const others = this.records.filter(({ by }) => by !== self);
       if (!currentRecords(known).some(({ by }) => by === self)) this.records = others;
-      const told = toldTopics(known);
+      const told = listAnnouncedTopics(known);
       const begun = topics.filter((topic) => !told.includes(topic));
       const ended = told.filter((topic) => !topics.includes(topic));
-      if (announcerOf(known, online) !== self || begun.length + ended.length === 0) continue;
+      if (chooseAnnouncer(known, online) !== self || begun.length + ended.length === 0) continue;
       if (begun.length > 0) this.sent.push(self);
-      const record = recordAfter(known, { begun, ended }, ++this.writes / 1_000);
+      const record = buildNextRecord(known, { begun, ended }, ++this.writes / 1_000);
       this.records = [...others, { ...record, by: self }];
     }
   }
@@ -51,7 +51,7 @@ test("each new episode is announced once, also while the first announcer is offl
   }
   mesh.update(ALL, ["hot", "cold"]);
   assert.deepEqual(mesh.sent, [ALL[0], ALL[1], ALL[1], ALL[1]], "it does not take over again");
-  assert.equal(announcerOf(mesh.records, []), undefined);
+  assert.equal(chooseAnnouncer(mesh.records, []), undefined);
 });
 
 test("two halves announce once each, and not again after they have merged", () => {
@@ -69,7 +69,7 @@ test("any order of updates, splits and crashes ends with one empty record at mos
       const mesh = new Mesh();
       for (const [topics, online, more] of steps) mesh.update(online, topics, [...online, ...more]);
       for (let round = 0; round < 4; round++) mesh.update(ALL, []);
-      assert.deepEqual(toldTopics(mesh.records), []);
+      assert.deepEqual(listAnnouncedTopics(mesh.records), []);
       const before = mesh.sent.length;
       for (let round = 0; round < 3; round++) mesh.update(ALL, ["hot"]);
       assert.deepEqual([mesh.sent.length, mesh.records.length], [before + 1, 1]);
@@ -79,9 +79,9 @@ test("any order of updates, splits and crashes ends with one empty record at mos
 
 test("the largest record fits into an entry", () => {
   const many = Array.from({ length: 1_000 }, (_, at) => `pi/${at}/offline`);
-  const topics = fitting([], many);
+  const topics = selectTopicsThatFit([], many);
   assert.ok(topics.length > 300 && topics.length < many.length);
-  assert.deepEqual(fitting(topics, ["pi/1000/offline"]), []);
+  assert.deepEqual(selectTopicsThatFit(topics, ["pi/1000/offline"]), []);
   const replaces = Array<number>(REPLACED_MAX).fill(2 ** 32);
   assert.ok(announcedTable.encode({ id: 2 ** 32, replaces, topics }).length <= VALUE_BYTES_MAX);
 });

@@ -8,7 +8,7 @@ import * as v from "valibot";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { email } from "#config/integrations/email";
 import { Composer } from "#integrations/email/composer";
-import { failureOf } from "#integrations/email/failures";
+import { classifySmtpError } from "#integrations/email/failures";
 import { integrationsFeature } from "#integrations/feature";
 import type { TestResultDocument } from "#integrations/schemas";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../support/memory-office.ts";
@@ -167,7 +167,7 @@ test("a name can't add a header, and another Pi's all-clear joins the thread", (
 test("the refusals of Gmail and Microsoft 365 get their own explanations", () => {
   const reasonFor = (response: string) => {
     const error = Object.assign(new Error(), { code: "EAUTH", response });
-    return failureOf(error, v.parse(email, ACCOUNT)).reason;
+    return classifySmtpError(error, v.parse(email, ACCOUNT)).reason;
   };
   assert.match(reasonFor("534-5.7.9 Application-specific password required"), /Create an app pass/);
   assert.match(reasonFor("535 5.7.139 Authentication unsuccessful"), /Authenticated SMTP/);
@@ -189,7 +189,7 @@ test("a relay's rules aren't blamed on the recipient, or called temporary", () =
   for (const [command, response, expected] of cases) {
     const responseCode = Number.parseInt(response, 10);
     const error = Object.assign(new Error(), { command, response, responseCode });
-    const { reason, outcome } = failureOf(error, v.parse(email, ACCOUNT));
+    const { reason, outcome } = classifySmtpError(error, v.parse(email, ACCOUNT));
     assert.match(reason, expected);
     assert.equal(outcome, responseCode < 500 ? "later" : "refused");
   }

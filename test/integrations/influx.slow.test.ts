@@ -8,7 +8,7 @@ import { KIND_NAMES, type Kind, unitOf } from "#base/readings/kind";
 import { systemTimers } from "#base/time/timers";
 import type { InfluxSettings } from "#config/integrations/influx";
 import type { IntegrationContext } from "#integrations/context";
-import { lineOf } from "#integrations/influx/points";
+import { formatPoint } from "#integrations/influx/points";
 import { Pusher } from "#integrations/influx/pusher";
 import { Readiness } from "#integrations/readiness";
 import { IntegrationRecords } from "#integrations/records";
@@ -42,7 +42,7 @@ test("a written point can be parsed again", () => {
   fc.assert(
     fc.property(point, (original) => {
       const { room, device, part, simulated } = original;
-      const read = pointIn(lineOf(original));
+      const read = pointIn(formatPoint(original));
       const tags = { room, device, part, ...(simulated ? { simulated: "true" } : {}) };
       assert.deepEqual(read.tags, tags);
       // The format has no minus zero.
@@ -56,7 +56,7 @@ test("a written point can be parsed again", () => {
 test("special characters in names can't break a line", () => {
   const values = new Map([["temperature", 1]] as const);
   const common = { room: "a\nb", device: "c\\", simulated: false, values, atMs: 5 };
-  const line = lineOf({ ...common, part: "" });
+  const line = formatPoint({ ...common, part: "" });
   assert.equal(line, "watercooler,device=c/,room=a\\ b temperature=1 5");
 });
 

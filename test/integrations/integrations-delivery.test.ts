@@ -10,7 +10,7 @@ import { create } from "#integrations/chat/mattermost/mattermost";
 import { replyTo, withoutMentions } from "#integrations/chat/reply";
 import type { IntegrationContext } from "#integrations/context";
 import { deliveryOf, pauseMs, requestedPauseMs } from "#integrations/delivery";
-import { harmless, textOf } from "#integrations/notifier";
+import { sanitiseLine, textOf } from "#integrations/notifier";
 import { askFeature } from "#office/ask/feature";
 import { phoneChange } from "#office/people/changes";
 import { settingsFeature } from "#office/settings/feature";
@@ -42,7 +42,7 @@ test("an announcement names its room as people wrote it", () => {
 
 test("text from a Pi has no mention, tag, link, URL or second line", () => {
   assert.equal(
-    harmless("@channel <!here> [page](//evil) https://a.example/secret?k=1 is < 5\n# Hi"),
+    sanitiseLine("@channel <!here> [page](//evil) https://a.example/secret?k=1 is < 5\n# Hi"),
     "@ channel < !here> [page] (//evil) (address) is < 5?# Hi",
   );
 });

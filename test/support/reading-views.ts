@@ -5,11 +5,11 @@ import type { CurrentRooms, OfficeNow } from "#office/rooms/current-rooms";
 import { doorFolds } from "#office/rooms/doors";
 import type { RoomRules } from "#office/rooms/office-rules";
 import {
-  counted,
   newestFirst,
   type ReadingsContext,
   roomView,
   sampleView,
+  withRoomCount,
 } from "#office/rooms/rooms";
 import type { ReadingView, RoomView } from "#office/rooms/views";
 
@@ -23,7 +23,7 @@ export function readingViews(replica: Replica, context: ReadingsContext): readon
       samplesIn(source.held.entry).map((stored) => sampleView(replica, source, stored, context)),
     )
     .flatMap(({ readings }) => readings)
-    .map((view) => counted(view, replica, folds));
+    .map((view) => withRoomCount(view, replica, folds));
   return newestFirst(all);
 }
 

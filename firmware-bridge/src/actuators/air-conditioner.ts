@@ -1,4 +1,8 @@
-// The meaning of a climate entity that can cool. MQTT and ESPHome only carry its values.
+// The driver for air conditioners, which the MQTT and ESPHome platforms share. Each platform
+// provides a `ClimateLink` that transports the values, and this file interprets them.
+//
+// The air conditioner, or "unit", appears as a climate entity in the style of Home Assistant. Its
+// "job" is what we ask it to do, which is either cooling or heating.
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { ClimateJob, ValveDriver, ValveStatus } from "./driver.ts";
@@ -20,28 +24,37 @@ const MODES = new Map<string | undefined, ValveStatus["mode"]>([
   ["dry", "wrong"],
   ["fan_only", "wrong"],
 ]);
-/** Home Assistant's words and Zigbee2MQTT's. A unit cools the air to dry it. */
+/**
+ * The actions that a unit can report, as Home Assistant and Zigbee2MQTT name them. Drying counts as
+ * cooling, because a unit dries the air by cooling it.
+ */
 const ACTIONS = {
   cooling: ["cooling", "cool", "drying"],
   heating: ["heating", "heat", "preheating", "defrosting"],
   none: ["off", "idle", "fan", "fan_only"],
 };
-/** A thermostat refuses a narrower range, in °C. This is Zigbee's widest dead band. */
+/**
+ * The smallest gap between the heating and cooling setpoints, in °C. A thermostat may reject a
+ * narrower range. This value is the widest dead band that Zigbee allows.
+ */
 const RANGE_MIN = 2.5;
-/** A unit that stays at a whole degree for so many commands takes no fractions. */
+/** If a unit stays at a whole degree for this many commands, we stop sending it fractions. */
 const ROUNDINGS_MAX = 3;
 
 export interface UnitCommand {
   readonly mode?: "off" | "cool" | "heat";
-  /** In the device's unit, and in the order in which it must get them. */
+  /** The setpoints in the device's temperature unit, in the order in which they must be sent. */
   readonly setpoints: readonly (readonly [ClimateJob, number])[];
 }
 
-/** An entity as it has last reported. Temperatures are in °C, and words are Home Assistant's. */
+/**
+ * The state that a climate entity last reported. Temperatures are in °C, and modes and actions have
+ * their Home Assistant names.
+ */
 export interface ClimateEntity {
   readonly modes: readonly string[];
   readonly scale: SetpointScale;
-  /** False: both jobs share one setpoint. */
+  /** Whether heating and cooling have separate setpoints, instead of sharing one. */
   readonly hasRange: boolean;
   readonly mode: string | undefined;
   readonly action: string | undefined;
@@ -51,12 +64,12 @@ export interface ClimateEntity {
 }
 
 export interface ClimateLink {
-  /** Changes nothing on the device. Rejects if it can't be reached. */
+  /** Returns the entity without changing it. Rejects if the device is unreachable. */
   reach(): Promise<ClimateEntity>;
   close(): void;
 }
 
-/** The driver of an air conditioner. */
+/** Creates the driver. The unit only heats if it has a heating mode and `may_heat` is set. */
 export function airConditioner(
   { may_heat }: { readonly may_heat?: boolean },
   link: ClimateLink,
@@ -64,11 +77,12 @@ export function airConditioner(
   const jobsOf = ({ modes }: ClimateEntity): readonly ClimateJob[] =>
     may_heat && modes.includes("heat") ? JOBS : ["cooling"];
 
-  // Many boards announce finer steps than their unit takes. It would beep at repeats for ever.
+  // Many boards advertise finer steps than their unit accepts. Unless we notice that and switch to
+  // whole degrees, the command is repeated forever, and the unit beeps each time.
   let roundings = 0;
   const reach = async (): Promise<ClimateEntity> => {
     const entity = await link.reach();
-    if ((heldSetpoint(entity) ?? 0) % 1 !== 0) roundings = 0;
+    if ((activeSetpoint(entity) ?? 0) % 1 !== 0) roundings = 0;
     return roundings < ROUNDINGS_MAX ? entity : { ...entity, scale: { ...entity.scale, step: 1 } };
   };
 
@@ -82,7 +96,7 @@ export function airConditioner(
       if (!jobsOf(entity).includes(job)) {
         throw new Error(diagnose("unit-cannot-heat"));
       }
-      await entity.send(commandFor(entity, job, degC));
+      await entity.send(buildCommand(entity, job, degC));
       if (isRounded(entity, degC)) roundings++;
     },
     turnOff: async () => (await link.reach()).send({ mode: "off", setpoints: [] }),
@@ -90,18 +104,19 @@ export function airConditioner(
   };
 }
 
-/** In °C. Undefined unless the unit cools or heats. */
-function heldSetpoint({ mode, setpoints }: ClimateEntity): number | undefined {
-  const job = JOBS.find((one) => MODE_FOR[one] === mode);
+/** Returns the setpoint of the current mode in °C, or undefined unless the mode is cool or heat. */
+function activeSetpoint({ mode, setpoints }: ClimateEntity): number | undefined {
+  const job = JOBS.find((candidate) => MODE_FOR[candidate] === mode);
   return job && reportedSetpoint(setpoints[job]);
 }
 
+/** Whether the unit appears to have rounded the requested setpoint to a whole degree. */
 function isRounded(entity: ClimateEntity, degC: number): boolean {
-  return degC % 1 !== 0 && Math.abs(Number(heldSetpoint(entity)) - degC) < 1;
+  return degC % 1 !== 0 && Math.abs(Number(activeSetpoint(entity)) - degC) < 1;
 }
 
 function statusOf(entity: ClimateEntity, jobs: readonly ClimateJob[]): ValveStatus {
-  const job = JOBS.find((one) => MODE_FOR[one] === entity.mode);
+  const job = JOBS.find((candidate) => MODE_FOR[candidate] === entity.mode);
   return {
     ...entity.status,
     mode: MODES.get(entity.mode) ?? "unknown",
@@ -112,7 +127,10 @@ function statusOf(entity: ClimateEntity, jobs: readonly ClimateJob[]): ValveStat
   };
 }
 
-/** Undefined: neither its action nor its mode and thermometer tell. */
+/**
+ * Whether the unit is doing this job right now. If it reports no known action, we infer the answer
+ * from its mode, setpoint and thermometer. Returns undefined if those aren't enough.
+ */
 function isDoing(entity: ClimateEntity, job: ClimateJob): boolean | undefined {
   const { mode, action = "" } = entity;
   // Some units keep their last action when they are turned off.
@@ -127,17 +145,24 @@ function isDoing(entity: ClimateEntity, job: ClimateJob): boolean | undefined {
   return job === "cooling" ? temperature > setpoint : temperature < setpoint;
 }
 
-/** Leaves out the part that the unit already has, because it beeps at each message. */
-function commandFor(entity: ClimateEntity, job: ClimateJob, wanted: number): UnitCommand {
+/**
+ * Builds the command for a job and a setpoint in °C. The unit beeps at each message, so either the
+ * mode or the setpoint is left out if it is already correct.
+ */
+function buildCommand(entity: ClimateEntity, job: ClimateJob, wanted: number): UnitCommand {
   const { scale, setpoints, hasRange } = entity;
   const degC = nearestSetpoint(scale, wanted);
   const mode = entity.mode === MODE_FOR[job] ? undefined : { mode: MODE_FOR[job] };
   if (mode && reportedSetpoint(setpoints[job]) === degC) return { ...mode, setpoints: [] };
 
-  const own = [job, allowedSetpoint(scale, degC)] as const;
-  const other = job === "cooling" ? "heating" : "cooling";
+  // If the other job's setpoint would be too close, move it out of the way first.
+  const requested = [job, allowedSetpoint(scale, degC)] as const;
+  const otherJob = job === "cooling" ? "heating" : "cooling";
   const side = job === "cooling" ? -1 : 1;
-  const isInTheWay = hasRange && side * (Number(setpoints[other]) - degC) < RANGE_MIN;
-  const aside = [other, allowedSetpoint(scale, degC + side * Math.ceil(RANGE_MIN))] as const;
-  return { ...mode, setpoints: isInTheWay ? [aside, own] : [own] };
+  const isInTheWay = hasRange && side * (Number(setpoints[otherJob]) - degC) < RANGE_MIN;
+  const movedAside = [
+    otherJob,
+    allowedSetpoint(scale, degC + side * Math.ceil(RANGE_MIN)),
+  ] as const;
+  return { ...mode, setpoints: isInTheWay ? [movedAside, requested] : [requested] };
 }

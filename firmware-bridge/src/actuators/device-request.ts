@@ -1,3 +1,5 @@
+// HTTP requests to plugs and other small devices on the local network.
+
 import * as v from "valibot";
 import { type HttpReply, reasonOf, request } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
@@ -7,21 +9,25 @@ import { TooLong } from "#base/text/json";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { ActuatorDeps } from "./driver.ts";
 
-/** Small devices with bad Wi-Fi take a second or two. */
-const ANSWER_MS_MAX: Millis = 4 * SECOND_MS;
-/** Anybody can announce devices, which are then asked. A real status has a few kB. */
+/** The request timeout. Small devices with poor Wi-Fi take a second or two to respond. */
+const TIMEOUT_MS: Millis = 4 * SECOND_MS;
+/**
+ * The longest response that we parse. A real status only has a few kB, but anyone on the network
+ * can advertise a fake device, which we then query.
+ */
 const JSON_LENGTH_MAX = 16_384;
 
 export interface DeviceRequest {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Sent with POST. */
+  /** A request with a body is sent with POST, and a request without one with GET. */
   readonly body?: string;
 }
 
 /**
- * Asks a device on the LAN. An answer with any status resolves, but no redirect: it could lead to
- * another device. Rejects with one line that says what to do.
+ * Sends a request to a device, and returns the response even if it has an error status. Rejects
+ * with a one-line explanation if the device is unreachable or responds with a redirect, which could
+ * lead to another device.
  */
 export async function askDevice(
   { url, headers, body }: DeviceRequest,
@@ -34,20 +40,28 @@ export async function askDevice(
     // These devices have few connections, and close idle ones without notice.
     headers: { ...headers, Connection: "close" },
     ...(body === undefined ? {} : { body }),
-    timeoutMs: ANSWER_MS_MAX,
+    timeoutMs: TIMEOUT_MS,
     route: "direct",
   }).catch((error) => {
     const reason = reasonOf(error);
     throw new FaultError(fault("device-unreachable", { address: host, reason }));
   });
+
   if (reply.status >= 300 && reply.status < 400) {
     throw new Error(diagnose("http-redirect", { host }));
   }
   return reply;
 }
 
-/** The JSON in an answer. Throws if the answer is a failure, `TooLong`, or has another shape. */
-export function jsonIn<T>(host: string, reply: HttpReply, schema: v.GenericSchema<unknown, T>): T {
+/**
+ * Parses and validates a JSON response. Throws if the status isn't 200, or if the body doesn't
+ * match the schema. Throws `TooLong` for an oversized body.
+ */
+export function parseJsonReply<T>(
+  host: string,
+  reply: HttpReply,
+  schema: v.GenericSchema<unknown, T>,
+): T {
   if (reply.status === 200 && reply.body.length > JSON_LENGTH_MAX) {
     throw new TooLong(diagnose("http-too-long", { host }));
   }

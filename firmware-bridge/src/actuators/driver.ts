@@ -141,6 +141,7 @@ export interface ActuatorDeps extends SensorDeps {
   readonly openLine?: OpenOutputLine | undefined;
 }
 
+/** Replaces `{seconds}` in a URL or message with the duration for the device's timer. */
 export function withSeconds(command: string, forMs: Millis): string {
   return command.replaceAll(SECONDS_PLACEHOLDER, String(wholeSeconds(forMs)));
 }
@@ -153,7 +154,7 @@ export function wholeSeconds(forMs: Millis): number {
 }
 
 /** Parses "on", "1", "true", "off", "0" or "false", ignoring case. Otherwise returns undefined. */
-export function usualState(word: string): Switched | undefined {
+export function parseOnOff(word: string): Switched | undefined {
   if (/^(?:on|1|true)$/i.test(word)) return "on";
   return /^(?:off|0|false)$/i.test(word) ? "off" : undefined;
 }

@@ -1,3 +1,5 @@
+// The driver for the `relay` platform, which switches a relay that is wired to a GPIO pin.
+
 import type { Switched } from "#base/readings/actuator";
 import { openOutputLine } from "../buses/gpio/open.ts";
 import type { LineLevel, OpenOutputLine, OutputLine } from "../buses/gpio/port.ts";
@@ -6,12 +8,12 @@ import type { ActuatorDeps, ActuatorDriver, ActuatorStatus } from "./driver.ts";
 interface GpioActuatorConfig {
   readonly pin: number;
   readonly chip?: string;
-  /** A low level means on. */
+  /** Whether the relay is active-low, which means that it is on while the pin is low. */
   readonly inverted: boolean;
   readonly safe: Switched;
 }
 
-/** The platform `gpio`: a relay on one line. */
+/** Opens the GPIO line on first use, and again after an error. */
 export class GpioActuator implements ActuatorDriver {
   readonly hasTimer = false;
   private readonly open: OpenOutputLine;
@@ -25,7 +27,10 @@ export class GpioActuator implements ActuatorDriver {
     this.open = openLine;
   }
 
-  /** The level that the kernel confirmed. Nothing tells whether the contact has followed. */
+  /**
+   * Returns the state that the kernel last confirmed. If there is none, the relay is first switched
+   * to its safe state. We can't detect whether the relay's contact has actually moved.
+   */
   async read(): Promise<ActuatorStatus> {
     const { state = this.config.safe } = this;
     if (this.state === undefined) await this.switch(state);
@@ -37,6 +42,7 @@ export class GpioActuator implements ActuatorDriver {
     const place = chip === undefined ? { pin } : { pin, chip };
     const opening = this.line ?? this.open({ ...place, safe: this.levelOf(safe) });
     this.line = opening;
+
     try {
       const line = await opening;
       await line.set(this.levelOf(state));

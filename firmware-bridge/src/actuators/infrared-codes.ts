@@ -1,29 +1,43 @@
+// Parses and validates the codes of infrared remote controls. A code is either a "scancode", such
+// as `nec:0x40bf`, or a "recording" of pulses and spaces in microseconds, such as `+9000 -4500
+// +560`.
+
 import { type InputMistake, reason } from "#base/settings/mistake";
 import { mappingOf } from "#base/settings/values";
 
 const USE_ESPHOME = "For an air conditioner with such long codes, use an ESPHome board";
 
-/** A receiver stretches or shortens a pulse by up to this share. Another bit doubles it. */
+/**
+ * A receiver stretches or shortens a pulse by up to this fraction. A different bit doubles the
+ * length, so it can't be confused with that error.
+ */
 const TOLERANCE = 0.25;
-/** In microseconds. A longer space ends a frame, which is repeated while a button is held. */
+/** A space of this many microseconds ends a frame. Frames repeat while a button is held. */
 const GAP_MIN = 5_000;
 
-/** The pulses and spaces of a recording in turn, in microseconds, with a pulse at the end. */
-export function lengthsOf(recording: string): readonly number[] {
+/** Returns a recording's alternating pulses and spaces in microseconds, ending with a pulse. */
+export function parseRecording(recording: string): readonly number[] {
   return (recording.replace(/ -\d+$/, "").match(/\d+/g) ?? []).map(Number);
 }
 
-/** Whether two scancodes or two recordings are of one button. No two recordings are equal. */
-export function isSameButton(one: string, other: string): boolean {
-  if (!one.startsWith("+") || !other.startsWith("+")) return plain(one) === plain(other);
+/**
+ * Whether two codes belong to the same button. Two recordings are never exactly equal, so their
+ * timing may differ slightly, and one of them may contain additional frames.
+ */
+export function isSameButton(first: string, second: string): boolean {
+  if (!first.startsWith("+") || !second.startsWith("+"))
+    return normaliseScancode(first) === normaliseScancode(second);
 
-  const both = [lengthsOf(one), lengthsOf(other)];
-  const [shorter = [], longer = []] = both.sort((left, right) => left.length - right.length);
+  const recordings = [parseRecording(first), parseRecording(second)];
+  const [shorter = [], longer = []] = recordings.sort((left, right) => left.length - right.length);
   const endsAtGap = (longer[shorter.length] ?? GAP_MIN) >= GAP_MIN;
-  return endsAtGap && shorter.every((length, at) => isClose(length, longer[at] ?? 0));
+  return endsAtGap && shorter.every((length, index) => isClose(length, longer[index] ?? 0));
 }
 
-/** The mistake in a device's settings that are too long to store, if its codes are the cause. */
+/**
+ * Returns the validation error for settings that are `excessBytes` too large to store. Returns
+ * undefined if shorter infrared codes couldn't make them fit.
+ */
 export function codesTooLong(settings: unknown, excessBytes: number): InputMistake | undefined {
   const { on_code, off_code } = mappingOf(settings);
   const { length } = [on_code, off_code].filter((code) => typeof code === "string").join("");
@@ -34,10 +48,10 @@ export function codesTooLong(settings: unknown, excessBytes: number): InputMista
   return { place: ["on_code"], detail, ...reason("long-codes", { length, max }) };
 }
 
-function plain(scancode: string): string {
+function normaliseScancode(scancode: string): string {
   return scancode.toLowerCase().replace(/:0x0*/, ":");
 }
 
-function isClose(one: number, other: number): boolean {
-  return Math.abs(one - other) <= TOLERANCE * Math.max(one, other);
+function isClose(first: number, second: number): boolean {
+  return Math.abs(first - second) <= TOLERANCE * Math.max(first, second);
 }

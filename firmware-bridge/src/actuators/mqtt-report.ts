@@ -1,48 +1,62 @@
-// Finds the state in a message of a device whose topics a person has entered.
+// Reads the on/off state from the messages of a manually configured MQTT actuator. We don't know
+// the device's format, so we infer it from its configured commands and from common conventions.
 
 import type { Switched } from "#base/readings/actuator";
 import { mappingOf } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
-import { usualState } from "./driver.ts";
+import { parseOnOff } from "./driver.ts";
 
-/** The fields of Zigbee2MQTT, Tasmota and Shelly. */
+/** The fields in which Zigbee2MQTT, Tasmota and Shelly report the state. */
 const USUAL_FIELDS = ["state", "POWER", "output"];
-/** Zigbee2MQTT's firmware update has a `state` too, and Shelly's commands are numbered. */
+/**
+ * Fields that could be mistaken for the state. Zigbee2MQTT's `update` contains the `state` of a
+ * firmware update, and Shelly's `id` only numbers the commands.
+ */
 const IGNORED_FIELDS = ["update", "id"];
 
 /**
- * Reads a word or a JSON object. The device's own commands count before the usual words. Returns
- * "other" for a state that is neither on nor off, and undefined for an object without a state.
+ * Parses a message that is either a single word or a JSON object. The words in the device's
+ * `commands` take priority over common words such as "on". Returns "other" for a state that is
+ * neither on nor off, and undefined for an object that contains no state.
  */
-export function stateInReport(
+export function parseReportedState(
   text: string,
   commands: Readonly<Record<Switched, string>>,
 ): Switched | "other" | undefined {
-  if (!text.trimStart().startsWith("{")) return stateOfWord(text, commands);
+  if (!text.trimStart().startsWith("{")) return parseStateWord(text, commands);
   if (parseJson(text) === undefined) return "other";
 
-  const report = fieldsIn(text);
-  const on = fieldsIn(commands.on);
-  const off = fieldsIn(commands.off);
-  const own = [...on.keys()].filter((name) => off.has(name) && off.get(name) !== on.get(name));
-  const ownAndUsual = own.filter((name) => USUAL_FIELDS.includes(name));
-  const field = [...ownAndUsual, ...own, ...USUAL_FIELDS].find((name) => report.has(name));
+  const report = flattenFields(text);
+  const on = flattenFields(commands.on);
+  const off = flattenFields(commands.off);
+
+  // A field that differs between the on and off commands probably holds the state.
+  const differing = [...on.keys()].filter(
+    (name) => off.has(name) && off.get(name) !== on.get(name),
+  );
+  const differingAndUsual = differing.filter((name) => USUAL_FIELDS.includes(name));
+  const field = [...differingAndUsual, ...differing, ...USUAL_FIELDS].find((name) =>
+    report.has(name),
+  );
   if (field === undefined) return undefined;
 
   const words = { on: on.get(field) ?? commands.on, off: off.get(field) ?? commands.off };
-  return stateOfWord(report.get(field) ?? "", words);
+  return parseStateWord(report.get(field) ?? "", words);
 }
 
-function stateOfWord(word: string, own: Readonly<Record<Switched, string>>): Switched | "other" {
-  const plain = (text: string) => text.trim().toLowerCase();
-  const isOn = plain(word) === plain(own.on);
-  const isOff = plain(word) === plain(own.off);
-  if (isOn === isOff) return usualState(plain(word)) ?? "other";
+function parseStateWord(
+  word: string,
+  deviceWords: Readonly<Record<Switched, string>>,
+): Switched | "other" {
+  const normalise = (text: string) => text.trim().toLowerCase();
+  const isOn = normalise(word) === normalise(deviceWords.on);
+  const isOff = normalise(word) === normalise(deviceWords.off);
+  if (isOn === isOff) return parseOnOff(normalise(word)) ?? "other";
   return isOn ? "on" : "off";
 }
 
-/** The values of a JSON object at any depth, by name. Of two equal names, the outer one counts. */
-function fieldsIn(text: string): ReadonlyMap<string, string> {
+/** Returns a JSON object's values at any depth, by name. If a name repeats, the outermost wins. */
+function flattenFields(text: string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const objects = [parseJson(text)];
   for (const object of objects) {

@@ -1,3 +1,6 @@
+// The driver for the `mqtt` platform, for devices whose topics and commands are entered manually.
+// Switches that are discovered automatically use `../mqtt/switch.ts` instead.
+
 import type { DeviceBroker } from "#base/device-broker";
 import type { Switched } from "#base/readings/actuator";
 import { hasSeconds } from "#base/readings/fail-safe";
@@ -8,7 +11,7 @@ import {
   type ActuatorStatus,
   withSeconds,
 } from "./driver.ts";
-import { stateInReport } from "./mqtt-report.ts";
+import { parseReportedState } from "./mqtt-report.ts";
 
 interface MqttActuatorConfig {
   readonly topic: string;
@@ -18,7 +21,7 @@ interface MqttActuatorConfig {
   readonly safe: Switched;
 }
 
-/** The platform `mqtt`: publishes a text to the topic of a device, and listens to its reports. */
+/** Publishes commands to a device. It only has a `read` method if `state_topic` is set. */
 export class MqttActuator implements ActuatorDriver {
   readonly hasTimer: boolean;
   readonly read?: () => Promise<ActuatorStatus | undefined>;
@@ -34,9 +37,10 @@ export class MqttActuator implements ActuatorDriver {
     this.hasTimer = hasSeconds(safe === "off" ? on_text : off_text);
     this.broker = openBroker({
       topics: () => new Set(topic ? [topic] : []),
-      hear: (message) => (!message || message.topic === topic) && this.hear(message?.text),
+      hear: (message) => (!message || message.topic === topic) && this.handleReport(message?.text),
     });
     if (!topic) return;
+
     this.read = async () => {
       await this.broker.connect();
       const state = this.reported;
@@ -50,9 +54,11 @@ export class MqttActuator implements ActuatorDriver {
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
     const { topic, on_text, off_text } = this.config;
-    // A report can be lost and a device can be gone, so the last report may no longer count.
+    // Reports can be lost, and the device may be gone. Only keep the last report if it matches the
+    // new state, and if it arrived after the previous command.
     if (this.reported !== state || !this.hasReportedSinceCommand) this.reported = undefined;
     this.hasReportedSinceCommand = false;
+
     await this.broker.publish(topic, withSeconds(state === "on" ? on_text : off_text, forMs));
   }
 
@@ -60,13 +66,14 @@ export class MqttActuator implements ActuatorDriver {
     this.broker.close();
   }
 
-  private hear(text: string | undefined): void {
+  /** Handles a state report. Without `text`, the last report is forgotten. */
+  private handleReport(text: string | undefined): void {
     if (text === undefined) {
       this.reported = undefined;
       return;
     }
 
-    const state = stateInReport(text, { on: this.config.on_text, off: this.config.off_text });
+    const state = parseReportedState(text, { on: this.config.on_text, off: this.config.off_text });
     if (state === undefined) return;
     this.reported = state;
     this.hasReportedSinceCommand = true;

@@ -1,3 +1,5 @@
+// Converts between our setpoints in °C and those that a valve or air conditioner accepts.
+
 import { convertUnit } from "#base/readings/convert-unit";
 import { rounded } from "../sensors/filters/filter-stages.ts";
 
@@ -9,26 +11,35 @@ export interface SetpointScale {
   readonly step?: number | undefined;
 }
 
-/** Anything else is not a setpoint, in °C. */
-const SETPOINT = { min: 1, max: 50 };
+/** The range of plausible setpoints, in °C. */
+const PLAUSIBLE_SETPOINT = { min: 1, max: 50 };
 
-/** The closest setpoint that a device takes, in its unit. The defaults are Home Assistant's. */
+/**
+ * Returns the closest setpoint that a device accepts, in the device's own unit. The default range
+ * and step are the same as in Home Assistant.
+ */
 export function allowedSetpoint({ unit, min, max, step }: SetpointScale, degC: number): number {
   const inUnit = (value: number) => (unit === "F" ? value * 1.8 + 32 : value);
   const stepped = Math.round(inUnit(degC) / (step || 1)) * (step || 1);
   return rounded(Math.min(Math.max(stepped, min ?? inUnit(7)), max ?? inUnit(35)), 2);
 }
 
+/** Converts a value from the device's unit to °C. Returns NaN if the unit is unknown. */
 export function toCelsius({ unit = "C" }: SetpointScale, value: number): number {
   return convertUnit("temperature", value, unit) ?? Number.NaN;
 }
 
-/** The closest setpoint that a device takes, in °C. */
+/** Returns the closest setpoint that a device accepts, in °C. */
 export function nearestSetpoint(scale: SetpointScale, degC: number): number {
   return rounded(toCelsius(scale, allowedSetpoint(scale, degC)), 2);
 }
 
-/** Rounds a report like `nearestSetpoint`. Undefined if it can't be a setpoint. */
+/**
+ * Rounds a reported setpoint so that it can be compared with the result of `nearestSetpoint`.
+ * Returns undefined if the value is missing or implausible.
+ */
 export function reportedSetpoint(degC = 0): number | undefined {
-  return degC >= SETPOINT.min && degC <= SETPOINT.max ? rounded(degC, 2) : undefined;
+  return degC >= PLAUSIBLE_SETPOINT.min && degC <= PLAUSIBLE_SETPOINT.max
+    ? rounded(degC, 2)
+    : undefined;
 }

@@ -1,4 +1,5 @@
-// Requests to a Shelly of any generation, with its login.
+// The HTTP client for Shelly plugs and sensors. First-generation (Gen1) devices use GET requests
+// with basic authentication. Later generations use JSON-RPC with digest authentication.
 
 import { createHash, randomBytes } from "node:crypto";
 import * as v from "valibot";
@@ -6,15 +7,15 @@ import type { HttpReply } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
-import { askDevice, jsonIn } from "./device-request.ts";
+import { askDevice, parseJsonReply } from "./device-request.ts";
 import { type LanConfig, type LanDeps, PlugFinder, reportedMac } from "./plug.ts";
 
-/** Firmware 2.0 answers 429 for 2 s when all its 32 nonces are in use. */
+/** Firmware 2.0 responds with status 429 for 2 seconds when all of its 32 nonces are in use. */
 const BUSY_MS = 2.1 * SECOND_MS;
 const NONCE_BYTES = 8;
 
 const model = v.fallback(v.optional(v.pipe(v.string(), v.regex(/^[\w -]{1,20}$/))), undefined);
-/** `/shelly` needs no login. The first generation has no `gen`, and `type` instead of `app`. */
+/** The response to `/shelly`, which needs no login. Gen1 omits `gen`, and has `type` for `app`. */
 const identitySchema = v.looseObject({
   mac: reportedMac,
   gen: v.fallback(v.optional(v.number()), undefined),
@@ -33,44 +34,53 @@ export class ShellyClient {
     this.finder = new PlugFinder(config, deps);
   }
 
-  /** Finds the device, and checks its MAC address. Call it before each other request. */
+  /** Finds the device and verifies its MAC address. Call this before `get` or `call`. */
   identify() {
     return this.finder.find(async (address) => {
       const reply = await askDevice({ url: `http://${address}/shelly` }, this.deps);
-      return jsonIn(address, reply, identitySchema);
+      return parseJsonReply(address, reply, identitySchema);
     });
   }
 
-  /** Asks a device of the first generation. */
+  /** Sends a request to a Gen1 device, and returns the validated response. */
   async get<T>(path: string, schema: v.GenericSchema<unknown, T>): Promise<T> {
     const { address } = this.finder;
     const { username = "admin", password } = this.config;
     const login = Buffer.from(`${username}:${password}`).toString("base64");
     const headers = password === undefined ? {} : { Authorization: `Basic ${login}` };
+
     const reply = await askDevice({ url: `http://${address}${path}`, headers }, this.deps);
-    return reply.status === 401 ? this.finder.loginRefused() : jsonIn(address, reply, schema);
+    return reply.status === 401
+      ? this.finder.loginRefused()
+      : parseJsonReply(address, reply, schema);
   }
 
-  /** Calls a method of a later generation. */
+  /** Calls an RPC method on a Gen2 or later device, logging in if necessary. */
   async call<T>(method: string, params: object, result: v.GenericSchema<unknown, T>) {
     const body = JSON.stringify({ id: 1, method, params });
     let reply = await this.post(body);
     if (reply.status === 429) {
-      // Each use of an expired nonce would make the wait longer.
+      // Discard the login, because each use of an expired nonce would make the wait longer.
       this.login = undefined;
       await pause(this.deps.timers, BUSY_MS);
       await this.identify();
       reply = await this.post(body);
     }
+
     if (reply.status === 401 && this.config.password !== undefined) {
       this.login = new DigestLogin(String(reply.headers["www-authenticate"]), this.config.password);
       reply = await this.post(body);
     }
     if (reply.status === 401) this.finder.loginRefused();
     if (reply.status === 429) throw new Error(diagnose("shelly-too-many-logins"));
-    // A failure has the status 200 too.
+
+    // A failed RPC call also has status 200, so we have to look for an error in the body.
     const failure = v.object({ error: v.object({ message: v.string() }) });
-    const answer = jsonIn(this.finder.address, reply, v.union([failure, v.object({ result })]));
+    const answer = parseJsonReply(
+      this.finder.address,
+      reply,
+      v.union([failure, v.object({ result })]),
+    );
     if ("error" in answer)
       throw new Error(diagnose("shelly-rejected", { error: answer.error.message }));
     return answer.result as T;
@@ -82,7 +92,10 @@ export class ShellyClient {
   }
 }
 
-/** Answers one `WWW-Authenticate` for any number of requests (RFC 7616, with qop `auth`). */
+/**
+ * Digest authentication (RFC 7616, with qop `auth`). One `WWW-Authenticate` challenge can be reused
+ * for any number of requests.
+ */
 class DigestLogin {
   private count = 0;
 
@@ -91,22 +104,24 @@ class DigestLogin {
     private readonly password: string,
   ) {}
 
-  /** The header `Authorization` of the next `POST /rpc`. The user is always "admin". */
+  /** Returns the `Authorization` header for the next `POST /rpc`. The user is always "admin". */
   next(): string {
     const [realm = "", nonce = "", opaque] = ["realm", "nonce", "opaque"].map(
       (name) => new RegExp(`\\b${name}="?([^",]*)`).exec(this.challenge)?.[1],
     );
     const hash = (...words: string[]) => createHash("sha256").update(words.join(":")).digest("hex");
     this.count += 1;
+
     const count = this.count.toString(16).padStart(8, "0");
     const cnonce = randomBytes(NONCE_BYTES).toString("hex");
     const secret = hash("admin", realm, this.password);
     const response = hash(secret, nonce, count, cnonce, "auth", hash("POST", "/rpc"));
-    // A plug can refuse an answer without it, also if it is empty.
-    const end = opaque === undefined ? "" : `, opaque="${opaque}"`;
+
+    // A plug may reject the login unless we send `opaque` back, even if it is empty.
+    const opaqueField = opaque === undefined ? "" : `, opaque="${opaque}"`;
     return (
       `Digest username="admin", realm="${realm}", nonce="${nonce}", uri="/rpc", ` +
-      `algorithm=SHA-256, qop=auth, nc=${count}, cnonce="${cnonce}", response="${response}"${end}`
+      `algorithm=SHA-256, qop=auth, nc=${count}, cnonce="${cnonce}", response="${response}"${opaqueField}`
     );
   }
 }

@@ -1,7 +1,8 @@
-// Plugs and relays of Shelly, by the published APIs of the first and of the later generations.
+// The driver for Shelly plugs and relays. It uses the published APIs of the first generation (Gen1)
+// and of all later generations (Gen2).
 //
-// Each command carries its timer, so nothing is written to the plug's settings. The plug forgets
-// that timer when it restarts, so its state after a power cut has to be the safe one.
+// Each command includes the fail-safe timer, so we never change the plug's settings. The plug
+// forgets that timer when it restarts, so we warn if its power-on state isn't the safe state.
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
@@ -14,14 +15,14 @@ import {
   type ActuatorStatus,
   wholeSeconds,
 } from "./driver.ts";
-import { anotherDevice, noRelay, type PlugConfig, reportedMac } from "./plug.ts";
+import { addressTakenError, missingRelayError, type PlugConfig, reportedMac } from "./plug.ts";
 import { ShellyClient } from "./shelly-client.ts";
 
 /** How often the plug's settings are read. */
 const SETTINGS_MS = 60 * SECOND_MS;
 const WATT_MINUTES_PER_KWH = 60_000;
 
-/** The values of `source`. The others are commands from the network. */
+/** Maps a relay's `source` to the cause of its last change. Other values mean a network command. */
 const CAUSES = new Map<string, ActuatorStatus["cause"]>([
   ["init", "restart"],
   ["timer", "timer"],
@@ -37,16 +38,16 @@ const FAULTS = new Map([
 
 const number = v.fallback(v.optional(v.number()), undefined);
 const source = v.optional(v.string());
-const firstRelaySchema = v.object({
+const gen1RelaySchema = v.object({
   ison: v.boolean(),
   has_timer: v.boolean(),
   timer_remaining: number,
   overpower: v.optional(v.boolean()),
   source,
 });
-const firstStatusSchema = v.object({
+const gen1StatusSchema = v.object({
   mac: reportedMac,
-  relays: v.array(firstRelaySchema),
+  relays: v.array(gen1RelaySchema),
   meters: v.optional(
     v.array(v.object({ power: v.number(), timestamp: number, total: number })),
     [],
@@ -54,7 +55,7 @@ const firstStatusSchema = v.object({
   overtemperature: v.optional(v.boolean()),
   uptime: v.number(),
 });
-const switchSchema = v.object({
+const gen2SwitchSchema = v.object({
   output: v.boolean(),
   timer_started_at: number,
   timer_duration: number,
@@ -63,14 +64,14 @@ const switchSchema = v.object({
   errors: v.optional(v.array(v.string()), []),
   source,
 });
-const statusSchema = v.looseObject({
+const gen2StatusSchema = v.looseObject({
   sys: v.object({ mac: reportedMac, uptime: v.number(), unixtime: number }),
 });
 
 export class ShellyActuator implements ActuatorDriver {
   readonly hasTimer = true;
   private readonly shelly: ShellyClient;
-  private atStart = { state: "", validUntilMs: Number.NEGATIVE_INFINITY };
+  private powerOnSetting = { state: "", validUntilMs: Number.NEGATIVE_INFINITY };
 
   constructor(
     private readonly config: PlugConfig,
@@ -81,22 +82,28 @@ export class ShellyActuator implements ActuatorDriver {
 
   async read(): Promise<ActuatorStatus> {
     const { mac, gen } = await this.shelly.identify();
-    const status = await (gen ? this.readLater() : this.readFirst());
-    // The address can go to another plug between the two requests.
-    if (status.mac !== mac) throw anotherDevice(this.shelly.finder.address);
+    const status = await (gen ? this.readGen2() : this.readGen1());
+    // The IP address may have been given to another plug between the two requests.
+    if (status.mac !== mac) throw addressTakenError(this.shelly.finder.address);
+
     const nowMs = this.deps.clock.monotonicMs();
-    if (nowMs >= this.atStart.validUntilMs) {
-      this.atStart = { state: await this.readStartState(gen), validUntilMs: nowMs + SETTINGS_MS };
+    if (nowMs >= this.powerOnSetting.validUntilMs) {
+      this.powerOnSetting = {
+        state: await this.readPowerOnState(gen),
+        validUntilMs: nowMs + SETTINGS_MS,
+      };
     }
+
     const { safe } = this.config;
     const warning = fault("plug-unsafe-at-start", { state: safe });
-    return { ...status, warning: this.atStart.state === safe ? undefined : warning };
+    return { ...status, warning: this.powerOnSetting.state === safe ? undefined : warning };
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
     const { gen } = await this.shelly.identify();
     const { channel: id, safe } = this.config;
     const seconds = state === safe ? undefined : wholeSeconds(forMs);
+
     if (gen) {
       await this.shelly.call(
         "Switch.Set",
@@ -105,21 +112,23 @@ export class ShellyActuator implements ActuatorDriver {
       );
       return;
     }
+
     const timer = seconds === undefined ? "" : `&timer=${seconds}`;
-    const now = await this.shelly.get(`/relay/${id}?turn=${state}${timer}`, firstRelaySchema);
-    if (timer !== "" && now.ison === (state === "on") && !now.has_timer) {
+    const relay = await this.shelly.get(`/relay/${id}?turn=${state}${timer}`, gen1RelaySchema);
+    if (timer !== "" && relay.ison === (state === "on") && !relay.has_timer) {
       throw new Error(diagnose("plug-no-timer"));
     }
   }
 
   async close(): Promise<void> {}
 
-  private async readFirst(): Promise<ActuatorStatus> {
+  private async readGen1(): Promise<ActuatorStatus> {
     const { channel } = this.config;
-    const status = await this.shelly.get("/status", firstStatusSchema);
+    const status = await this.shelly.get("/status", gen1StatusSchema);
     const relay = status.relays[channel];
     const meter = status.meters[channel];
-    if (relay === undefined) throw noRelay(channel);
+    if (relay === undefined) throw missingRelayError(channel);
+
     const overload = relay.overpower ? "overload" : undefined;
     const trip = status.overtemperature ? "overheating" : overload;
     return {
@@ -129,40 +138,45 @@ export class ShellyActuator implements ActuatorDriver {
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
       timerLeftMs: relay.timer_remaining ? relay.timer_remaining * SECOND_MS : undefined,
       tripped: relay.ison ? undefined : trip,
-      // A Shelly 1 measures nothing, and reports a number from its settings without a timestamp.
+      // A Shelly 1 has no power meter. It reports a configured number, without a timestamp.
       powerW: meter?.timestamp === undefined ? undefined : meter.power,
       energyKwh: meter?.total && meter.total / WATT_MINUTES_PER_KWH,
     };
   }
 
-  private async readLater(): Promise<ActuatorStatus> {
+  private async readGen2(): Promise<ActuatorStatus> {
     const { channel } = this.config;
-    const status = await this.shelly.call("Shelly.GetStatus", {}, statusSchema);
-    const { success, output: relay } = v.safeParse(switchSchema, status[`switch:${channel}`]);
-    if (!success) throw noRelay(channel);
+    const status = await this.shelly.call("Shelly.GetStatus", {}, gen2StatusSchema);
+    const { success, output: relay } = v.safeParse(gen2SwitchSchema, status[`switch:${channel}`]);
+    if (!success) throw missingRelayError(channel);
+
     const { timer_started_at: startS = 0, timer_duration: lengthS = 0 } = relay;
     const { sys } = status;
     const [trip] = relay.errors;
-    // The clock counts from the plug's start until it has found a time server, so it can jump.
-    const ranS = Math.max(0, (sys.unixtime ?? sys.uptime) - startS);
+    // The plug's clock counts from boot until it finds a time server, so the time can jump.
+    const elapsedS = Math.max(0, (sys.unixtime ?? sys.uptime) - startS);
     return {
       state: relay.output ? "on" : "off",
       mac: sys.mac,
       uptimeMs: sys.uptime * SECOND_MS,
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
-      timerLeftMs: ranS < lengthS ? Math.round((lengthS - ranS) * SECOND_MS) : undefined,
+      timerLeftMs: elapsedS < lengthS ? Math.round((lengthS - elapsedS) * SECOND_MS) : undefined,
       tripped: relay.output || !trip ? undefined : (FAULTS.get(trip) ?? trip),
       powerW: relay.apower,
       energyKwh: relay.aenergy?.total && relay.aenergy.total / 1_000,
     };
   }
 
-  /** "off", "on", or a word for the last state or for that of a wall switch. */
-  private async readStartState(gen: number | undefined): Promise<string> {
+  /**
+   * Returns the plug's setting for its state after a power cut. This is "off", "on", or a word that
+   * means restoring the last state or following a wall switch.
+   */
+  private async readPowerOnState(gen: number | undefined): Promise<string> {
     const { channel: id } = this.config;
-    const first = v.object({ default_state: v.string() });
-    if (!gen) return (await this.shelly.get(`/settings/relay/${id}`, first)).default_state;
-    const later = v.object({ initial_state: v.string() });
-    return (await this.shelly.call("Switch.GetConfig", { id }, later)).initial_state;
+    const gen1Schema = v.object({ default_state: v.string() });
+    if (!gen) return (await this.shelly.get(`/settings/relay/${id}`, gen1Schema)).default_state;
+
+    const gen2Schema = v.object({ initial_state: v.string() });
+    return (await this.shelly.call("Switch.GetConfig", { id }, gen2Schema)).initial_state;
   }
 }

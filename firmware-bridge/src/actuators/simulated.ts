@@ -1,7 +1,9 @@
+// The driver for the `simulated_switch` platform, which needs no hardware.
+
 import type { Switched } from "#base/readings/actuator";
 import type { ActuatorDriver } from "./driver.ts";
 
-/** A device that always follows, and switches nothing. */
+/** Creates an actuator that starts in `state`, and obeys every command in memory. */
 export function simulatedActuator(state: Switched): ActuatorDriver {
   return {
     hasTimer: false,

@@ -1,7 +1,9 @@
-// Plugs with the firmware Tasmota, by its documented commands.
+// The driver for plugs that run the Tasmota firmware. It sends Tasmota's documented commands over
+// HTTP.
 //
-// The timer is the setting `PulseTime`, which also runs after a restart and after a press on the
-// button. The plug writes its flash only when the value changes: near the end of a maximum run
+// The fail-safe timer is Tasmota's `PulseTime` setting, which also applies after a restart and
+// after someone presses the button. Renewing the timer causes little wear, because the plug only
+// writes to its flash memory when the value changes, as it does near the end of the maximum run
 // time.
 
 import * as v from "valibot";
@@ -11,28 +13,34 @@ import { fault, isOfType } from "#base/problems/fault";
 import { FaultError, faultOfError } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { askDevice, jsonIn } from "./device-request.ts";
+import { askDevice, parseJsonReply } from "./device-request.ts";
 import {
   type ActuatorDeps,
   type ActuatorDriver,
   type ActuatorStatus,
-  usualState,
+  parseOnOff,
   wholeSeconds,
 } from "./driver.ts";
-import { anotherDevice, noRelay, type PlugConfig, PlugFinder, reportedMac } from "./plug.ts";
+import {
+  addressTakenError,
+  missingRelayError,
+  type PlugConfig,
+  PlugFinder,
+  reportedMac,
+} from "./plug.ts";
 
-/** `PulseTime` counts tenths of a second up to 111, and from 112 on seconds, plus 100. */
+/** Up to 111, `PulseTime` is in tenths of a second. From 112, it is in seconds plus 100. */
 const TENTHS_MAX = 111;
 const SECONDS_OFFSET = 100;
 const PULSE_MAX = 64_900;
-/** The timer after a press on the button, until a Pi renews it. */
+/** How long the plug stays on after someone presses its button, unless a Pi renews the timer. */
 const PRESS_MS = 2 * MINUTE_MS;
 /** With this `PowerOnState`, the timer switches on instead of off. */
 const INVERTED_TIMER = 5;
 
-/** A missing or wrong login. Old versions send it with the status 200. */
+/** Appears in the response if the login is missing or wrong. Old versions still use status 200. */
 const LOCKED = '"WARNING":';
-/** Old versions take their answers from the log of the web page, and say this if that is off. */
+/** Old versions take their responses from the web log, and send this warning if it is disabled. */
 const WITHOUT_LOG = '"WARNING":"Enable weblog';
 const statusSchema = v.object({
   Status: v.object({ PowerOnState: v.number(), Power: v.optional(v.unknown()) }),
@@ -43,10 +51,10 @@ const statusSchema = v.object({
 const pulseSchema = v.record(v.string(), v.object({ Set: v.number(), Remaining: v.number() }));
 
 export class TasmotaActuator implements ActuatorDriver {
-  /** Its timer can only switch off. */
+  /** Our timer only switches the plug off, so it is only used if the safe state is off. */
   readonly hasTimer: boolean;
   private readonly finder: PlugFinder;
-  /** The load when it was last seen on. 0 after our own "off". */
+  /** The power when the plug was last seen on. It is reset to 0 when we switch the plug off. */
   private loadW = 0;
 
   constructor(
@@ -59,10 +67,14 @@ export class TasmotaActuator implements ActuatorDriver {
 
   async read(): Promise<ActuatorStatus> {
     const { isInverted: _, ...status } = await this.identify();
-    if (status.state === "off") return { ...status, tripped: await this.overload() };
+    if (status.state === "off") return { ...status, tripped: await this.detectOverload() };
+
     this.loadW = status.powerW ?? 0;
-    const left = this.hasTimer ? (await this.pulseTime(""))?.Remaining : undefined;
-    return { ...status, timerLeftMs: left ? secondsOf(left) * SECOND_MS : undefined };
+    const remaining = this.hasTimer ? (await this.pulseTime(""))?.Remaining : undefined;
+    return {
+      ...status,
+      timerLeftMs: remaining ? pulseTimeToSeconds(remaining) * SECOND_MS : undefined,
+    };
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
@@ -72,13 +84,15 @@ export class TasmotaActuator implements ActuatorDriver {
       await power();
       this.loadW = 0;
     }
+
     if (this.hasTimer) {
       if (isInverted) throw new Error(diagnose("plug-timer-inverted"));
-      // The timer comes before "on", so that the plug is never on without one.
-      const pulse = pulseOf(wholeSeconds(state === "on" ? forMs : PRESS_MS));
+      // Set the timer before switching on, so that the plug is never on without a timer.
+      const pulse = toPulseTime(wholeSeconds(state === "on" ? forMs : PRESS_MS));
       const { Set: set } = (await this.pulseTime(` ${pulse}`)) ?? {};
       if (set !== pulse) throw new Error(diagnose("plug-no-timer"));
     }
+
     if (state === "on") await power();
   }
 
@@ -89,28 +103,40 @@ export class TasmotaActuator implements ActuatorDriver {
     if (this.hasTimer) await this.pulseTime(" 0");
   }
 
-  /** One answer has the identity and the state. */
+  /**
+   * Finds the plug and returns its state, which arrives in the same response as its MAC address.
+   */
   private identify() {
     const { channel } = this.config;
     return this.finder.find(async (address) => {
       let reply = await this.ask(address, { cmnd: "Status 0" });
       if (reply.body.includes(LOCKED)) {
-        // A locked plug does not tell its MAC address, so only the Pis' list can warn of a swap.
+        // A locked plug doesn't reveal its MAC address. Before we send the password, check that the
+        // Pis haven't seen our plug at a different address.
         const { seenAt = address } = this.finder;
-        if (seenAt !== address) throw anotherDevice(address);
+        if (seenAt !== address) throw addressTakenError(address);
         reply = await this.ask(address, { ...this.login(), cmnd: "Status 0" });
         if (reply.body.includes(LOCKED)) this.finder.loginRefused();
       }
-      // Some versions write "nan" for a broken sensor, which is no JSON.
+
+      // Some versions report `nan` for a broken sensor, which isn't valid JSON.
       reply = { ...reply, body: reply.body.replaceAll(":nan", ":null") };
-      const { Status, StatusNET, StatusSTS, StatusSNS } = jsonIn(address, reply, statusSchema);
-      // A device with one relay leaves out its number, and has one number for the power.
+      const { Status, StatusNET, StatusSTS, StatusSNS } = parseJsonReply(
+        address,
+        reply,
+        statusSchema,
+      );
+
+      // A device with only one relay reports `POWER` instead of `POWER1`, and its wattage is a
+      // number instead of an array.
       const word = StatusSTS[`POWER${channel + 1}`] ?? (channel === 0 ? StatusSTS.POWER : null);
-      const state = stateOf(word, Status.Power, channel);
+      const state = parseRelayState(word, Status.Power, channel);
+
       const { Power, Total } = StatusSNS?.ENERGY ?? {};
       const watts = [Power].flat()[channel];
-      // Several meters can have one total, which belongs to no relay.
+      // Ignore a total that several meters share, because it doesn't belong to a single relay.
       const total = Array.isArray(Power) === Array.isArray(Total) && [Total].flat()[channel];
+
       return {
         mac: StatusNET.Mac,
         state,
@@ -122,15 +148,20 @@ export class TasmotaActuator implements ActuatorDriver {
     });
   }
 
-  /** No status shows that `MaxPower` has opened the relay, but the last load was above it then. */
-  private async overload(): Promise<string | undefined> {
+  /**
+   * Returns "overload" if the `MaxPower` protection appears to have switched the plug off. Tasmota
+   * doesn't report this, so we check whether the last known load was above the limit.
+   */
+  private async detectOverload(): Promise<string | undefined> {
     if (this.loadW === 0) return undefined;
+
     const [limitW] = Object.values(await this.command("MaxPower", v.looseObject({})));
     if (typeof limitW === "number" && limitW > 0 && this.loadW > limitW) return "overload";
     this.loadW = 0;
     return undefined;
   }
 
+  /** Sets the timer if `argument` is a space and a number. An empty string only reads the timer. */
   private async pulseTime(argument: string) {
     const name = `PulseTime${this.config.channel + 1}`;
     return (await this.command(name + argument, pulseSchema))[name];
@@ -138,7 +169,7 @@ export class TasmotaActuator implements ActuatorDriver {
 
   private async command<T>(cmnd: string, schema: v.GenericSchema<unknown, T>): Promise<T> {
     const { address } = this.finder;
-    return jsonIn(address, await this.ask(address, { ...this.login(), cmnd }), schema);
+    return parseJsonReply(address, await this.ask(address, { ...this.login(), cmnd }), schema);
   }
 
   private login(): Record<string, string> {
@@ -151,38 +182,43 @@ export class TasmotaActuator implements ActuatorDriver {
     const query = new URLSearchParams(fields).toString().replaceAll("+", "%20");
     const url = `http://${address}/cm?${query}`;
     const reply = await askDevice({ url }, this.deps).catch((error) => {
-      const found = faultOfError(error);
-      // With its HTTP API off, the plug takes the connection and ends it without a word.
+      const failure = faultOfError(error);
+      // If its HTTP API is disabled, the plug closes the connection without responding.
       const isDropped =
-        isOfType(found, "device-unreachable") && found.figures.reason === CONNECTION_CLOSED;
+        isOfType(failure, "device-unreachable") && failure.figures.reason === CONNECTION_CLOSED;
       throw isDropped ? needsSetting("SetOption128 1") : error;
     });
+
     if (reply.body.includes(WITHOUT_LOG)) throw needsSetting("WebLog 2");
     return reply;
   }
 }
 
+/** Returns an error that asks the user to run a command in the plug's console. */
 function needsSetting(command: string): Error {
   return new FaultError(fault("plug-setting-wrong", { command }));
 }
 
-/** `bits` has all relays, the first one lowest: a number, or in new versions binary digits. */
-function stateOf(word: unknown, bits: unknown, channel: number): Switched {
-  if (word === undefined || word === null) throw noRelay(channel);
-  const state = usualState(String(word));
+/**
+ * Returns a relay's state from its reported `word`, or else from `bits`. That is a bit mask of all
+ * relays, with the first relay in the lowest bit. New versions send it as a binary string.
+ */
+function parseRelayState(word: unknown, bits: unknown, channel: number): Switched {
+  if (word === undefined || word === null) throw missingRelayError(channel);
+  const state = parseOnOff(String(word));
   if (state !== undefined) return state;
 
-  // `StateText` has changed the words.
-  const all = typeof bits === "string" ? Number.parseInt(bits, 2) : bits;
-  if (!Number.isInteger(all)) throw needsSetting("Backlog StateText1 OFF; StateText2 ON");
-  return (Number(all) >>> channel) & 1 ? "on" : "off";
+  // Someone has customised the words for on and off with `StateText`.
+  const mask = typeof bits === "string" ? Number.parseInt(bits, 2) : bits;
+  if (!Number.isInteger(mask)) throw needsSetting("Backlog StateText1 OFF; StateText2 ON");
+  return (Number(mask) >>> channel) & 1 ? "on" : "off";
 }
 
-function pulseOf(seconds: number): number {
+function toPulseTime(seconds: number): number {
   const tenths = seconds * 10;
   return tenths <= TENTHS_MAX ? tenths : Math.min(PULSE_MAX, seconds + SECONDS_OFFSET);
 }
 
-function secondsOf(pulse: number): number {
+function pulseTimeToSeconds(pulse: number): number {
   return pulse <= TENTHS_MAX ? pulse / 10 : pulse - SECONDS_OFFSET;
 }

@@ -1,10 +1,11 @@
-// The URLs of an HTTP device are ordinary settings, so they contain a placeholder for its password.
+// Keeps passwords out of the URLs of HTTP actuators. The URLs are ordinary settings that are shown
+// and exported, so they contain a placeholder, and the password is stored separately.
 
 const PLACEHOLDER = "{password}";
-/** The part of a URL before the password of its login, and that password. */
+/** Captures everything before the password in `http://user:password@host`, and the password. */
 const LOGIN = /^(\s*https?:\/\/[^/?#:]*:)([^/?#]+)(?=@)/i;
 
-/** The URL to request. */
+/** Replaces the placeholder with the URL-encoded password. */
 export function withPassword(url: string, password = ""): string {
   return url.replaceAll(PLACEHOLDER, encodeURIComponent(password));
 }
@@ -17,10 +18,10 @@ export function takePassword(url: string): { url: string; password: string } | u
   const encoded = LOGIN.exec(url)?.[2];
   if (encoded === undefined || encoded === PLACEHOLDER) return undefined;
 
-  return { url: url.replace(LOGIN, `$1${PLACEHOLDER}`), password: decoded(encoded) };
+  return { url: url.replace(LOGIN, `$1${PLACEHOLDER}`), password: decodeLeniently(encoded) };
 }
 
-function decoded(text: string): string {
+function decodeLeniently(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {

@@ -1,3 +1,5 @@
+// The driver for the `http` platform, for devices that have one URL for on and another for off.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type { Switched } from "#base/readings/actuator";
 import { hasSeconds } from "#base/readings/fail-safe";
@@ -10,12 +12,11 @@ interface UrlActuatorConfig {
   readonly on_url: string;
   readonly off_url: string;
   readonly password?: string;
-  /** A part of the answer to every request. */
+  /** Text that every response must contain. Otherwise, the request counts as failed. */
   readonly expect?: string;
   readonly safe: Switched;
 }
 
-/** The platform `http`: a device with one URL for on and one for off. */
 export class UrlActuator implements ActuatorDriver {
   readonly hasTimer: boolean;
 
@@ -28,12 +29,14 @@ export class UrlActuator implements ActuatorDriver {
     const { on_url, off_url, password } = this.config;
     const url = withPassword(withSeconds(state === "on" ? on_url : off_url, forMs), password);
     const { status, body } = await askDevice({ url });
+
     const { host } = new URL(url);
     if (status < 200 || status >= 300) {
       throw new Error(
         diagnose(state === "on" ? "http-on-failed" : "http-off-failed", { host, status }),
       );
     }
+
     const { expect = "" } = this.config;
     if (!body.includes(expect))
       throw new Error(diagnose("http-text-missing", { host, text: expect }));

@@ -1,4 +1,8 @@
-// One scan with BlueZ, on a D-Bus connection of its own. docs/internals/devices.md has the reasons.
+// Runs one scan with BlueZ, the Bluetooth stack of Linux. `bluez.ts` starts and restarts the scans.
+//
+// We scan passively by registering "advertisement monitors", which are lists of byte patterns.
+// BlueZ calls us over D-Bus whenever a packet matches. Each scan has its own D-Bus connection, and
+// closing that connection ends the scan. See docs/internals/devices.md for the quirks of BlueZ.
 
 import { isDeepStrictEqual } from "node:util";
 import type { BusMessage } from "@homebridge/dbus-native";
@@ -17,17 +21,20 @@ const MONITORS = "org.bluez.AdvertisementMonitorManager1";
 const OBJECTS = "org.freedesktop.DBus.ObjectManager";
 const PROPERTIES = "org.freedesktop.DBus.Properties";
 const OWN_PATH = "/watercooler";
-/** BlueZ offers 16 for a monitor, but counts their size in one byte, and crashes with 8. */
+/** BlueZ allows 16 patterns per monitor, but stores their size in one byte, and crashes with 8. */
 const PATTERNS_MAX = 7;
-/** Limits for a flood of forged addresses. */
+/** These limits protect against a flood of packets with forged addresses. */
 const SENDERS_MAX = 512;
-const QUESTIONS_MAX = 32;
+const PENDING_LOOKUPS_MAX = 32;
 const SHORT_UUID = /^0000([0-9a-f]{4})-0000-1000-8000-00805f9b34fb$/;
-/** No name begins like this pattern, so BlueZ reports only the data that a monitor matches. */
+/**
+ * The filter for active scans. Its pattern deliberately matches no device name, so that BlueZ only
+ * reports the packets that our monitors match.
+ */
 const DISCOVERY_FILTER = [
   ["Transport", ["s", "le"]],
   ["Pattern", ["s", "\u0001"]],
-  // Each packet then replaces the manufacturer data of the ones before.
+  // Make each packet replace the manufacturer data of earlier packets.
   ["DuplicateData", ["b", true]],
 ];
 
@@ -46,12 +53,13 @@ type DeviceProperties = v.InferOutput<typeof deviceSchema>;
 
 export class BluezScan {
   readonly bus: SystemBus;
-  /** The sensors in reach, by D-Bus path. The one that was heard last is last. */
+  /** The sensors in range, by D-Bus path, ordered from least to most recently heard. */
   private readonly senders = new Map<string, DeviceProperties>();
-  /** Senders that were passed on since `repeat`. */
-  private readonly told = new WeakSet<DeviceProperties>();
-  private readonly asked = new Set<string>();
-  /** The unique name of BlueZ. Messages of other programs are ignored. */
+  /** The senders whose current data has been passed on since the last `allowRepeats`. */
+  private readonly delivered = new WeakSet<DeviceProperties>();
+  /** The paths of new senders whose properties we are fetching. */
+  private readonly pendingLookups = new Set<string>();
+  /** The unique D-Bus name of BlueZ. Messages from other programs are ignored. */
   private owner: string | undefined;
   /** The D-Bus path of the adapter that `check` has chosen. */
   adapter = "";
@@ -70,21 +78,27 @@ export class BluezScan {
     await this.bus.subscribe(`sender='${DAEMON}',member='NameOwnerChanged',arg0='${BLUEZ}'`);
     const { sender, body } = await this.call("/", OBJECTS, "GetManagedObjects");
     this.owner = sender;
+
     const powered = v
       .parse(objectsSchema, body?.[0])
-      .filter(([, all]) => all.some(([name, { Powered }]) => name === ADAPTER && Powered === true));
+      .filter(([, interfaces]) =>
+        interfaces.some(([name, { Powered }]) => name === ADAPTER && Powered === true),
+      );
     if (powered.length === 0) throw new FaultError(diagnosis(diagnose("bluetooth-off")));
-    const [path] = powered.find(([, all]) => all.some(([name]) => name === MONITORS)) ?? [];
+
+    const [path] =
+      powered.find(([, interfaces]) => interfaces.some(([name]) => name === MONITORS)) ?? [];
     if (path === undefined) throw new FaultError(diagnosis(diagnose("bluetooth-cannot-scan")));
     this.adapter = path;
   }
 
-  /** Resolves when an adapter scans passively. */
+  /** Starts a passive scan, and resolves once BlueZ has activated a monitor. */
   async start(): Promise<void> {
     await this.check();
     await this.bus.subscribe(`sender='${BLUEZ}'`);
     const filter = { signature: "a{sv}", body: [DISCOVERY_FILTER] };
     await this.call(this.adapter, ADAPTER, "SetDiscoveryFilter", filter);
+
     const activated = new Promise<void>((resolve) => {
       this.activate = resolve;
     });
@@ -99,22 +113,26 @@ export class BluezScan {
     await this.call(adapter, PROPERTIES, "Set", { signature: "ssv", body });
   }
 
-  /** A failure ends the scan, so that the next one starts in a known state. */
+  /**
+   * Starts or stops active scanning. An error ends the scan, so that the next one starts afresh.
+   */
   discovery(member: "StartDiscovery" | "StopDiscovery"): void {
     this.call(this.adapter, ADAPTER, member).catch(() => this.bus.close());
   }
 
-  /** The next packet of each sender is passed on, also if it is unchanged. */
-  repeat(): void {
-    for (const sender of this.senders.values()) this.told.delete(sender);
+  /** Lets the next packet of each sender through, even if it is unchanged. */
+  allowRepeats(): void {
+    for (const sender of this.senders.values()) this.delivered.delete(sender);
   }
 
+  /** Handles a D-Bus message. Ends the scan if BlueZ exits, releases us or loses the adapter. */
   private receive(message: BusMessage): void {
     const { sender, member, path = "", body: [first, second] = [] } = message;
     if (this.owner === undefined) return;
     if (sender === DAEMON && first === BLUEZ && second === this.owner) this.bus.close();
     if (sender !== this.owner) return;
-    if (member === "GetManagedObjects") this.bus.reply(message, monitors());
+
+    if (member === "GetManagedObjects") this.bus.reply(message, describeMonitors());
     else if (member === "Activate") this.activate();
     else if (member === "DeviceFound") this.onPacket(String(first));
     else if (member === "PropertiesChanged" && first === DEVICE) this.onChange(path, second);
@@ -127,21 +145,31 @@ export class BluezScan {
     }
   }
 
-  /** Without thresholds, a monitor is called for each packet, but gets only the sender's path. */
+  /**
+   * Handles a packet that matched a monitor. Our monitors have no signal thresholds, so BlueZ calls
+   * them for every packet. The call only contains the sender's path, so we have to fetch the data
+   * of a new sender.
+   */
   private onPacket(path: string): void {
     const known = this.senders.get(path);
-    if (known !== undefined) this.tell(path, known);
-    if (known !== undefined || this.asked.has(path) || this.asked.size >= QUESTIONS_MAX) return;
-    this.asked.add(path);
+    if (known !== undefined) this.deliver(path, known);
+    if (
+      known !== undefined ||
+      this.pendingLookups.has(path) ||
+      this.pendingLookups.size >= PENDING_LOOKUPS_MAX
+    )
+      return;
+
+    this.pendingLookups.add(path);
     void this.call(path, PROPERTIES, "GetAll", { signature: "s", body: [DEVICE] })
       .then(({ body }) => {
         const sender = v.parse(changeSchema, body?.[0]);
         // Some phones match the patterns too.
-        if (decodeAdvertisement(advertisementOf(sender)) !== undefined) this.tell(path, sender);
+        if (decodeAdvertisement(toAdvertisement(sender)) !== undefined) this.deliver(path, sender);
       })
       // BlueZ may have forgotten the sender already.
       .catch(() => {})
-      .finally(() => this.asked.delete(path));
+      .finally(() => this.pendingLookups.delete(path));
   }
 
   private onChange(path: string, properties: unknown): void {
@@ -149,19 +177,21 @@ export class BluezScan {
     if (known === undefined) return;
     const { success, output } = v.safeParse(changeSchema, properties);
     if (!success) return;
+
     // In an active scan, BlueZ also signals data that has not changed.
     const isNew = (["ServiceData", "ManufacturerData"] as const).some(
       (name) => output[name] && !isDeepStrictEqual(output[name], known[name]),
     );
-    if (isNew) this.tell(path, { ...known, ...output });
+    if (isNew) this.deliver(path, { ...known, ...output });
     else Object.assign(known, output);
   }
 
-  private tell(path: string, sender: DeviceProperties): void {
+  private deliver(path: string, sender: DeviceProperties): void {
     setNewest(this.senders, path, sender, SENDERS_MAX);
-    if (this.told.has(sender) || sender.Address === undefined) return;
-    this.told.add(sender);
-    this.hear(advertisementOf(sender));
+    if (this.delivered.has(sender) || sender.Address === undefined) return;
+
+    this.delivered.add(sender);
+    this.hear(toAdvertisement(sender));
   }
 
   private call(path: string, name: string, member: string, content: BusMessage = {}) {
@@ -169,14 +199,14 @@ export class BluezScan {
   }
 }
 
-/** Our monitors, as the answer to `GetManagedObjects`. */
-function monitors(): BusMessage {
-  const all = PATTERNS.map(({ type, start, bytes }) => [start, type, [...bytes]]);
+/** Describes our monitors, in reply to the `GetManagedObjects` call from BlueZ. */
+function describeMonitors(): BusMessage {
+  const patterns = PATTERNS.map(({ type, start, bytes }) => [start, type, [...bytes]]);
   const objects = [];
-  while (all.length > 0) {
+  while (patterns.length > 0) {
     const properties = [
       ["Type", ["s", "or_patterns"]],
-      ["Patterns", ["a(yyay)", all.splice(0, PATTERNS_MAX)]],
+      ["Patterns", ["a(yyay)", patterns.splice(0, PATTERNS_MAX)]],
     ];
     const path: string = `${OWN_PATH}/${objects.length}`;
     objects.push([path, [["org.bluez.AdvertisementMonitor1", properties]]]);
@@ -184,7 +214,7 @@ function monitors(): BusMessage {
   return { signature: "a{oa{sa{sv}}}", body: [objects] };
 }
 
-function advertisementOf(sender: DeviceProperties): Advertisement {
+function toAdvertisement(sender: DeviceProperties): Advertisement {
   const byNumber = (data: Record<string, Uint8Array> = {}) => {
     const numberOf = (key: string) => Number(key.replace(SHORT_UUID, "0x$1"));
     const pairs = Object.entries(data).map(([key, bytes]) => [numberOf(key), bytes] as const);

@@ -1,3 +1,6 @@
+// The Bluetooth radio of a real Pi. It keeps a `BluezScan` running for as long as there are
+// listeners, and restarts the scan if it fails or stops receiving packets.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { diagnosis, FaultError } from "#base/problems/fault-error";
 import { messageOf, withDeadline } from "#base/time/deadline";
@@ -8,11 +11,15 @@ import type { BluezScan } from "./bluez-scan.ts";
 import type { Radio, RadioListener } from "./radio.ts";
 
 const ADAPTERS = "/sys/class/bluetooth";
-/** BlueZ needs less for a restart, so that is no failure. */
+/** BlueZ restarts in less time than this, so a restart isn't reported as a failure. */
 const RETRY_MS = 5 * SECOND_MS;
 const START_MS_MAX = 15 * SECOND_MS;
+/** How often unchanged packets are passed on, to show that their senders are still there. */
 const REPEAT_MS = 30 * SECOND_MS;
-/** Chips stop scanning without a word (bluez/bluez#1126). Five minutes of silence start anew. */
+/**
+ * Bluetooth chips can stop scanning without reporting an error (bluez/bluez#1126), so we start a
+ * new scan after five minutes of silence.
+ */
 const SILENT_REPEATS_MAX = 10;
 /**
  * If the new scan is silent too, the chip may have hung (raspberrypi/linux#2264), so we turn it off
@@ -20,10 +27,10 @@ const SILENT_REPEATS_MAX = 10;
  */
 const SILENT_SCANS_UNTIL_RESET = 2;
 
-/** The Bluetooth of this machine. It loads D-Bus code only with a listener and an adapter. */
+/** The D-Bus code is loaded on first use, and only if the machine has a Bluetooth adapter. */
 export class BluezRadio implements Radio {
   private readonly listeners = new Set<RadioListener>();
-  /** The functions that cancel the timers of the open windows of active scanning. */
+  /** One timer cancellation for each running `scanActively` window. Windows can overlap. */
   private readonly windows = new Set<() => void>();
   private windowMs: Millis | undefined;
   private scan: BluezScan | undefined;
@@ -48,9 +55,10 @@ export class BluezRadio implements Radio {
 
   listen(listener: RadioListener): () => void {
     this.listeners.add(listener);
-    this.scan?.repeat();
+    this.scan?.allowRepeats();
     if (this.problem !== undefined) listener.fail(this.problem);
     if (this.listeners.size === 1) void this.start();
+
     return () => {
       if (!this.listeners.delete(listener) || this.listeners.size > 0) return;
       this.endScan();
@@ -64,6 +72,7 @@ export class BluezRadio implements Radio {
     if (this.listeners.size === 0) return;
     this.windowMs = forMs;
     if (this.scan === undefined) return;
+
     if (this.windows.size === 0) this.scan.discovery("StartDiscovery");
     const cancel = this.timers.set(forMs, () => {
       this.windows.delete(cancel);
@@ -72,7 +81,7 @@ export class BluezRadio implements Radio {
     this.windows.add(cancel);
   }
 
-  /** Says what keeps this machine from scanning, and what to do. It does not scan. */
+  /** Returns advice if this machine can't scan, or undefined if it can. Doesn't start a scan. */
   async examine(): Promise<string | undefined> {
     const scan = await this.open((opened) => opened.check());
     if (typeof scan === "string") return scan;
@@ -86,12 +95,14 @@ export class BluezRadio implements Radio {
     this.isStarting = false;
     if (typeof scan === "string") return this.retry(scan);
     if (this.listeners.size === 0) return scan.bus.close();
+
     this.scan = scan;
     this.problem = undefined;
     this.silentRepeats = 0;
-    this.watch();
-    // BlueZ may have forgotten the scan responses.
+    this.watchForSilence();
+    // Repeat the last active scan, because BlueZ may have forgotten the scan responses.
     if (this.windowMs !== undefined) this.scanActively(this.windowMs);
+
     await scan.bus.ended;
     if (this.scan === scan) this.retry();
   }
@@ -122,7 +133,7 @@ export class BluezRadio implements Radio {
   private async open(step: (scan: BluezScan) => Promise<void>): Promise<BluezScan | string> {
     let scan: BluezScan | undefined;
     try {
-      await needAdapter(this.files);
+      await requireAdapter(this.files);
       scan = new (await import("./bluez-scan.ts")).BluezScan(this.busPath, (packet) => {
         this.silentRepeats = 0;
         this.silentScans = 0;
@@ -138,10 +149,10 @@ export class BluezRadio implements Radio {
     }
   }
 
-  private watch(): void {
+  private watchForSilence(): void {
     this.cancel = this.timers.set(REPEAT_MS, () => {
-      this.scan?.repeat();
-      if (++this.silentRepeats < SILENT_REPEATS_MAX) return this.watch();
+      this.scan?.allowRepeats();
+      if (++this.silentRepeats < SILENT_REPEATS_MAX) return this.watchForSilence();
 
       if (this.silentScans !== undefined) this.silentScans += 1;
       if (this.silentScans === SILENT_SCANS_UNTIL_RESET) this.adapterToReset = this.scan?.adapter;
@@ -150,6 +161,7 @@ export class BluezRadio implements Radio {
     });
   }
 
+  /** Schedules a new scan, and tells the listeners about the problem if it is new. */
   private retry(problem?: string): void {
     this.endScan();
     if (this.listeners.size === 0) return;
@@ -167,9 +179,11 @@ export class BluezRadio implements Radio {
   }
 }
 
-async function needAdapter(files: SensorFiles): Promise<void> {
+/** Throws unless the machine has a Bluetooth adapter that isn't blocked by rfkill. */
+async function requireAdapter(files: SensorFiles): Promise<void> {
   const adapters = (await files.list(ADAPTERS)).filter((name) => /^hci\d+$/.test(name));
   if (adapters.length === 0) throw new FaultError(diagnosis(diagnose("bluetooth-missing")));
+
   for (const folder of adapters.map((name) => `${ADAPTERS}/${name}`)) {
     const rfkill = (await files.list(folder)).find((name) => name.startsWith("rfkill"));
     if (rfkill === undefined || (await files.read(`${folder}/${rfkill}/state`)) === "1") return;
@@ -177,7 +191,7 @@ async function needAdapter(files: SensorFiles): Promise<void> {
   throw new FaultError(diagnosis(diagnose("bluetooth-blocked")));
 }
 
-/** Says what to do about an error of D-Bus or BlueZ. */
+/** Turns an error from D-Bus or BlueZ into advice for the user. */
 function explain(error: string): string {
   if (error.endsWith(".ServiceUnknown")) return diagnose("bluez-missing");
   if (error.endsWith(".AccessDenied")) {

@@ -55,9 +55,11 @@ const nameOf = ({ kind, part }: Measurement) => (part === undefined ? kind : `${
 export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): WirelessDriver {
   const radio = deps.hardware.bluetooth;
   if (radio === undefined) throw new Error(diagnose("bluetooth-missing"));
+
   const scanner = scannerOf(radio, deps);
   const digits = config.password?.replace(/[\s:-]/g, "");
   const key = digits === undefined ? undefined : Buffer.from(digits, "hex");
+
   let last: (Decoded & { readonly heardMs: Millis }) | undefined;
   let previous: Decoded["values"] | undefined;
   const silenceMs = () => SILENCE_MS.bluetooth[last?.sendsOnlyChanges ? "changes" : config.sends];
@@ -66,16 +68,19 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
   const known = new Map<string, NamedChannel>();
   let channels: ReturnType<typeof pickChannels> | undefined;
 
-  function counting(values: readonly Measurement[]): readonly Measurement[] {
-    for (const one of values.filter(({ kind }) => isAmbient(kind))) {
-      known.set(nameOf(one), { kind: one.kind, name: nameOf(one) });
+  /** Keeps only the chosen channel of each ambient kind, such as one of several temperatures. */
+  function keepChosenChannels(values: readonly Measurement[]): readonly Measurement[] {
+    for (const measurement of values.filter(({ kind }) => isAmbient(kind))) {
+      known.set(nameOf(measurement), { kind: measurement.kind, name: nameOf(measurement) });
     }
     channels = pickChannels([...known.values()], config.channels ?? {});
 
     const names = channels.picked.map(({ name }) => name);
-    return values.flatMap((one) => {
-      if (!isAmbient(one.kind)) return one;
-      return names.includes(nameOf(one)) ? { kind: one.kind, value: one.value } : [];
+    return values.flatMap((measurement) => {
+      if (!isAmbient(measurement.kind)) return measurement;
+      return names.includes(nameOf(measurement))
+        ? { kind: measurement.kind, value: measurement.value }
+        : [];
     });
   }
 
@@ -84,6 +89,7 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     if (key === undefined || last === undefined) return false;
     const quietMs = deps.clock.monotonicMs() - last.heardMs;
     if (quietMs > silenceMs()) return false;
+
     const newest = last.counter ?? 0;
     const isEarly = counter < Math.min(RESTART_COUNTER_MAX, newest / 2);
     const hasRestarted = quietMs > RESTART_MS_MIN && (isEarly || newest - counter > RECORDED_MAX);
@@ -94,12 +100,14 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     const { problem, values, battery, needsScanResponse } = decoded;
     if (isForged(decoded)) return;
     if (problem !== undefined) return reception.fail(FAULTS[problem]);
+
     // Between active scans, BlueZ adds the last scan response to each packet, however old it is.
     const mayBeOld = needsScanResponse && isDeepStrictEqual(values, previous ?? values);
     previous = values;
     if (mayBeOld && !scanner.isActive) return;
+
     last = { ...decoded, heardMs: deps.clock.monotonicMs() };
-    reception.hear({ values: counting(values), battery, signal });
+    reception.hear({ values: keepChosenChannels(values), battery, signal });
   }
 
   return {

@@ -8,7 +8,7 @@ import { macDigits } from "../discoverable.ts";
 import { channels, mountedOn, platform } from "../sensors/platform.ts";
 
 const MAC_ALLOWED = suchAs("a Bluetooth address", "a4:c1:38:f0:0d:12");
-const own = {
+const hardwareSettings = {
   mac: v.pipe(
     v.string(MAC_ALLOWED),
     v.regex(/^(?:[0-9a-fA-F]{2}:){5}[0-9a-fA-F]{2}$/, MAC_ALLOWED),
@@ -26,7 +26,7 @@ const own = {
 
 export const bluetoothPlatform = platform({
   reach: "radio",
-  settings: { ...own, mounted_on: mountedOn, channels },
-  discoverable: { settings: own, id: ({ mac }) => `ble-${macDigits(mac)}` },
+  settings: { ...hardwareSettings, mounted_on: mountedOn, channels },
+  discoverable: { settings: hardwareSettings, id: ({ mac }) => `ble-${macDigits(mac)}` },
   create: async (config, deps) => (await import("./driver.ts")).bluetoothDriver(config, deps),
 });

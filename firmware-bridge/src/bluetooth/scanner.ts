@@ -1,3 +1,9 @@
+// Shares one Bluetooth radio between all sensor drivers and device discovery.
+//
+// A driver "follows" its sensor's address to receive that sensor's packets. For discovery, the
+// scanner also remembers the "new senders", which are supported sensors that haven't been added to
+// the office yet.
+
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { SensorDeps } from "../sensors/sensor.ts";
 import { SIGNAL_STEP_DB, SteadySignal } from "../wireless/steady-signal.ts";
@@ -6,13 +12,13 @@ import { type Decoded, decodeAdvertisement } from "./formats/all.ts";
 import type { Radio } from "./radio.ts";
 
 /**
- * Half of a Pi's discovered devices, so that a flood of addresses leaves room for the other kinds
- * of discovery.
+ * This is half of a Pi's limit for discovered devices, so that a flood of Bluetooth addresses
+ * leaves room for other kinds of device.
  */
 const NEW_SENDERS_MAX = 32;
-/** Several surveys long, so that a weak sender does not come and go. */
+/** A new sender is remembered for several scans, so that a weak one doesn't keep disappearing. */
 const NEW_SENDER_MS = 30 * MINUTE_MS;
-/** The radio repeats a steady sender within this time. */
+/** The radio passes a packet on again within this time, even if its values haven't changed. */
 const REPEAT_MS = 35 * SECOND_MS;
 
 /** A sensor of a known format, and its last packet. */
@@ -23,7 +29,7 @@ interface Sender {
   readonly signal: SteadySignal;
 }
 
-/** Gets the packets of one address. */
+/** Receives the decoded packets from one address. */
 interface Follower {
   readonly key: Uint8Array | undefined;
   hear(decoded: Decoded, signal: number | undefined): void;
@@ -32,20 +38,20 @@ interface Follower {
 
 const scanners = new WeakMap<Radio, Scanner>();
 
-/** The one scanner that all drivers and the discovery share. */
+/** Returns the radio's shared scanner, creating it on first use. */
 export function scannerOf(radio: Radio, deps: SensorDeps): Scanner {
   const scanner = scanners.get(radio) ?? new Scanner(radio, deps);
   scanners.set(radio, scanner);
   return scanner;
 }
 
-/** Decodes each packet once. The radio is on only while it has a follower or a scan lasts. */
+/** Decodes each packet once. The radio only listens while there are followers, or during a scan. */
 export class Scanner {
-  /** By address. */
+  /** The sensors that have been heard, by address. */
   readonly senders = new Map<string, Sender>();
   /** The addresses of the office's devices. These senders are never dropped. */
   adopted: ReadonlySet<string> = new Set();
-  /** Why the radio does not work. */
+  /** Advice for the user while the radio isn't working. */
   problem: string | undefined;
   private readonly followers = new Map<string, Follower>();
   private activeEndsMs: Millis = Number.NEGATIVE_INFINITY;
@@ -62,26 +68,31 @@ export class Scanner {
     return this.deps.clock.monotonicMs() < this.activeEndsMs;
   }
 
-  /** Returns the function that ends it. An address has one follower. */
+  /** Sets the only follower of an address, and returns a function that removes it. */
   follow(address: string, follower: Follower): () => void {
     this.followers.set(address, follower);
     this.switchRadio();
     if (this.problem !== undefined) follower.fail(this.problem);
-    // Somebody has just adopted it, and should not wait for its next packet.
+
+    // During an active scan, someone has probably just added this sensor. Replay its last packet,
+    // so that they don't have to wait for the next one.
     const last = this.isActive ? this.senders.get(address) : undefined;
-    if (last && this.deps.clock.monotonicMs() - last.heardMs < REPEAT_MS) this.take(last.packet);
+    if (last && this.deps.clock.monotonicMs() - last.heardMs < REPEAT_MS)
+      this.handlePacket(last.packet);
+
     return () => {
       this.followers.delete(address);
       this.switchRadio();
     };
   }
 
-  /** Listens to all senders, for long enough to hear each steady one. */
+  /** Listens for long enough to hear every sensor in range that sends regularly. */
   scan(how: "passively" | "actively"): void {
     this.cancelScan?.();
     this.cancelScan = this.deps.timers.set(REPEAT_MS, () => this.endScan());
     this.switchRadio();
     if (how === "passively") return;
+
     this.activeEndsMs = this.deps.clock.monotonicMs() + REPEAT_MS;
     this.radio.scanActively(REPEAT_MS);
   }
@@ -92,27 +103,31 @@ export class Scanner {
     this.switchRadio();
   }
 
-  /** The senders that nobody has adopted, the strongest first. Forgets the old ones. */
+  /** Returns the new senders, strongest signal first. Also forgets those that have gone silent. */
   newSenders(): readonly Sender[] {
-    const oldMs = this.deps.clock.monotonicMs() - NEW_SENDER_MS;
-    const all = [...this.senders.values()].filter(
+    const cutoffMs = this.deps.clock.monotonicMs() - NEW_SENDER_MS;
+    const candidates = [...this.senders.values()].filter(
       ({ packet }) => !this.adopted.has(packet.address),
     );
-    for (const { packet, heardMs } of all) if (heardMs < oldMs) this.senders.delete(packet.address);
-    return all
-      .filter(({ heardMs }) => heardMs >= oldMs)
+    for (const { packet, heardMs } of candidates)
+      if (heardMs < cutoffMs) this.senders.delete(packet.address);
+
+    return candidates
+      .filter(({ heardMs }) => heardMs >= cutoffMs)
       .sort((left, right) => strength(right.signal.value) - strength(left.signal.value))
       .slice(0, NEW_SENDERS_MAX);
   }
 
+  /** Starts or stops listening, depending on whether the radio is needed. */
   private switchRadio(): void {
     if (this.followers.size === 0 && this.cancelScan === undefined) {
       this.stopRadio?.();
       this.stopRadio = this.problem = undefined;
       return;
     }
+
     this.stopRadio ??= this.radio.listen({
-      hear: (packet) => this.take(packet),
+      hear: (packet) => this.handlePacket(packet),
       fail: (problem) => {
         this.problem = problem;
         for (const follower of this.followers.values()) follower.fail(problem);
@@ -120,24 +135,30 @@ export class Scanner {
     });
   }
 
-  private take(packet: Advertisement): void {
+  private handlePacket(packet: Advertisement): void {
     const { address } = packet;
     this.problem = undefined;
     const follower = this.followers.get(address);
     const decoded = decodeAdvertisement(packet, follower?.key);
     if (decoded === undefined) return;
+
     follower?.hear(decoded, packet.signal);
+
     const known = this.senders.get(address);
     if (known === undefined && !this.adopted.has(address) && !this.makeRoomFor(packet)) return;
+
     const heardMs = this.deps.clock.monotonicMs();
     const signal = known?.signal ?? new SteadySignal();
     signal.add(packet.signal, heardMs);
-    // Some senders alternate between their values and their battery.
+    // Some senders alternate between measurements and the battery level, so keep the last values.
     const { values } = decoded.values.length > 0 ? decoded : (known?.decoded ?? decoded);
     this.senders.set(address, { packet, decoded: { ...decoded, values }, heardMs, signal });
   }
 
-  /** Only a clearly stronger sender replaces another, so that a flood changes the list seldom. */
+  /**
+   * Returns whether a new sender fits in the list, evicting the weakest sender if necessary. That
+   * requires a clearly stronger signal, so that a flood of addresses rarely changes the list.
+   */
   private makeRoomFor({ signal }: Advertisement): boolean {
     const weakest = this.newSenders()[NEW_SENDERS_MAX - 1];
     if (weakest === undefined) return true;

@@ -1,9 +1,12 @@
+// A small client for D-Bus, the message bus through which Linux programs talk to system services.
+// `bluez-scan.ts` uses it to reach BlueZ.
+
 import { createConnection as connect } from "node:net";
 import { type BusMessage, createConnection } from "@homebridge/dbus-native";
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
 
-/** The package's own types lack its plain messages. */
+/** Adds the low-level message API, which is missing from the package's types. */
 declare module "@homebridge/dbus-native" {
   interface BusMessage {
     readonly type?: number;
@@ -18,7 +21,9 @@ declare module "@homebridge/dbus-native" {
     readonly signature?: string;
     readonly body?: readonly unknown[];
   }
-  function createConnection(options: object): BusConnection & { message(one: BusMessage): void };
+  function createConnection(
+    options: object,
+  ): BusConnection & { message(message: BusMessage): void };
 }
 
 const CALL = 1;
@@ -26,7 +31,7 @@ const REPLY = 2;
 const ERROR = 3;
 export const DAEMON = "org.freedesktop.DBus";
 
-/** A D-Bus dictionary of variants. The result has the values by key. */
+/** Parses a D-Bus dictionary of variants (values with a type tag) into a plain object. */
 export const variants = v.pipe(
   v.array(
     v.tuple([v.union([v.string(), v.number()]), v.tuple([v.unknown(), v.array(v.unknown())])]),
@@ -34,9 +39,9 @@ export const variants = v.pipe(
   v.transform((pairs) => Object.fromEntries(pairs.map(([key, [, [value]]]) => [key, value]))),
 );
 
-/** One connection to D-Bus. When it ends, services forget all that it has asked for. */
+/** One connection to D-Bus. When it closes, services discard everything that it registered. */
 export class SystemBus {
-  /** Gets signals and calls. */
+  /** Called for each incoming signal or method call. */
   onMessage: (message: BusMessage) => void = () => {};
   /** Resolves when the connection has ended, for any reason. */
   readonly ended: Promise<void>;
@@ -46,7 +51,9 @@ export class SystemBus {
 
   constructor(path: string) {
     const stream = connect(path);
-    // The package throws on types that it does not know, and any local user can send those.
+
+    // The package throws on unknown data types, which any local user can send us. Catch those
+    // errors, and close the connection instead of crashing.
     const emit = stream.emit.bind(stream);
     stream.emit = (event: string, ...values: unknown[]) => {
       try {
@@ -56,6 +63,7 @@ export class SystemBus {
         return true;
       }
     };
+
     this.ended = new Promise((resolve) => stream.once("close", () => resolve()));
     this.connection = createConnection({ stream, authMethods: ["EXTERNAL"] });
     this.connection.on("error", () => this.close());
@@ -64,13 +72,14 @@ export class SystemBus {
       if (isAnswer) this.waiting.get(message.replySerial ?? 0)?.(message);
       else if (!stream.destroyed) this.onMessage(message);
     });
+
     void this.ended.then(() => {
       for (const answer of this.waiting.values()) answer({});
     });
     this.callDaemon("Hello").catch(() => this.close());
   }
 
-  /** Resolves with the reply. Rejects with the name of the D-Bus error. */
+  /** Calls a method and returns the reply. On failure, rejects with the name of the D-Bus error. */
   call(message: BusMessage): Promise<BusMessage> {
     return new Promise((resolve, reject) => {
       const serial = ++this.serial;
@@ -80,6 +89,7 @@ export class SystemBus {
         else reject(new Error(reply.errorName ?? diagnose("no-dbus")));
       };
       if (this.connection.stream.destroyed) return answer({});
+
       this.waiting.set(serial, answer);
       this.connection.message({ ...message, type: CALL, serial });
     });
@@ -90,7 +100,7 @@ export class SystemBus {
     this.connection.message({ ...content, type: REPLY, serial, replySerial, destination });
   }
 
-  /** Asks for the signals that match a rule of D-Bus. */
+  /** Subscribes to the signals that match a D-Bus rule, such as `sender='org.bluez'`. */
   subscribe(rule: string): Promise<unknown> {
     return this.callDaemon("AddMatch", { signature: "s", body: [`type='signal',${rule}`] });
   }

@@ -1,8 +1,9 @@
+// Keeps dead sensors from using up Node's worker threads. A call that hangs in the kernel can't be
+// cancelled, so we limit how many such calls can run at once.
+
 /**
- * The number of operations that can hang in the kernel at the same time, on all buses and files.
- *
- * Each blocks one of Node's 4 threads for files and name look-ups (libuv's default). One thread
- * has to stay free, or dead sensors would stop the whole process.
+ * The limit for all buses and sensor files together. By default, Node has four threads for file
+ * access and name lookups. One must stay free, or dead sensors would stall the whole process.
  */
 export const BLOCKING_COUNT_MAX = 3;
 
@@ -21,10 +22,11 @@ export class BlockingBudget {
   async run<T>(operation: () => Promise<T>): Promise<T> {
     if (this.running < this.countMax) this.running++;
     else await new Promise<void>((resolve) => this.waiting.push(resolve));
+
     try {
       return await operation();
     } finally {
-      // The next operation takes this place directly, so that no other can take it first.
+      // Hand the slot directly to the next operation, so that a new one can't jump the queue.
       const next = this.waiting.shift();
       if (next === undefined) this.running--;
       else next();

@@ -1,15 +1,18 @@
+// Finds the I2C buses that are worth scanning for sensors, and explains why a Pi's bus is missing.
+// A multiplexer splits one bus into several "channels", each of which Linux lists as another bus.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type { SensorFiles } from "./sysfs/port.ts";
 
 export interface I2cBusInfo {
   readonly number: number;
-  /** For a channel of a multiplexer: the bus that the multiplexer is on. */
+  /** If this is a multiplexer's channel, the number of the bus that the multiplexer is on. */
   readonly parent?: number;
 }
 
 /**
- * Buses of screens and mainboards, by the names of their adapters. They have no room sensors, and
- * reading can disturb them.
+ * The adapter names of display and mainboard buses. These have no room sensors, and probing them
+ * can disturb their devices.
  */
 const NOT_FOR_SENSORS = [
   // The HDMI port of the Pi 3 and the Zero 2 W.
@@ -21,14 +24,16 @@ const NOT_FOR_SENSORS = [
 /** The kernel names a channel after its parent (drivers/i2c/i2c-mux.c). */
 const CHANNEL = /^i2c-(\d+)-mux /;
 
-/** The I2C buses that can have sensors. */
+/** Returns the buses that may have sensors, sorted by number. */
 export async function i2cBuses(files: SensorFiles): Promise<readonly I2cBusInfo[]> {
   const buses: I2cBusInfo[] = [];
   for (const entry of await files.list("/dev")) {
     const number = /^i2c-(\d+)$/.exec(entry)?.[1];
     if (number === undefined) continue;
+
     const name = await files.read(`/sys/class/i2c-dev/i2c-${number}/name`).catch(() => "");
     if (NOT_FOR_SENSORS.some((names) => names.test(name))) continue;
+
     const parent = CHANNEL.exec(name)?.[1];
     buses.push({
       number: Number(number),
@@ -38,19 +43,21 @@ export async function i2cBuses(files: SensorFiles): Promise<readonly I2cBusInfo[
   return buses.sort((left, right) => left.number - right.number);
 }
 
-/** The boot configuration of Raspberry Pi OS, from version 12 on and before. */
+/** The boot configuration in Raspberry Pi OS 12 and later, followed by its older location. */
 const BOOT_CONFIGS = ["/boot/firmware/config.txt", "/boot/config.txt"];
 const BUS_ON = /^\s*dtparam=(?:[^#]*,)?i2c(?:_arm|1)?(?:=on)?\s*(?:,|#|$)/m;
 
 /**
- * Says why a Raspberry Pi has no I2C on pins 3 and 5, and what to do. Undefined if it has, and on
- * other machines.
+ * Explains why I2C is unavailable on a Raspberry Pi's pins 3 and 5, and what to do. Returns
+ * undefined if I2C is available, or if this machine isn't a Raspberry Pi.
  */
 export async function whyI2cIsOff(files: SensorFiles): Promise<string | undefined> {
   if ((await files.list("/dev")).includes("i2c-1")) return undefined;
+
   for (const path of BOOT_CONFIGS) {
     const text = await files.read(path).catch(() => undefined);
     if (text === undefined) continue;
+
     if ((await files.list("/sys/bus/i2c/devices")).includes("i2c-1")) {
       return diagnose("i2c-module-missing");
     }
@@ -61,25 +68,27 @@ export async function whyI2cIsOff(files: SensorFiles): Promise<string | undefine
 }
 
 /**
- * Removes the copies that a multiplexer makes. A chip on its own bus answers on all channels, and a
- * chip on the channel that was used last answers on that bus too.
+ * Removes the duplicates that a multiplexer causes in a scan's results, which are keyed by bus. A
+ * chip on the parent bus also responds on every channel, and a chip on the most recently used
+ * channel also responds on the parent bus.
  */
-export function withoutCopies<C extends { readonly address: number }>(
+export function removeMultiplexerDuplicates<C extends { readonly address: number }>(
   buses: readonly I2cBusInfo[],
   chips: ReadonlyMap<number, readonly C[]>,
 ): ReadonlyMap<number, readonly C[]> {
   const has = (bus: number, address: number) =>
     chips.get(bus)?.some((chip) => chip.address === address) === true;
   const channelsOf = (bus: number) => buses.filter(({ parent }) => parent === bus);
-  /** Whether a chip at this address is on the bus itself. */
+  /** Whether the chip is on the bus itself, rather than on one of its channels. */
   const isOn = (bus: number, address: number) =>
     has(bus, address) && channelsOf(bus).every(({ number }) => has(number, address));
+
   return new Map(
     buses.map(({ number, parent }) => {
-      const own = (chips.get(number) ?? []).filter(
+      const attached = (chips.get(number) ?? []).filter(
         ({ address }) => isOn(number, address) && !(parent !== undefined && isOn(parent, address)),
       );
-      return [number, own];
+      return [number, attached];
     }),
   );
 }

@@ -1,8 +1,10 @@
+// Loads the optional native packages that access hardware, such as `i2c-bus` and `onoff`.
+
 import { diagnose } from "#base/problems/diagnoses";
 
 /**
- * Loads an optional package. If it is missing or was built for another version of Node, throws one
- * line that says what to do.
+ * Returns the result of `load`. If the package is missing, or was built for another version of
+ * Node.js, it throws a one-line message that says what to do.
  */
 export async function nativeModule<T>(name: string, load: () => Promise<T>): Promise<T> {
   try {

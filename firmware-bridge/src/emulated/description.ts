@@ -1,3 +1,6 @@
+// The format that describes an emulated board, on which tests and the demo run the real drivers.
+// See "Emulated boards" in docs/internals/devices.md.
+
 import * as v from "valibot";
 
 const within = (min: number, max: number) => v.pipe(v.number(), v.minValue(min), v.maxValue(max));

@@ -1,3 +1,5 @@
+// The I2C bus of an emulated board, which connects the real drivers to software models of chips.
+
 import { messageOf } from "#base/time/deadline";
 import { type I2cBus, i2cError } from "../buses/i2c/port.ts";
 

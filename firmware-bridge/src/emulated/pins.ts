@@ -1,3 +1,5 @@
+// The pins of an emulated board, which let tests and the demo run GPIO drivers without hardware.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type {
   GpioLine,

@@ -1,14 +1,17 @@
+// Reads the mode, setpoints and other values of a discovered climate entity. The MQTT drivers for
+// valves and air conditioners share this code.
+
 import { HOUR_MS } from "#base/time/time";
 import type { DiscoveryDeps } from "./discovery.ts";
 import type { Channel } from "./discovery-message.ts";
 import type { DiscoveredLink } from "./link.ts";
 
-/** A Zigbee thermostat reports its temperature at least every hour. */
+/** When a Zigbee thermostat's report becomes stale. It sends its temperature at least hourly. */
 const REPORT_MS_MAX = 2 * HOUR_MS;
 /** The presets in which a device follows its own schedule. */
 export const SCHEDULES = ["schedule", "auto", "program", "programming"];
 
-/** The channels of one climate entity, and their values. Undefined: it has none, or an old one. */
+/** Looks up one entity's channels and their values by role. */
 export class ClimateParts {
   constructor(
     private readonly link: DiscoveredLink,
@@ -20,7 +23,11 @@ export class ClimateParts {
     return this.link.device?.withRole(role).find(({ entity }) => entity === this.entity);
   }
 
-  /** Other devices retain their state, but Zigbee2MQTT also repeats that of a dead device. */
+  /**
+   * Returns the last reported text, or undefined if there is none. Old reports only count for
+   * devices that retain their own state, because Zigbee2MQTT also repeats the state of a dead
+   * device.
+   */
   text(role: Channel["role"]): string | undefined {
     const { device } = this.link;
     const channel = this.channel(role);
@@ -30,6 +37,7 @@ export class ClimateParts {
     return (!(isOld && device?.isZigbee) && report?.text) || undefined;
   }
 
+  /** Returns a reported temperature in °C, or undefined if it is missing, stale or not a number. */
   degC(role: Channel["role"]): number | undefined {
     const value = this.link.device?.valueOf(this.channel(role));
     return this.text(role) !== undefined && Number.isFinite(value) ? value : undefined;

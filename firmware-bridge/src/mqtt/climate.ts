@@ -1,3 +1,6 @@
+// The `mqtt_climate` platform, for discovered climate entities that can cool. This file only
+// transports the values over MQTT, and `actuators/air-conditioner.ts` interprets them.
+
 import { fault } from "#base/problems/fault";
 import {
   airConditioner,
@@ -20,7 +23,6 @@ interface MqttClimateConfig {
   readonly may_heat?: boolean;
 }
 
-/** The platform `mqtt_climate`: a discovered climate entity that can cool. */
 export function mqttClimate(config: MqttClimateConfig, deps: DiscoveryDeps): ValveDriver {
   return airConditioner(config, new MqttClimateLink(config, deps));
 }
@@ -28,7 +30,10 @@ export function mqttClimate(config: MqttClimateConfig, deps: DiscoveryDeps): Val
 class MqttClimateLink implements ClimateLink {
   private readonly link: DiscoveredLink;
   private readonly parts: ClimateParts;
-  /** A command explains only one change. Later, a person may choose the same value. */
+  /**
+   * The commands that have already taken effect. Each command explains only one change, because
+   * someone may later choose the same value with the remote control.
+   */
   private readonly obeyed = new WeakSet<ChannelReport>();
   private last = { texts: [] as readonly (string | undefined)[], isCommanded: false };
 
@@ -81,19 +86,25 @@ class MqttClimateLink implements ClimateLink {
     for (const [job, value] of setpoints) await set(`${job}-setpoint`, String(value));
   }
 
-  /** Notes whether commands on the broker explain the last change. If not, it was the remote. */
+  /**
+   * Records whether commands on the broker explain the latest change. If they don't, someone has
+   * used the remote control.
+   */
   private followCommands(): void {
     const texts = SETTABLE.map((role) => this.parts.text(role));
-    const causes = SETTABLE.map((role) => this.newlyObeyed(role));
-    const ofChanges = causes.filter((_, at) => texts[at] !== this.last.texts[at]);
-    if (ofChanges.length > 0) this.last = { texts, isCommanded: !ofChanges.includes(undefined) };
+    const causes = SETTABLE.map((role) => this.findNewlyObeyed(role));
+    const changeCauses = causes.filter((_, index) => texts[index] !== this.last.texts[index]);
+    if (changeCauses.length > 0)
+      this.last = { texts, isCommanded: !changeCauses.includes(undefined) };
+
     for (const cause of causes) if (cause) this.obeyed.add(cause);
   }
 
-  private newlyObeyed(role: Channel["role"]): ChannelReport | undefined {
+  /** Returns the last command for a role, if the device matches it and it isn't in `obeyed` yet. */
+  private findNewlyObeyed(role: Channel["role"]): ChannelReport | undefined {
     const { device } = this.link;
     const topic = this.parts.channel(role)?.command;
-    const channel = device?.withRole("commanded").find((one) => one.topic === topic);
+    const channel = device?.withRole("commanded").find((candidate) => candidate.topic === topic);
     const command = channel && device?.reports.get(channel);
     if (command === undefined || command.isOld || this.obeyed.has(command)) return undefined;
 

@@ -1,35 +1,46 @@
-// Reads a message of Home Assistant's MQTT discovery. Anybody on the broker can have written it.
-// Keys are named in full and then abbreviated. Templates are never run: only JSON paths count.
+// Parses the messages with which devices describe themselves in Home Assistant's MQTT discovery
+// protocol.
+//
+// A message describes "entities", such as a sensor, a switch or a thermostat. We turn each entity
+// into "channels". A channel says on which topic one value is reported or set, and its "role" says
+// what the value means.
+//
+// Most keys have a full and an abbreviated name, such as `state_topic` and `stat_t`, so we look for
+// both. Anyone on the broker can write these messages, so we limit their contents and never execute
+// their templates (see `template.ts`).
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
 import { mappingOf } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
 import { type SetpointScale, toCelsius } from "../actuators/setpoint-scale.ts";
-import { type EntityMeaning, meaningOf } from "../wireless/device-classes.ts";
+import { type EntityMeaning, interpretEntity } from "../wireless/device-classes.ts";
 import { pathOfSetpoint, pathOfTemplate } from "./template.ts";
 
-/** A valve has a "setpoint", and an air conditioner the other two. */
+/** Valves use "setpoint". Air conditioners use the cooling and heating setpoints. */
 type SetpointRole = "setpoint" | "cooling-setpoint" | "heating-setpoint";
 type ClimateRole = SetpointRole | "commanded" | "mode" | "preset" | "action" | "own-temperature";
 
 /** One value of a device. A climate entity has several. */
 export interface Channel extends SetpointScale {
-  /** "unknown": we don't understand the entity, and `entity` is a sample of it, or the reason. */
+  /**
+   * The meaning of the value. An unsupported entity has the role "unknown", and `entity` then
+   * contains a short description of it, or the reason why it is unsupported.
+   */
   readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | "unknown";
   /** The id of the entity within its device. */
   readonly entity: string;
-  /** For "unknown": what the entity is, if it is something that we would use, and its id. */
+  /** The kind and id of an "unknown" entity that we would use if we could read it. */
   readonly missed?: {
     readonly what: EntityMeaning["kind"] | "climate";
     readonly entity: string;
   };
-  /** Where the device reports the value, and its place in the JSON there. A level may be `+`. */
+  /** The state topic, which may have `+` wildcards. `path` locates the value in its JSON. */
   readonly topic?: string | undefined;
   readonly path?: readonly string[] | undefined;
-  /** From the reported number to our unit. */
+  /** Converts the reported number to our unit. */
   readonly convert?: (value: number) => number;
-  /** The reported texts for 0 and 1, if the value is no number. */
+  /** For a value that isn't numeric, the texts that mean 0 and 1. */
   readonly states?: readonly string[];
   /** The topic that sets the value, and a relay's texts for off and on. */
   readonly command?: string | undefined;
@@ -48,64 +59,74 @@ export interface DiscoveryMessage {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Guesses, far above what real devices announce. */
+/** These limits are guesses, and are far above what real devices announce. */
 export const DISCOVERY_TEXT_MAX = 200;
 const PARTS_MAX = 200;
 const SAMPLE_LENGTH_MAX = 80;
-/** Home Assistant gives these to a climate entity that lists none. */
+/** The modes that Home Assistant assumes if a climate entity lists none. */
 const DEFAULT_MODES = ["auto", "off", "cool", "heat", "dry", "fan_only"];
 const shortText = v.pipe(
-  // Most values are numbers, and each type that does not match builds an error.
+  // Try numbers first. They are the most common, and each mismatch creates an error object.
   v.union([v.number(), v.string(), v.boolean()]),
   v.transform(String),
   v.maxLength(DISCOVERY_TEXT_MAX),
 );
-/** Brokers disconnect a client that uses other topics, and all devices share that connection. */
+/**
+ * Matches the topics that are safe to use. Brokers disconnect a client that uses an invalid topic,
+ * which would affect all devices, because they share one connection.
+ */
 const TOPIC = /^(?!\$)[^+#\p{C}]+$/u;
 
 export const fieldsOf = (value: unknown) => (value instanceof Object ? value : {}) as Fields;
-/** Copies only `max` items, because all parts of a message can share one long list. */
+/** Converts a value to a list of at most `max` items. All entities may share one huge list. */
 const listOf = (value: unknown, max: number): readonly unknown[] =>
   Array.isArray(value) ? value.slice(0, max) : [value ?? []].flat();
 
-/** A short text. Undefined for anything else. */
+/** Returns a string, number or boolean as text. Returns undefined for other or overlong values. */
 export function textOf(value: unknown): string | undefined {
   const parsed = value === undefined ? undefined : v.safeParse(shortText, value);
   return parsed?.success ? parsed.output : undefined;
 }
 
-/** `source` is the topic without the discovery prefix: `COMPONENT/[NODE/]OBJECT/config`. */
+/**
+ * Parses a discovery message. `source` is its topic without the discovery prefix, in the form
+ * `COMPONENT/[NODE/]OBJECT/config`. An invalid message results in one "unknown" channel.
+ */
 export function parseDiscovery(source: string, text: string): DiscoveryMessage {
   const [component = "", ...ids] = source.split("/").slice(0, -1);
   const fields = fieldsOf(parseJson(text));
+
   const device = fieldsOf(fields.device ?? fields.dev);
   const connection = listOf(device.connections ?? device.cns, 1)[0];
   const identifier = listOf(device.identifiers ?? device.ids, 1)[0] ?? fieldsOf(connection)[1];
   const id = textOf(identifier) || ids.join("/");
+
   const parts = Object.entries(mappingOf(fields.components ?? fields.cmps)).slice(0, PARTS_MAX);
   const entities =
     component === "device"
-      ? parts.map(([key, own]) => new Entity(key, fieldsOf(own), fields))
-      : [new Entity(ids.at(-1) ?? "", fields, { platform: component })];
+      ? parts.map(([key, entityFields]) => new EntityConfig(key, fieldsOf(entityFields), fields))
+      : [new EntityConfig(ids.at(-1) ?? "", fields, { platform: component })];
+
   return {
     id,
     name: textOf(device.name) ?? textOf(fields.name) ?? id,
     model: textOf(device.model_id ?? device.mdl_id ?? device.model ?? device.mdl) ?? "",
-    channels: Object.keys(fields).length === 0 ? [unknown(text)] : entities.flatMap(channelsOf),
-    availability: entities[0] === undefined ? [] : availabilityOf(entities[0]),
+    channels:
+      Object.keys(fields).length === 0 ? [unknownChannel(text)] : entities.flatMap(parseChannels),
+    availability: entities[0] === undefined ? [] : parseAvailability(entities[0]),
   };
 }
 
-/** The fields of an entity, and those that it has from its message. */
-class Entity {
+/** Reads an entity's fields by their full or short key, falling back to those of its message. */
+class EntityConfig {
   constructor(
     readonly id: string,
-    private readonly own: Fields,
+    private readonly fields: Fields,
     private readonly shared: Fields,
   ) {}
 
   field(key = "", short = key): unknown {
-    return this.own[key] ?? this.own[short] ?? this.shared[key] ?? this.shared[short];
+    return this.fields[key] ?? this.fields[short] ?? this.shared[key] ?? this.shared[short];
   }
 
   text(...keys: readonly string[]): string | undefined {
@@ -122,7 +143,10 @@ class Entity {
     return TOPIC.test(topic) ? topic : undefined;
   }
 
-  /** Bluetooth gateways write `+` for their own levels, so that any of them may report. */
+  /**
+   * Like `topic`, but allows `+` wildcards if at least one level is literal. Bluetooth gateways put
+   * `+` in place of their own name, so that any gateway can report the value.
+   */
   stateTopic(...keys: readonly string[]): string | undefined {
     const topic = this.expanded(keys);
     const levels = topic.split("/");
@@ -131,76 +155,102 @@ class Entity {
     return isNarrow && TOPIC.test(example) ? topic : undefined;
   }
 
-  /** Where a value is reported. Undefined without a topic, or if the template is a program. */
+  /**
+   * Returns a value's topic and JSON path, or undefined without a topic or a supported template.
+   */
   place(topic: string | undefined, ...templateKeys: readonly string[]) {
     const path = pathOfTemplate(this.field(...templateKeys) ?? "{{ value }}");
     return path && topic ? { topic, path } : undefined;
   }
 
+  /** Reads a topic, and replaces a leading or trailing `~` with the entity's base topic. */
   private expanded(keys: readonly string[]): string {
     return textOf(this.text(...keys)?.replace(/^~|~$/g, () => this.text("~") ?? "~")) ?? "";
   }
 }
 
-function unknown(sample: string): Channel {
-  // People read this text, and a message that isn't valid JSON can have a template anywhere.
+function unknownChannel(sample: string): Channel {
+  // This text is shown to users, so cut it at the first template. In a message that isn't valid
+  // JSON, a template can be anywhere.
   const [plain = ""] = sample.slice(0, SAMPLE_LENGTH_MAX).split(/\{[{%]/);
-  // A slice alone would keep the whole message in memory.
+  // Copy the characters, because a string slice would keep the whole message in memory.
   return { role: "unknown", entity: [...plain].join("") };
 }
 
-function channelsOf(one: Entity): readonly Channel[] {
-  const entity = textOf(one.id) ?? "";
-  const component = one.text("platform", "p") ?? "";
-  const deviceClass = one.text("device_class", "dev_cla");
-  const unit = one.text("unit_of_measurement", "unit_of_meas");
-  const isDiagnostic = Boolean(one.text("entity_category", "ent_cat"));
-  const place = one.place(one.stateTopic("state_topic", "stat_t"), "value_template", "val_tpl");
-  const off = one.text("payload_off", "pl_off") ?? "OFF";
-  const on = one.text("payload_on", "pl_on") ?? "ON";
-  const states = [one.text("state_off", "stat_off") ?? off, one.text("state_on", "stat_on") ?? on];
-  const meaning = meaningOf({ component, name: entity, deviceClass, unit, isDiagnostic });
-  // With a delay, the device never reports the end of a motion.
-  if (place && meaning && !one.field("off_delay", "off_dly")) {
+/** Returns an entity's channels. Diagnostic entities that we don't need have none. */
+function parseChannels(config: EntityConfig): readonly Channel[] {
+  const entity = textOf(config.id) ?? "";
+  const component = config.text("platform", "p") ?? "";
+  const deviceClass = config.text("device_class", "dev_cla");
+  const unit = config.text("unit_of_measurement", "unit_of_meas");
+  const isDiagnostic = Boolean(config.text("entity_category", "ent_cat"));
+  const place = config.place(
+    config.stateTopic("state_topic", "stat_t"),
+    "value_template",
+    "val_tpl",
+  );
+  const off = config.text("payload_off", "pl_off") ?? "OFF";
+  const on = config.text("payload_on", "pl_on") ?? "ON";
+  const states = [
+    config.text("state_off", "stat_off") ?? off,
+    config.text("state_on", "stat_on") ?? on,
+  ];
+
+  const meaning = interpretEntity({ component, name: entity, deviceClass, unit, isDiagnostic });
+  // A sensor with `off_delay` is unsupported, because it never reports that motion has ended.
+  if (place && meaning && !config.field("off_delay", "off_dly")) {
     const channel = { ...place, role: meaning.kind, entity, convert: meaning.convert };
     return [component === "sensor" ? channel : { ...channel, states }];
   }
+
   if (place && entity === "last_seen") return [{ ...place, role: "last-seen", entity }];
   if (isDiagnostic) return [];
-  const command = one.topic("command_topic", "cmd_t");
-  // Zigbee2MQTT announces each option of a device as a switch, with a topic below `set`.
+
+  const command = config.topic("command_topic", "cmd_t");
+  // Zigbee2MQTT also announces a device's options as switches. Their topics end in `/set/OPTION`.
   const isRelay = component === "switch" && command && !/\/set\/\w+$/.test(command);
-  if (place && isRelay && !one.field("command_template", "cmd_tpl")) {
+  if (place && isRelay && !config.field("command_template", "cmd_tpl")) {
     return [{ ...place, role: "relay", entity, states, command, commands: [off, on] }];
   }
+
   const sample = [component, deviceClass ?? entity, unit].filter(Boolean).join(" ");
   if (component === "climate") {
     const missed = { what: "climate", entity } as const;
-    const mode = modeOf(one, entity);
-    const found = mode.modes?.includes("cool") ? airConditionerOf(one, mode) : valveOf(one, mode);
-    return typeof found === "object" ? found : [{ ...unknown(found ?? sample), missed }];
+    const mode = parseMode(config, entity);
+    const found = mode.modes?.includes("cool")
+      ? parseAirConditioner(config, mode)
+      : parseValve(config, mode);
+    return typeof found === "object" ? found : [{ ...unknownChannel(found ?? sample), missed }];
   }
-  // Its unit may be what we don't understand.
-  const what = (meaning ?? meaningOf({ component, name: entity, deviceClass, isDiagnostic }))?.kind;
-  return [{ ...unknown(sample), ...(what && { missed: { what, entity } }) }];
+
+  // Try again without the unit, in case that was the only thing that we didn't understand.
+  const what = (meaning ?? interpretEntity({ component, name: entity, deviceClass, isDiagnostic }))
+    ?.kind;
+  return [{ ...unknownChannel(sample), ...(what && { missed: { what, entity } }) }];
 }
 
-function valveOf(one: Entity, mode: Channel): readonly Channel[] | undefined {
-  const setpoint = setpointOf(one, mode.entity, "");
+/** Returns a valve's channels, or undefined if it has no usable setpoint. */
+function parseValve(config: EntityConfig, mode: Channel): readonly Channel[] | undefined {
+  const setpoint = parseSetpoint(config, mode.entity, "");
   if (setpoint === undefined) return undefined;
 
   const hasMode =
-    one.stateTopic("mode_state_topic", "mode_stat_t") ??
-    one.topic("mode_command_topic", "mode_cmd_t");
-  return [setpoint, commandsTo(setpoint), ...(hasMode ? [mode] : []), ...reportsOf(one, setpoint)];
+    config.stateTopic("mode_state_topic", "mode_stat_t") ??
+    config.topic("mode_command_topic", "mode_cmd_t");
+  return [
+    setpoint,
+    commandsTo(setpoint),
+    ...(hasMode ? [mode] : []),
+    ...parseReadOnly(config, setpoint),
+  ];
 }
 
-/** Returns its channels, or the reason why it can't be used. */
-function airConditionerOf(one: Entity, mode: Channel): readonly Channel[] | string {
-  // A unit that has both uses its range only in the mode "heat_cool".
-  const single = setpointOf(one, mode.entity, "");
-  const cooling = single ?? setpointOf(one, mode.entity, "_high");
-  const heating = single ?? setpointOf(one, mode.entity, "_low");
+/** Returns an air conditioner's channels, or the reason why it is unsupported. */
+function parseAirConditioner(config: EntityConfig, mode: Channel): readonly Channel[] | string {
+  // Prefer a single setpoint. A unit that also has a range only uses it in "heat_cool" mode.
+  const single = parseSetpoint(config, mode.entity, "");
+  const cooling = single ?? parseSetpoint(config, mode.entity, "_high");
+  const heating = single ?? parseSetpoint(config, mode.entity, "_low");
   if (!mode.modes?.includes("off")) return diagnose("found-no-off-mode");
   if (!mode.command || !mode.topic) return diagnose("found-complex-mode");
   if (!cooling || !heating) return diagnose("found-complex-setpoint");
@@ -210,36 +260,44 @@ function airConditionerOf(one: Entity, mode: Channel): readonly Channel[] | stri
     { ...cooling, role: "cooling-setpoint" },
     { ...heating, role: "heating-setpoint" },
     ...[...new Set([mode, cooling, heating])].map(commandsTo),
-    ...reportsOf(one, cooling),
+    ...parseReadOnly(config, cooling),
   ];
 }
 
-function modeOf(one: Entity, entity: string): Channel {
-  const command = one.topic("mode_command_topic", "mode_cmd_t");
-  const topic = one.stateTopic("mode_state_topic", "mode_stat_t");
-  // Older Faikins list no modes. Some valves don't either, but they have no fan.
-  const unlisted = one.field("fan_mode_command_topic", "fan_mode_cmd_t") ? DEFAULT_MODES : [];
+function parseMode(config: EntityConfig, entity: string): Channel {
+  const command = config.topic("mode_command_topic", "mode_cmd_t");
+  const topic = config.stateTopic("mode_state_topic", "mode_stat_t");
+  // Older Faikin boards for air conditioners don't list their modes. Neither do some valves, so we
+  // only assume the default modes if the entity has a fan.
+  const unlisted = config.field("fan_mode_command_topic", "fan_mode_cmd_t") ? DEFAULT_MODES : [];
   return {
-    ...one.place(topic, "mode_state_template", "mode_stat_tpl"),
+    ...config.place(topic, "mode_state_template", "mode_stat_tpl"),
     role: "mode",
     entity,
-    command: one.field("mode_command_template", "mode_cmd_tpl") ? undefined : command,
-    modes: listOf(one.field("modes") ?? unlisted, 8).flatMap((text) => textOf(text) ?? []),
+    command: config.field("mode_command_template", "mode_cmd_tpl") ? undefined : command,
+    modes: listOf(config.field("modes") ?? unlisted, 8).flatMap((text) => textOf(text) ?? []),
   };
 }
 
-/** The only setpoint, or an end of a range. Undefined unless it can be set and confirmed. */
-function setpointOf(one: Entity, entity: string, end: "" | "_low" | "_high"): Channel | undefined {
+/**
+ * Returns the channel of the single setpoint, or of one `end` of a range. Returns undefined unless
+ * we can both set the value and read it back.
+ */
+function parseSetpoint(
+  config: EntityConfig,
+  entity: string,
+  end: "" | "_low" | "_high",
+): Channel | undefined {
   const key = `temperature${end}`;
   const short = { "": "temp", _low: "temp_lo", _high: "temp_hi" }[end];
-  const command = one.topic(`${key}_command_topic`, `${short}_cmd_t`);
-  const topic = one.stateTopic(`${key}_state_topic`, `${short}_stat_t`);
-  const template = one.field(`${key}_state_template`, `${short}_stat_tpl`);
+  const command = config.topic(`${key}_command_topic`, `${short}_cmd_t`);
+  const topic = config.stateTopic(`${key}_state_topic`, `${short}_stat_t`);
+  const template = config.field(`${key}_state_template`, `${short}_stat_tpl`);
   const path = pathOfSetpoint(template ?? "{{ value }}");
-  const isProgram = one.field(`${key}_command_template`, `${short}_cmd_tpl`);
-  if (!command || !topic || !path || isProgram) return undefined;
+  const commandTemplate = config.field(`${key}_command_template`, `${short}_cmd_tpl`);
+  if (!command || !topic || !path || commandTemplate) return undefined;
 
-  const unit = one.text("temperature_unit", "temp_unit") === "F" ? "F" : "C";
+  const unit = config.text("temperature_unit", "temp_unit") === "F" ? "F" : "C";
   return {
     topic,
     path,
@@ -248,47 +306,61 @@ function setpointOf(one: Entity, entity: string, end: "" | "_low" | "_high"): Ch
     convert: (value) => toCelsius({ unit }, value),
     command,
     unit,
-    min: one.number("min_temp"),
-    max: one.number("max_temp"),
-    step: one.number("temp_step"),
+    min: config.number("min_temp"),
+    max: config.number("max_temp"),
+    step: config.number("temp_step"),
   };
 }
 
 /**
- * In a partitioned office another Pi sends commands too, and those are not the knob or the remote.
+ * Returns a channel that listens to another channel's command topic. During a network partition,
+ * another Pi may send commands too, and we must not mistake their effect for someone using the knob
+ * or the remote control.
  */
 function commandsTo({ entity, command, topic, convert = Number }: Channel): Channel {
-  const heard = command === topic ? undefined : command;
-  return { role: "commanded", entity, topic: heard, path: [], convert };
+  const commandTopic = command === topic ? undefined : command;
+  return { role: "commanded", entity, topic: commandTopic, path: [], convert };
 }
 
-/** The values of a climate entity that we only read. They are in the unit of its setpoint. */
-function reportsOf(one: Entity, { entity, convert = Number }: Channel): readonly Channel[] {
-  const actionTopic = one.stateTopic("action_topic", "act_t");
-  const action = one.place(actionTopic, "action_template", "act_tpl");
-  const ownTopic = one.stateTopic("current_temperature_topic", "curr_temp_t");
-  const own = one.place(ownTopic, "current_temperature_template", "curr_temp_tpl");
-  const presetTopic = one.stateTopic("preset_mode_state_topic", "pr_mode_stat_t");
-  const preset = one.place(presetTopic, "preset_mode_value_template", "pr_mode_val_tpl");
+/** Returns a climate entity's read-only channels. Its temperature has the setpoint's unit. */
+function parseReadOnly(
+  config: EntityConfig,
+  { entity, convert = Number }: Channel,
+): readonly Channel[] {
+  const actionTopic = config.stateTopic("action_topic", "act_t");
+  const action = config.place(actionTopic, "action_template", "act_tpl");
+  const temperatureTopic = config.stateTopic("current_temperature_topic", "curr_temp_t");
+  const temperature = config.place(
+    temperatureTopic,
+    "current_temperature_template",
+    "curr_temp_tpl",
+  );
+  const presetTopic = config.stateTopic("preset_mode_state_topic", "pr_mode_stat_t");
+  const preset = config.place(presetTopic, "preset_mode_value_template", "pr_mode_val_tpl");
   return [
     { ...preset, role: "preset", entity },
     { ...action, role: "action", entity },
-    { ...own, role: "own-temperature", entity, convert },
+    { ...temperature, role: "own-temperature", entity, convert },
   ];
 }
 
-/** The device is offline if one of these says so. The mode "any" is therefore left out. */
-function availabilityOf(entity: Entity): readonly Channel[] {
+/**
+ * Returns the channels that report whether the device is online. We treat it as offline as soon as
+ * one of them says so. That would be wrong in the availability mode "any", which therefore gets no
+ * channels.
+ */
+function parseAvailability(entity: EntityConfig): readonly Channel[] {
   if (entity.text("availability_mode", "avty_mode") === "any") return [];
+
   const single = {
     topic: entity.field("availability_topic", "avty_t"),
     value_template: entity.field("availability_template", "avty_tpl"),
     payload_not_available: entity.field("payload_not_available", "pl_not_avail"),
   };
   return listOf(entity.field("availability", "avty") ?? single, 4).flatMap((fields) => {
-    const one = new Entity("", fieldsOf(fields), { "~": entity.field("~") });
-    const place = one.place(one.topic("topic", "t"), "value_template", "val_tpl");
-    const states = [one.text("payload_not_available", "pl_not_avail") ?? "offline"];
+    const config = new EntityConfig("", fieldsOf(fields), { "~": entity.field("~") });
+    const place = config.place(config.topic("topic", "t"), "value_template", "val_tpl");
+    const states = [config.text("payload_not_available", "pl_not_avail") ?? "offline"];
     return place ? { ...place, role: "online", entity: "", states } : [];
   });
 }

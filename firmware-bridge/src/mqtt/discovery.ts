@@ -1,3 +1,9 @@
+// Keeps track of the devices that announce themselves on the MQTT broker through Home Assistant's
+// discovery protocol, and routes their messages to the drivers.
+//
+// Each driver registers as a "follower" of its device. We read the announcements of all devices,
+// but only subscribe to the state topics of devices that have a follower.
+
 import type { BrokerText, DeviceBroker } from "#base/device-broker";
 import { groupBy } from "#base/group-by";
 import { diagnose } from "#base/problems/diagnoses";
@@ -10,7 +16,7 @@ import { MqttDevice, matchesTopic } from "./mqtt-device.ts";
 
 export type DiscoveryDeps = Pick<ActuatorDeps, "openBroker" | "clock" | "timers">;
 
-/** Wants the reports of one device, or of all if it has no `id`. */
+/** Subscribes to the reports of one device, or to those of all devices if `id` is omitted. */
 export interface DiscoveryFollower {
   readonly id?: string;
   hear?(device: MqttDevice, channels: readonly Channel[]): void;
@@ -22,27 +28,30 @@ export interface DiscoveryFollower {
 interface Routes {
   readonly byTopic: ReadonlyMap<string, ReadonlySet<MqttDevice>>;
   readonly topics: ReadonlySet<string>;
-  /** The subscribed topics of devices that have a `+`. */
+  /** The subscribed state topics that contain a `+` wildcard. */
   readonly wildcards: readonly string[];
   readonly followers: ReadonlyMap<string | undefined, readonly DiscoveryFollower[]>;
 }
 
-/** Options, such as numbers and selects, are about half of all messages. They are not read. */
+/**
+ * The types of entity that we subscribe to. Options, such as numbers and selects, are left out,
+ * which saves about half of all messages.
+ */
 const COMPONENTS = "device sensor binary_sensor switch climate light cover fan lock".split(" ");
-/** Watercooler's own devices, and the program Zigbee2MQTT. */
+/** Matches the ids of Watercooler's own devices and of the Zigbee2MQTT bridge. */
 const SKIPPED = /^(?:watercooler_|zigbee2mqtt_bridge_)/;
-/** 500 devices have about 3,000 channels and messages together. */
+/** The limit for channels and discovery messages combined. 500 devices need about 3,000. */
 const SIZE_MAX = 16_000;
 const DEVICE_CHANNELS_MAX = 200;
-/** With more retained messages between two checks, the broker is still sending its list. */
+/** More retained messages than this between two checks mean that the broker is still sending. */
 const LISTING_MESSAGES_MIN = 20;
-/** A busy Pi can pause this long in the middle of that list. */
+/** How long a busy Pi may pause while it is receiving the broker's retained messages. */
 const LISTING_PAUSE_MS = 10 * SECOND_MS;
 const CHECK_MS = { connected: SECOND_MS, failed: 5 * SECOND_MS };
 
 const running = new WeakMap<object, MqttDiscovery>();
 
-/** The devices that the broker announces. A Pi has one of these while it has followers. */
+/** All of a Pi's followers share one instance, which closes when the last follower leaves. */
 export class MqttDiscovery {
   readonly devices = new Map<string, MqttDevice>();
   /** Why the last attempt to connect has failed. */
@@ -52,7 +61,7 @@ export class MqttDiscovery {
   private readonly followers = new Set<DiscoveryFollower>();
   /** The device of each discovery topic. */
   private readonly sources = new Map<string, MqttDevice>();
-  /** Undefined after a change of the devices or followers. */
+  /** The cached result of `routes`. It is cleared when the devices or followers change. */
   private knownRoutes: Routes | undefined;
   private size = 0;
   private url = "";
@@ -63,6 +72,7 @@ export class MqttDiscovery {
   private listingUntilMs = -Infinity;
   private cancelCheck: () => void;
 
+  /** Adds a follower and returns the shared instance. Call `leave` on it when you are done. */
   static follow(deps: DiscoveryDeps, follower: DiscoveryFollower): MqttDiscovery {
     const discovery = running.get(deps.openBroker) ?? new MqttDiscovery(deps);
     running.set(deps.openBroker, discovery);
@@ -86,6 +96,7 @@ export class MqttDiscovery {
   leave(follower: DiscoveryFollower): void {
     this.knownRoutes = undefined;
     if (!this.followers.delete(follower) || this.followers.size > 0) return;
+
     running.delete(this.deps.openBroker);
     this.cancelCheck();
     this.broker.close();
@@ -113,10 +124,12 @@ export class MqttDiscovery {
   private async check(): Promise<void> {
     await this.connect();
     if (this.followers.size === 0) return;
+
     const afterMs = CHECK_MS[this.failure === undefined ? "connected" : "failed"];
     this.cancelCheck = this.deps.timers.set(afterMs, () => void this.check());
 
-    // A slow Pi takes long to read a large office. Its devices are not missing meanwhile.
+    // A slow Pi needs a while to read a large office's announcements. Skip the followers' checks
+    // until then, so that they don't report their devices as missing.
     const nowMs = this.deps.clock.monotonicMs();
     if (this.retainedCount > LISTING_MESSAGES_MIN) this.listingUntilMs = nowMs + LISTING_PAUSE_MS;
     this.retainedCount = 0;
@@ -127,9 +140,11 @@ export class MqttDiscovery {
 
   private routes(): Routes {
     if (this.knownRoutes !== undefined) return this.knownRoutes;
+
     const followers = groupBy(this.followers, ({ id }) => id);
     const starts = COMPONENTS.map((component) => `${this.prefix}${component}/+`);
     const topics = new Set(starts.flatMap((start) => [`${start}/config`, `${start}/+/config`]));
+
     const byTopic = new Map<string, Set<MqttDevice>>();
     for (const [id, device] of this.devices) {
       for (const topic of device.channels.flatMap((channel) => channel.topic ?? [])) {
@@ -137,49 +152,58 @@ export class MqttDiscovery {
         if (followers.has(id) || followers.has(undefined)) topics.add(topic);
       }
     }
-    // Without a subscription, a report would become wrong unnoticed.
+
+    // Forget the reports of topics that we don't subscribe to, because we would miss their changes.
     for (const { channels, reports } of this.devices.values()) {
       for (const channel of channels) if (!topics.has(channel.topic ?? "")) reports.delete(channel);
     }
-    const wildcards = [...byTopic.keys()].filter((one) => one.includes("+") && topics.has(one));
+
+    const wildcards = [...byTopic.keys()].filter(
+      (topic) => topic.includes("+") && topics.has(topic),
+    );
     this.knownRoutes = { byTopic, followers, topics, wildcards };
     return this.knownRoutes;
   }
 
+  /** Handles a message from the broker. Undefined means that the connection was lost. */
   private hear(message: BrokerText | undefined): void {
     if (message?.isRetained) this.retainedCount += 1;
-    // A topic can have 64 kB, and is compared with thousands of others.
+    // Ignore overlong topics. A topic can be 64 kB long, and is compared with thousands of others.
     if (message !== undefined && message.topic.length > DISCOVERY_TEXT_MAX) return;
 
     if (message === undefined) {
-      // A broker can lose its retained messages, and Zigbee2MQTT does not announce them again.
-      for (const device of this.devices.values()) device.lose();
+      // Keep the devices themselves. The broker may have lost its retained messages, and
+      // Zigbee2MQTT wouldn't announce the devices again.
+      for (const device of this.devices.values()) device.markDisconnected();
     } else if (message.topic.startsWith(this.prefix) && message.topic.endsWith("/config")) {
-      this.announce(message);
+      this.handleAnnouncement(message);
     } else {
       const { byTopic, followers, wildcards } = this.routes();
       const topics = [
         message.topic,
-        ...wildcards.filter((one) => matchesTopic(one, message.topic)),
+        ...wildcards.filter((filter) => matchesTopic(filter, message.topic)),
       ];
-      for (const device of new Set(topics.flatMap((one) => [...(byTopic.get(one) ?? [])]))) {
+      for (const device of new Set(topics.flatMap((topic) => [...(byTopic.get(topic) ?? [])]))) {
         const channels = device.hear(message);
-        for (const one of followers.get(device.about.id) ?? []) one.hear?.(device, channels);
+        for (const follower of followers.get(device.about.id) ?? [])
+          follower.hear?.(device, channels);
       }
     }
   }
 
   /** Replaces the channels of a discovery topic. An empty message removes them. */
-  private announce({ topic, text }: BrokerText): void {
+  private handleAnnouncement({ topic, text }: BrokerText): void {
     const former = this.sources.get(topic);
     const about = text === "" ? undefined : parseDiscovery(topic.slice(this.prefix.length), text);
     const isUsable = about !== undefined && about.channels.length > 0 && !SKIPPED.test(about.id);
-    // Finding the routes again goes through all devices, and each room is announced here too.
+    // Keep the cached routes if nothing changes. Rebuilding them visits every device, and the
+    // announcements of Watercooler's own rooms arrive here too.
     if (former === undefined && !isUsable) return;
 
     this.size -= former ? 1 + (former.sources.get(topic)?.length ?? 0) : 0;
     former?.sources.delete(topic);
     this.sources.delete(topic);
+
     if (isUsable) {
       const device = this.devices.get(about.id) ?? new MqttDevice(about, this.deps.clock);
       if (this.size < SIZE_MAX && device.channels.length < DEVICE_CHANNELS_MAX) {
@@ -192,6 +216,7 @@ export class MqttDiscovery {
         device.update();
       } else this.isFull = true;
     }
+
     former?.update();
     if (former?.sources.size === 0) this.devices.delete(former.about.id);
     this.knownRoutes = undefined;

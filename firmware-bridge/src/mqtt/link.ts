@@ -1,3 +1,5 @@
+// Connects a driver to one discovered MQTT device, to read its reports and send it commands.
+
 import { type Fault, fault } from "#base/problems/fault";
 import { FaultError } from "#base/problems/fault-error";
 import { pause } from "#base/time/deadline";
@@ -6,19 +8,22 @@ import { type DiscoveryDeps, type DiscoveryFollower, MqttDiscovery } from "./dis
 import type { Channel } from "./discovery-message.ts";
 import type { ChannelReport, MqttDevice } from "./mqtt-device.ts";
 
-/** For the announcement of a device, and for its answer. Control waits 8 s for both. */
+/**
+ * How long to wait for a device's announcement, and again for its report. Both waits must fit into
+ * the 8 s that the control feature allows for a call.
+ */
 const WAIT_MS = 3 * SECOND_MS;
 const POLL_MS = 100;
-/** A device that does not answer is asked again after this time. Each question costs airtime. */
+/** The minimum time between state requests, because each one uses Zigbee airtime. */
 const ASK_AGAIN_MS = 30 * SECOND_MS;
-const SET = /\/set(?:\/\w+)?$/;
+const SET_SUFFIX = /\/set(?:\/\w+)?$/;
 const MISSING = fault("device-unannounced");
 
-/** A driver's way to one discovered device. It follows the device to new topics. */
+/** Finds the device by its id, so the link keeps working if the device's topics change. */
 export class DiscoveredLink {
   private readonly discovery: MqttDiscovery;
   private readonly follower: DiscoveryFollower;
-  /** When the last command or question was sent. */
+  /** When the last command or state request was sent, for each role. */
   private readonly askedMs = new Map<Channel["role"], Millis>();
 
   constructor(
@@ -42,26 +47,30 @@ export class DiscoveredLink {
     return device.isOffline ? fault("device-offline") : undefined;
   }
 
-  /** A channel of the device, once its topics are subscribed. Rejects with the `fault`. */
+  /**
+   * Returns a channel once its topics are subscribed. Rejects with `fault` if it is unavailable.
+   */
   async channel(role: Channel["role"], entity: string): Promise<Channel> {
-    const find = () => this.device?.withRole(role).find((one) => one.entity === entity);
-    await this.until(() => find() ?? this.discovery.failure);
+    const find = () => this.device?.withRole(role).find((candidate) => candidate.entity === entity);
+    await this.waitUntil(() => find() ?? this.discovery.failure);
     await this.discovery.connect();
+
     const channel = find();
-    const found = this.fault;
-    if (channel === undefined || found !== undefined) throw new FaultError(found ?? MISSING);
+    const problem = this.fault;
+    if (channel === undefined || problem !== undefined) throw new FaultError(problem ?? MISSING);
     return channel;
   }
 
-  /** Sets a channel. Only `report` confirms that. */
+  /** Sends a command to a channel. Call `report` to confirm that it took effect. */
   async command({ role, command }: Channel, text: string): Promise<void> {
     this.askedMs.set(role, this.deps.clock.monotonicMs());
     if (command !== undefined) await this.discovery.publish(command, text);
   }
 
   /**
-   * The device's own report, or undefined. Most devices retain their state. Zigbee2MQTT does not,
-   * so it is asked if its report is older than `maxAgeMs` or than the last command.
+   * Returns the device's last report, or undefined if there is no usable one. Most devices retain
+   * their state on the broker. Zigbee2MQTT doesn't, so we request a new report if the last one is
+   * older than `maxAgeMs` or than the last command.
    */
   async report(channel: Channel, maxAgeMs: Millis): Promise<ChannelReport | undefined> {
     const nowMs = this.deps.clock.monotonicMs();
@@ -70,19 +79,20 @@ export class DiscoveredLink {
     const isFresh = (report = last()) =>
       report?.isOld === false && report.atMs >= Math.max(askedMs(), nowMs - maxAgeMs);
     const canAsk = this.canAsk(channel);
+
     if (!isFresh()) await this.ask(channel);
-    if (nowMs - askedMs() < WAIT_MS) await this.until(isFresh);
+    if (nowMs - askedMs() < WAIT_MS) await this.waitUntil(isFresh);
     return canAsk && !isFresh() ? undefined : last();
   }
 
-  /** Asks a Zigbee device for the state of a channel, unless it was just asked or told. */
+  /** Requests a Zigbee channel's state, unless a request or command was sent recently. */
   async ask(channel: Channel): Promise<void> {
     const { command = "", path = [] } = channel;
     const isDue = this.deps.clock.monotonicMs() - this.askedMsOf(channel) >= ASK_AGAIN_MS;
     if (!isDue || !this.canAsk(channel)) return;
 
     const question = JSON.stringify({ [path[0] ?? "state"]: "" });
-    await this.command({ ...channel, command: command.replace(SET, "/get") }, question);
+    await this.command({ ...channel, command: command.replace(SET_SUFFIX, "/get") }, question);
   }
 
   close(): void {
@@ -90,16 +100,17 @@ export class DiscoveredLink {
   }
 
   private canAsk({ command = "" }: Channel): boolean {
-    return this.device?.isZigbee === true && SET.test(command);
+    return this.device?.isZigbee === true && SET_SUFFIX.test(command);
   }
 
   private askedMsOf({ role }: Channel): Millis {
     return this.askedMs.get(role) ?? Number.NEGATIVE_INFINITY;
   }
 
-  private async until(found: () => unknown): Promise<void> {
+  /** Waits until the condition is truthy. After `WAIT_MS`, it resolves anyway. */
+  private async waitUntil(condition: () => unknown): Promise<void> {
     const { clock, timers } = this.deps;
     const endMs = clock.monotonicMs() + WAIT_MS;
-    while (!found() && clock.monotonicMs() < endMs) await pause(timers, POLL_MS);
+    while (!condition() && clock.monotonicMs() < endMs) await pause(timers, POLL_MS);
   }
 }

@@ -1,3 +1,7 @@
+// The state of one discovered MQTT device, which consists of its channels (see
+// `discovery-message.ts`) and the last report on each. It also distinguishes live reports from old
+// ones that the broker or Zigbee2MQTT merely repeats.
+
 import type { BrokerText } from "#base/device-broker";
 import { oncePer } from "#base/once-per";
 import { parseJson } from "#base/text/json";
@@ -6,30 +10,33 @@ import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { type ChosenChannels, pickChannels } from "../wireless/channels.ts";
 import { type Channel, type DiscoveryMessage, fieldsOf, textOf } from "./discovery-message.ts";
 
-/** The last text of a channel. It is empty for `null`. */
+/** The last value that was received on a channel. A JSON `null` becomes an empty text. */
 export interface ChannelReport {
   readonly text: string;
   readonly atMs: Millis;
-  /** The broker has retained it, or Zigbee2MQTT repeats it from its cache. It can have any age. */
+  /** True for a retained message or a value from Zigbee2MQTT's cache, whose age is unknown. */
   readonly isOld: boolean;
 }
 
+/** The end of the topic on which Zigbee2MQTT reports whether it is online itself. */
 const BRIDGE = "/bridge/state";
 /** Zigbee2MQTT repeats its cache within this time after it says that it is online. */
 const REPEATS_MS = 10 * SECOND_MS;
-/** The clocks of two machines differ by less than this. */
+/** A first report is old if its `last_seen` is older than this, which allows for clock skew. */
 const LAST_SEEN_MS_MAX = 10 * MINUTE_MS;
 
-/** Thousands of devices can name one topic. */
+/** Parses each message only once, because thousands of devices can share a topic. */
 const jsonOf = oncePer(({ text }: BrokerText) => parseJson(text));
 
-/** Whether a channel's topic, in which a level may be `+`, stands for this topic. */
+/** Whether a topic matches a filter, in which `+` stands for any single level. */
 export function matchesTopic(filter: string | undefined, topic: string): boolean {
   if (!filter?.includes("+")) return filter === topic;
+
   const wanted = filter.split("/");
   const levels = topic.split("/");
   return (
-    levels.length === wanted.length && wanted.every((one, at) => one === "+" || one === levels[at])
+    levels.length === wanted.length &&
+    wanted.every((level, index) => level === "+" || level === levels[index])
   );
 }
 
@@ -39,14 +46,13 @@ const namedChannel = oncePer((channel: Channel) => {
   return { kind: missed?.what ?? role, name, isUnread: missed !== undefined, channel };
 });
 
-/** A device on the broker: its channels, and their last reports. */
 export class MqttDevice {
-  /** The shortest ids come first: `energy` before `energy_today`. */
+  /** Sorted by the length of the entity id, so that `energy` is preferred to `energy_today`. */
   channels: readonly Channel[] = [];
   readonly reports = new WeakMap<Channel, ChannelReport>();
   /** The channels of each of its discovery topics. */
   readonly sources = new Map<string, readonly Channel[]>();
-  /** False: it was last announced on an earlier connection, and may have been removed since. */
+  /** False if the device was only announced on an earlier connection, so it may no longer exist. */
   isAnnounced = true;
   private repeatsEndMs = Number.NEGATIVE_INFINITY;
 
@@ -55,10 +61,15 @@ export class MqttDevice {
     private readonly clock: Clock,
   ) {}
 
-  /** Follows a change of `sources` or `about`. A channel that stays keeps its report. */
+  /**
+   * Rebuilds `channels` after `sources` or `about` changed. Existing channels keep their reports.
+   */
   update(): void {
     const keyOf = ({ role, entity, topic }: Channel) => `${role} ${entity} ${topic}`;
-    const reports = new Map(this.channels.map((one) => [keyOf(one), this.reports.get(one)]));
+    const reports = new Map(
+      this.channels.map((channel) => [keyOf(channel), this.reports.get(channel)]),
+    );
+
     this.channels = [...this.sources.values(), this.about.availability]
       .flat()
       .sort((a, b) => a.entity.length - b.entity.length || (a.entity < b.entity ? -1 : 1));
@@ -69,7 +80,7 @@ export class MqttDevice {
   }
 
   /** Forgets the reports after a loss of the connection. */
-  lose(): void {
+  markDisconnected(): void {
     this.isAnnounced = false;
     for (const channel of this.channels) this.reports.delete(channel);
   }
@@ -84,8 +95,10 @@ export class MqttDevice {
 
   /** Whether the device itself is known to be online, and not only Zigbee2MQTT. */
   get isOnline(): boolean {
-    const own = this.about.availability.filter(({ topic }) => !topic?.endsWith(BRIDGE));
-    return !this.isOffline && own.some((channel) => this.reports.has(channel));
+    const deviceAvailability = this.about.availability.filter(
+      ({ topic }) => !topic?.endsWith(BRIDGE),
+    );
+    return !this.isOffline && deviceAvailability.some((channel) => this.reports.has(channel));
   }
 
   withRole(role: Channel["role"]): readonly Channel[] {
@@ -99,35 +112,38 @@ export class MqttDevice {
     );
   }
 
-  /** The channel that counts for each kind. */
+  /** Returns the sensor channel to use for each kind of reading. */
   sensors(chosen: ChosenChannels = {}): readonly Channel[] {
     return this.pick(chosen).picked.map(({ channel }) => channel);
   }
 
+  /** Returns the alternatives for the kinds that the device has several channels for. */
   choices(chosen: ChosenChannels = {}) {
     return this.pick(chosen).choices;
   }
 
-  /** The meter of a relay: the only one, or `power_l2` for `switch_l2`. */
+  /** Returns a relay's meter. With several relays, `power_l2` belongs to `switch_l2`, and so on. */
   meterOf({ entity }: Channel, role: "power" | "energy"): Channel | undefined {
     const isOnly = this.withRole("relay").length === 1;
     const name = entity.replace(/^(?:switch|relay)/, role);
     return this.withRole(role).find((meter) => isOnly || meter.entity === name);
   }
 
-  /** The first of its values with this role that is known: `battery` before `battery_low`. */
+  /** Returns the first known value for a role, so `battery` is preferred to `battery_low`. */
   firstValue(role: Channel["role"]): number | undefined {
     const values = this.withRole(role).map((channel) => this.valueOf(channel));
     return values.find(Number.isFinite);
   }
 
-  /** The last report in our unit. NaN if it is no value; undefined without a report. */
+  /** Returns the last value in our unit, NaN if it is invalid, or undefined without a report. */
   valueOf(channel: Channel | undefined): number | undefined {
     const text = channel && this.reports.get(channel)?.text.toLowerCase();
     if (channel === undefined || text === undefined) return undefined;
+
     const { states, convert = Number } = channel;
     if (states === undefined) return convert(text.trim() === "" ? Number.NaN : Number(text));
-    const state = states.findIndex((one) => one.toLowerCase() === text);
+
+    const state = states.findIndex((stateText) => stateText.toLowerCase() === text);
     return state < 0 ? Number.NaN : convert(state);
   }
 
@@ -136,14 +152,19 @@ export class MqttDevice {
     const { topic, text, isRetained } = message;
     const atMs = this.clock.monotonicMs();
     const json = jsonOf(message);
+
     const texts = new Map<Channel, string>();
-    for (const channel of this.channels.filter((one) => matchesTopic(one.topic, topic))) {
+    for (const channel of this.channels.filter((candidate) =>
+      matchesTopic(candidate.topic, topic),
+    )) {
       const value = channel.path?.reduce((outer, key) => fieldsOf(outer)[key], json);
       const found = channel.path?.length === 0 ? textOf(text || undefined) : textOf(value);
-      // Zigbee2MQTT sends null for all that a device has not reported yet.
+      // Zigbee2MQTT sends null for values that a device hasn't reported yet, so null only counts if
+      // the channel already has a report.
       if (found !== undefined) texts.set(channel, found);
       else if (value === null && this.reports.has(channel)) texts.set(channel, "");
     }
+
     const isRepeat = this.isRepeat(texts);
     for (const [channel, found] of texts) {
       const before = this.reports.get(channel)?.text;
@@ -151,13 +172,17 @@ export class MqttDevice {
       if (isOld && found === before) texts.delete(channel);
       else this.reports.set(channel, { text: found, atMs, isOld });
     }
+
     if (this.isZigbee && !isRetained && topic.endsWith(BRIDGE)) {
       this.repeatsEndMs = atMs + REPEATS_MS;
     }
-    // Zigbee2MQTT's last will can reach the broker after its next connection has said "online".
-    const bridge = this.about.availability.find((one) => one.topic?.endsWith(BRIDGE));
+
+    // Zigbee2MQTT's last will ("offline") can reach the broker after its next connection has sent
+    // "online". A live state message proves that it is running, so forget the bridge's status.
+    const bridge = this.about.availability.find((channel) => channel.topic?.endsWith(BRIDGE));
     const isState = [...texts.keys()].some(({ role }) => role !== "online" && role !== "commanded");
     if (bridge && isState && !isRetained) this.reports.delete(bridge);
+
     return [...texts.keys()];
   }
 
@@ -165,15 +190,20 @@ export class MqttDevice {
   private pick(chosen: ChosenChannels) {
     const has = (role: Channel["role"]) => this.withRole(role).length > 0;
     const isWarm = this.isClimate || (has("relay") && has("power"));
-    const all = this.channels
+    const candidates = this.channels
       .map(namedChannel)
       .filter(({ kind }) => kind !== "relay" && !(isWarm && kind === "temperature"));
-    return pickChannels(all, chosen);
+    return pickChannels(candidates, chosen);
   }
 
+  /**
+   * Whether a message comes from Zigbee2MQTT's cache. We compare `last_seen` if the message has it.
+   * Otherwise, we suspect all messages that arrive just after Zigbee2MQTT has started.
+   */
   private isRepeat(texts: ReadonlyMap<Channel, string>): boolean {
     const [channel, seen] = [...texts].find(([{ role }]) => role === "last-seen") ?? [];
     if (!channel || !seen) return this.clock.monotonicMs() < this.repeatsEndMs;
+
     const before = this.reports.get(channel)?.text;
     if (before !== undefined) return seen === before;
     return this.clock.wallMs() - (Number(seen) || Date.parse(seen)) > LAST_SEEN_MS_MAX;

@@ -1,3 +1,6 @@
+// Turns an MQTT device into "offers", which are the entries in the list of discovered devices. One
+// physical device can have several offers, such as one for each relay.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { isKind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
@@ -9,7 +12,7 @@ import type { MqttDevice } from "./mqtt-device.ts";
 
 type OwnSettings = Readonly<Record<string, string | ChosenChannels>>;
 
-const shown = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
+const truncate = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
 
 /**
  * Lists the parts of a device that can be added: each relay or climate entity, and its sensors
@@ -17,14 +20,21 @@ const shown = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
  */
 export function offersOf(device: MqttDevice) {
   const { id, name, model } = device.about;
-  const title = model === "" ? shown(name) : `${shown(name)} (${shown(model)})`;
+  const title = model === "" ? truncate(name) : `${truncate(name)} (${truncate(model)})`;
   // Zigbee2MQTT names a new device by its address.
-  const usual = [name.replace(/^0x\w{16}$/, ""), model].map((text) => shown(text).trim());
+  const possibleNames = [name.replace(/^0x\w{16}$/, ""), model].map((text) =>
+    truncate(text).trim(),
+  );
   const where = visibleText(`MQTT ${id.slice(-DEVICE_NAME_LENGTH_MAX)}`);
-  const offer = (own: OwnSettings, channels: readonly (Channel | undefined)[], part?: string) => ({
+
+  const offer = (
+    settings: OwnSettings,
+    channels: readonly (Channel | undefined)[],
+    part?: string,
+  ) => ({
     what: visibleText(part === undefined ? title : `${title}, ${part}`),
     where,
-    settings: { ...own, name: usual.find(isRoomName) ?? "Device", discovery_id: id },
+    settings: { ...settings, name: possibleNames.find(isRoomName) ?? "Device", discovery_id: id },
     values: channels.flatMap((channel) => {
       const value = device.valueOf(channel) ?? Number.NaN;
       return channel && isKind(channel.role) && Number.isFinite(value)
@@ -33,25 +43,30 @@ export function offersOf(device: MqttDevice) {
     }),
   });
 
-  // The relays and contacts of a valve or air conditioner are its options and guesses.
+  // A valve's or air conditioner's switches are really options, and its window contact is only a
+  // guess, so we don't offer them.
   const relays = device.isClimate ? [] : device.withRole("relay");
   const offers = relays.map((relay) => {
     const settings = { platform: "mqtt_switch", kind: "switch", entity: relay.entity };
     const part = relays.length > 1 ? relay.entity : undefined;
     return offer(settings, [relay, device.meterOf(relay, "power")], part);
   });
+
   for (const { entity } of device.withRole("setpoint")) {
     offers.push(offer({ platform: "mqtt_valve", kind: "heating", entity }, []));
   }
+
   const units = device.withRole("cooling-setpoint");
   for (const { entity } of units) {
     const part = units.length > 1 ? entity : undefined;
     offers.push(offer({ platform: "mqtt_climate", kind: "cooling", entity }, [], part));
   }
-  for (const { part, channels } of device.isClimate ? [] : probesOf(device.choices())) {
+
+  for (const { part, channels } of device.isClimate ? [] : splitIntoProbes(device.choices())) {
     const sensors = device.sensors(channels);
     const isMeter = ({ role }: Channel) => role === "power" || role === "energy";
-    if (sensors.every((one) => relays.length > 0 && isMeter(one))) continue;
+    if (sensors.every((sensor) => relays.length > 0 && isMeter(sensor))) continue;
+
     const contact = device.withRole("contact").length > 0 ? { mounted_on: "window" } : {};
     const settings = { platform: "mqtt_sensor", ...contact, ...(channels && { channels }) };
     offers.push(offer(settings, sensors, part));
@@ -59,7 +74,8 @@ export function offersOf(device: MqttDevice) {
 
   const unknown = device.withRole("unknown");
   const missed =
-    unknown.find((one) => one.missed?.what === "climate") ?? unknown.find((one) => one.missed);
+    unknown.find((channel) => channel.missed?.what === "climate") ??
+    unknown.find((channel) => channel.missed);
   if (offers.length === 0) {
     const reason = (missed ?? unknown[0])?.entity;
     const what =
@@ -69,24 +85,28 @@ export function offersOf(device: MqttDevice) {
     return [{ what: visibleText(what), where }];
   }
   if (missed === undefined) return offers;
+
   const note = visibleText(
     diagnose("found-partly-supported", { name: title, reason: missed.entity }),
   );
   return [...offers, { what: note, where }];
 }
 
-/** One find for the device, or one for each of its values that compete. */
-function probesOf(
+/**
+ * Splits a device with several equally suitable channels, such as two temperature probes, into one
+ * part for each. Any other device results in a single part without a name.
+ */
+function splitIntoProbes(
   choices: readonly ChannelChoice[],
 ): { part?: string; channels?: ChosenChannels }[] {
-  const open = choices.filter(({ used }) => used === undefined);
-  const first = open.find(({ kind }) => kind === "temperature") ?? open[0];
+  const undecided = choices.filter(({ used }) => used === undefined);
+  const first = undecided.find(({ kind }) => kind === "temperature") ?? undecided[0];
   const parts = first?.names.filter(isMeasurement) ?? [];
   if (first === undefined || parts.length === 0) return [{}];
 
   // `humidity_2` belongs to `temperature_2`.
   return parts.map((part) => {
-    const pairs = open.map(({ kind, names }) => {
+    const pairs = undecided.map(({ kind, names }) => {
       const sibling = part.replace(first.kind, kind);
       return names.includes(sibling) ? [[kind, sibling]] : [];
     });

@@ -1,3 +1,6 @@
+// The `mqtt_sensor` driver for discovered devices. Sensors whose topic is entered manually use
+// `topic-sensor.ts` instead.
+
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { SILENCE_MS } from "#base/readings/validity";
 import { HOUR_MS, type Millis } from "#base/time/time";
@@ -11,7 +14,7 @@ import { MeasuringTimes } from "./measuring-times.ts";
 import type { MqttDevice } from "./mqtt-device.ts";
 import { Outage } from "./outage.ts";
 
-/** The platform `mqtt_sensor`: the sensors of a discovered device. */
+/** Passes on a device's live reports. Old reports are only used for contact and leak sensors. */
 export class MqttSensor implements WirelessDriver {
   silenceMs = SILENCE_MS.mqtt.changes;
   hasOnlySlowKinds = false;
@@ -19,7 +22,7 @@ export class MqttSensor implements WirelessDriver {
   private readonly outage = new Outage();
   private link: DiscoveredLink | undefined;
   private readonly times = new MeasuringTimes();
-  /** The channels from which `sensors`, `offered` and `silenceMs` follow. */
+  /** The channels from which `sensors`, `offered` and `silenceMs` were last derived. */
   private announced: readonly Channel[] | undefined;
   private sensors: readonly Channel[] = [];
   private offered: readonly ChannelChoice[] = [];
@@ -48,7 +51,8 @@ export class MqttSensor implements WirelessDriver {
       check: () => this.check(reception, link),
     });
     this.link = link;
-    // The discovery may have heard it already.
+
+    // The device may already have reported before this driver started.
     if (link.device) this.hear(reception, link.device, link.device.channels);
     return () => link.close();
   }
@@ -56,31 +60,37 @@ export class MqttSensor implements WirelessDriver {
   private hear(reception: Reception, device: MqttDevice, channels: readonly Channel[]): void {
     this.followChannels(device);
     const { sensors } = this;
-    const isMeasuring = measures(sensors);
+    const isPeriodic = hasPeriodicValues(sensors);
     this.times.note(device, channels);
+
     const isLive = (channel: Channel) =>
       channels.includes(channel) && device.reports.get(channel)?.isOld === false;
-    const counts = (channel: Channel) => {
+    const isUsable = (channel: Channel) => {
       if (isLive(channel)) return true;
       if (!device.reports.has(channel)) return false;
 
-      // These sensors report each change, so even an old report holds while the device is online.
-      const holds = !isMeasuring && device.isOnline;
-      if (channel.role === "leak") return holds || channels.includes(channel);
-      return channel.role === "contact" && holds;
+      // Contact and leak sensors report every change, so even an old report is valid while the
+      // device is online.
+      const isStillValid = !isPeriodic && device.isOnline;
+      if (channel.role === "leak") return isStillValid || channels.includes(channel);
+      return channel.role === "contact" && isStillValid;
     };
-    const values = sensors.filter(counts).flatMap((channel): Measurement | [] => {
+
+    const values = sensors.filter(isUsable).flatMap((channel): Measurement | [] => {
       const { role: kind } = channel;
       if (!isKind(kind)) return [];
+
       const value = device.valueOf(channel) ?? Number.NaN;
       if (kind === "leak" && !isLive(channel)) return { kind, value, isCached: true };
       if (!isSlowKind(kind)) return { kind, value };
-      const atMs = this.times.of(channel);
+      const atMs = this.times.measuredAtMs(channel);
       return atMs === undefined ? [] : { kind, value, ageMs: this.deps.clock.monotonicMs() - atMs };
     });
+
     const battery = device.firstValue("battery");
     const signal = device.firstValue("signal");
-    if (values.length === 0 && (isMeasuring || !device.withRole("battery").some(counts))) return;
+    if (values.length === 0 && (isPeriodic || !device.withRole("battery").some(isUsable))) return;
+
     this.heardMs = this.deps.clock.monotonicMs();
     this.outage.end();
     reception.hear({ values, battery, signal });
@@ -93,20 +103,20 @@ export class MqttSensor implements WirelessDriver {
     const sensors = device.sensors(this.chosen);
     this.sensors = sensors;
     this.offered = device.choices(this.chosen);
-    this.silenceMs = SILENCE_MS.mqtt[measures(sensors) ? "regularly" : "changes"];
+    this.silenceMs = SILENCE_MS.mqtt[hasPeriodicValues(sensors) ? "regularly" : "changes"];
     this.hasOnlySlowKinds = sensors.every(({ role }) => !isKind(role) || isSlowKind(role));
   }
 
   private check(reception: Reception, { fault: found, device }: DiscoveredLink): void {
     const nowMs = this.deps.clock.monotonicMs();
     if (device) this.followChannels(device);
-    // A window can stay closed for weeks.
+    // A window can stay closed for weeks, so reconfirm its state hourly while the device is online.
     if (nowMs - this.heardMs > HOUR_MS && device?.isOnline) this.hear(reception, device, []);
     this.outage.check(reception, found, nowMs, this.heardMs + this.silenceMs);
   }
 }
 
-function measures(sensors: readonly Channel[]): boolean {
+function hasPeriodicValues(sensors: readonly Channel[]): boolean {
   return reportsRegularly(sensors.map(({ role }) => role));
 }
 

@@ -1,3 +1,5 @@
+// The settings of discovered MQTT devices, and the device ids that are derived from them.
+
 import * as v from "valibot";
 import type { ActuatorKind } from "#base/readings/actuator";
 import type { InputMistake } from "#base/settings/mistake";
@@ -7,7 +9,7 @@ import { hashOf, roomKey } from "#base/text/room-name";
 import type { DiscoveryRules } from "../discoverable.ts";
 import { channels, lineSettings } from "../sensors/platform.ts";
 
-/** A discovered device is named by its identity. Its topics come from the broker. */
+/** Only the device's identifier is stored, because its topics come from its announcements. */
 export const discoverySettings = {
   discovery_id: v.pipe(
     text(1),
@@ -18,7 +20,7 @@ export const discoverySettings = {
   ),
 };
 
-/** A sensor is either discovered or read from a topic, and the two have different settings. */
+/** Returns a mistake unless a sensor has either a `discovery_id` or the settings for a topic. */
 export function checkSensorSource(settings: object): InputMistake | undefined {
   if (!("discovery_id" in settings)) {
     const detail = "enter the topic that the sensor publishes to, or its discovery_id";
@@ -41,28 +43,32 @@ export const entitySettings = {
   ),
 };
 
-/** Zigbee addresses are readable and unique. Other ids get a hash, since they lose characters. */
-function idOf({ discovery_id, entity, channels }: Readonly<Record<string, unknown>>): string {
-  // The probes of one board can be devices in different rooms.
+/**
+ * Derives a device id. A Zigbee address is readable and unique as it is. Other identifiers may lose
+ * characters when they are normalised, so we append a hash.
+ */
+function deriveId({ discovery_id, entity, channels }: Readonly<Record<string, unknown>>): string {
+  // Include the channels, because a board's probes can be separate devices in different rooms.
   const part = entity ?? Object.values(mappingOf(channels)).sort().join(" ");
   const name = `mqtt ${discovery_id} ${part}`;
   const key = roomKey(name.replace("zigbee2mqtt_", ""));
-  const isWhole = /^mqtt zigbee2mqtt_0x[0-9a-f]{16} [a-z0-9_]{0,16}$/.test(name);
-  return isWhole ? key : `${key.slice(0, 32)}-${hashOf(name)}`;
+  const isLossless = /^mqtt zigbee2mqtt_0x[0-9a-f]{16} [a-z0-9_]{0,16}$/.test(name);
+  return isLossless ? key : `${key.slice(0, 32)}-${hashOf(name)}`;
 }
 
 /** Several sensors can share a topic, as long as they read different parts of its messages. */
-function idOfSensor(settings: Readonly<Record<string, unknown>>): string {
+function deriveSensorId(settings: Readonly<Record<string, unknown>>): string {
   const { topic, field = "", kind = "" } = settings;
-  if (topic === undefined) return idOf(settings);
-  return idOf({ discovery_id: `topic ${topic}`, entity: `${field} ${kind}` });
+  if (topic === undefined) return deriveId(settings);
+  return deriveId({ discovery_id: `topic ${topic}`, entity: `${field} ${kind}` });
 }
 
 export const discoverableSensor: DiscoveryRules = {
   settings: { ...discoverySettings, mounted_on: v.optional(v.literal("window")), channels },
-  id: idOfSensor,
+  id: deriveSensorId,
 };
 
+/** Returns the discovery rules for an actuator that is one entity of an MQTT device. */
 export function discoverableEntity(kind: ActuatorKind): DiscoveryRules {
-  return { settings: { ...entitySettings, kind: v.literal(kind) }, id: idOf };
+  return { settings: { ...entitySettings, kind: v.literal(kind) }, id: deriveId };
 }

@@ -1,3 +1,6 @@
+// The driver for the `mqtt_switch` platform, which switches one relay of a discovered device, such
+// as a Zigbee plug.
+
 import type { Switched } from "#base/readings/actuator";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { ActuatorDriver, ActuatorStatus } from "../actuators/driver.ts";
@@ -6,22 +9,23 @@ import type { Channel } from "./discovery-message.ts";
 import { DiscoveredLink } from "./link.ts";
 import type { ChannelReport } from "./mqtt-device.ts";
 
-/** A plug that has been silent for this long is asked, so that a dead one is noticed. */
+/** After this much silence, we request a plug's state to find out whether it is still alive. */
 const REPORT_MS_MAX = 5 * MINUTE_MS;
-/** Zigbee2MQTT polls some meters each minute, so a run's power can arrive after its end. */
+/** Zigbee2MQTT polls some meters once a minute, so a load can be reported after switching off. */
 const METER_LAG_MS = 2 * MINUTE_MS;
-/** A smaller power is no load, in W. */
+/** Power below this level doesn't count as a load. */
 const LOAD_WATTS_MIN = 20;
 
-/** The platform `mqtt_switch`: a relay of a discovered device. */
 export class MqttSwitch implements ActuatorDriver {
-  /** Many Zigbee plugs ignore or misread `on_time`. */
+  /** We don't use the device's timer, because many Zigbee plugs ignore or misread `on_time`. */
   readonly hasTimer = false;
   hasOtherState = false;
   private readonly link: DiscoveredLink;
-  /** The last report from before a command that should have changed it. */
+  /**
+   * The report that preceded our last change of state. `read` ignores it until a new one arrives.
+   */
   private outdated: ChannelReport | undefined;
-  /** While a Zigbee plug is said to be off: since when, and its last power in W. */
+  /** Tracks the power of a Zigbee plug for as long as it is reported to be off. */
   private rest: { readonly sinceMs: Millis; watts: number; isDrawing: boolean } | undefined;
 
   constructor(
@@ -38,13 +42,15 @@ export class MqttSwitch implements ActuatorDriver {
     const value = report && device?.valueOf(relay);
     this.hasOtherState = report !== this.outdated && Number.isNaN(value);
     if (report === this.outdated || (value !== 0 && value !== 1)) return undefined;
+
     const [watts, energyKwh] = (["power", "energy"] as const).map((role) => {
       const measured = device?.valueOf(device.meterOf(relay, role));
       return Number.isFinite(measured) ? measured : undefined;
     });
+
     if (value === 1) this.rest = undefined;
     const isResting = value === 0 && device?.isZigbee && watts !== undefined;
-    const powerW = isResting ? await this.powerAtRest(relay, watts) : watts;
+    const powerW = isResting ? await this.estimatePowerWhileOff(relay, watts) : watts;
     return { state: value === 1 ? "on" : "off", powerW, energyKwh };
   }
 
@@ -61,10 +67,11 @@ export class MqttSwitch implements ActuatorDriver {
   }
 
   /**
-   * Zigbee2MQTT repeats the last power for minutes, so only a power that rises is measured. It also
-   * repeats "off" if the plug's report of "on" was lost, so the plug is then asked.
+   * Returns the power of a plug that is reported to be off. Zigbee2MQTT repeats the last power for
+   * minutes, so we assume 0 W unless the power rises. A rise can also mean that the plug's "on"
+   * report was lost, so we then request its state.
    */
-  private async powerAtRest(relay: Channel, watts: number): Promise<number> {
+  private async estimatePowerWhileOff(relay: Channel, watts: number): Promise<number> {
     const nowMs = this.deps.clock.monotonicMs();
     this.rest ??= { sinceMs: nowMs, watts, isDrawing: false };
     const { rest } = this;

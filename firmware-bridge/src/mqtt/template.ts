@@ -1,40 +1,48 @@
-// Finds the JSON path in a template of Home Assistant. Templates are never run.
+// Extracts the JSON path from a Home Assistant template. For example, `{{ value_json.air.co2 }}`
+// becomes `["air", "co2"]`. Templates are untrusted Jinja programs, so we never execute them, and
+// only recognise a few common forms.
 
-/** A guess, above the longest that Zigbee2MQTT makes. */
+/** This limit is a guess. It exceeds the longest template that Zigbee2MQTT generates. */
 const LENGTH_MAX = 400;
 /** `{{ value }}`, or a path such as `{{ value_json.air["co2"] }}`, without spaces. */
 const TEMPLATE = /^\{\{value(?:_json((?:\.\w+|\[(?:\d+|"[\w.-]+"|'[\w.-]+')\])+))?\}\}$/;
 const KEYS = /(?<=["'])[\w.-]+|\w+/g;
-/** Spaces outside of keys, and the filters that leave a number nearly as it is. */
+/** The parts that we ignore: spaces outside of keys, and filters that barely change a number. */
 const NEEDLESS = /\| *(?:is_defined|float|round\(\d\))| (?![\w -]*["']\])/g;
-/** Zigbee2MQTT translates a valve's action by a table. Its own word, "heat", is as good. */
+/** Zigbee2MQTT's lookup table for a valve's action. We use the raw word, such as "heat". */
 const ACTION = /^\{% set values = \{[^}]*\} %\}\{\{ values\[(.+running_state.+)\] \}\}$/;
-/** One value under a condition, and perhaps a word in its place. */
+/** Matches `{% if CONDITION %}{{ VALUE }}{% endif %}`, optionally with a word as the fallback. */
 const GUARDED = /^\{% if ([^%]+) %\}(\{\{[^{}]+\}\})(?:\{% else %\}\w*)?\{% endif %\}$/;
-/** The same in one expression, as mitsubishi2MQTT writes it. */
+/** Matches `{{ VALUE if (CONDITION) }}`, which is how mitsubishi2MQTT writes a guard. */
 const INLINE = /^\{\{ (\S+) if \(([^()]+)\)(?: else '\w*')? \}\}$/;
+/** Matches a condition that only checks that a value is present or valid. */
 const CHECK = /^(\S+)(?: is defined| is not none| in \[[^\]]*\]|\|length)$/;
-/** A branch of a condition, and the number that it prints instead of the value. */
+/** Matches an if, elif, else or endif tag, and any constant that replaces the value there. */
 const BRANCH = /\{% (?:(?:el)?if \(([^%()]+)\)|else) %\}(?:[\d.]+(?=\{%))?|\{% endif %\}/g;
 const LIMIT = /\|int [<>]=? [\d.]+/g;
 
-/** The keys that lead to the value: none for the whole message. Undefined for a program. */
+/**
+ * Returns the keys that lead to the value. An empty list means the whole message, and undefined
+ * means that the template is too complex.
+ */
 export function pathOfTemplate(template: unknown): readonly string[] | undefined {
   if (typeof template !== "string" || template.length > LENGTH_MAX) return undefined;
+
   const guarded = template.replace(INLINE, "{% if $2 %}{{ $1 }}{% endif %}");
   const [, condition, inner = template] = GUARDED.exec(guarded) ?? [];
   const path = plainPath(inner.replace(ACTION, "{{$1}}"));
 
-  // A condition about another field may pick one of several senders on the topic.
+  // Only accept conditions about the value itself. A condition about another field may select one
+  // of several senders on the topic, so ignoring it would mix up their values.
   const isAboutValue = (check: string) => {
     const subject = CHECK.exec(check)?.[1];
     const keys = subject === "value_json" ? [] : plainPath(`{{${subject}}}`);
-    return keys?.every((key, at) => key === path?.[at]);
+    return keys?.every((key, index) => key === path?.[index]);
   };
   return (condition?.split(" and ") ?? []).every(isAboutValue) ? path : undefined;
 }
 
-/** Also reads a template that only keeps a setpoint within limits. The reported value counts. */
+/** Like `pathOfTemplate`, but also accepts a template that clamps a value. We ignore its limits. */
 export function pathOfSetpoint(template: unknown): readonly string[] | undefined {
   if (typeof template !== "string" || template.length > LENGTH_MAX) return undefined;
 

@@ -1,3 +1,6 @@
+// The `mqtt_sensor` driver for a device that doesn't announce itself, so that its topic has to be
+// entered manually. Discovered devices use `sensor.ts` instead.
+
 import type { BrokerText, DeviceBroker } from "#base/device-broker";
 import { diagnosis, faultOfError } from "#base/problems/fault-error";
 import { isSlowKind, type Kind } from "#base/readings/kind";
@@ -14,10 +17,9 @@ import { reportsRegularly } from "./sensor.ts";
 /** How often the subscription is checked, and renewed if the connection was lost. */
 const CHECK_MS = 5 * SECOND_MS;
 
-/** The platform `mqtt_sensor` for a device that doesn't announce itself, and has one topic. */
 export class TopicSensor implements WirelessDriver {
   private readonly kinds = new Set<Kind>();
-  /** When the last message arrived, unless it was refused. */
+  /** When the last valid message arrived. An invalid message resets this. */
   private heardMs: Millis = Number.NEGATIVE_INFINITY;
   private readonly outage = new Outage();
   private cancelCheck: (() => void) | undefined;
@@ -72,7 +74,9 @@ export class TopicSensor implements WirelessDriver {
     const values = read.value
       .map(({ written: { kind }, value, ageMs }) => ({ kind, value, ageMs }))
       .filter(({ kind }) => !isRetained || kind === "leak")
-      .map((one) => (isRetained ? { ...one, isCached: true as const } : one));
+      .map((measurement) =>
+        isRetained ? { ...measurement, isCached: true as const } : measurement,
+      );
     if (values.length === 0) return;
 
     for (const { kind } of values) this.kinds.add(kind);

@@ -1,3 +1,7 @@
+// The driver for the `mqtt_valve` platform, which controls a discovered radiator valve. A valve
+// only follows its setpoint, or "regulates", in certain modes and presets, and these differ between
+// models. If we can't be sure that it regulates, the status includes a warning.
+
 import { type Fault, fault } from "#base/problems/fault";
 import type { ValveDriver, ValveStatus } from "../actuators/driver.ts";
 import { allowedSetpoint, nearestSetpoint, reportedSetpoint } from "../actuators/setpoint-scale.ts";
@@ -6,8 +10,8 @@ import type { DiscoveryDeps } from "./discovery.ts";
 import { DiscoveredLink } from "./link.ts";
 
 /**
- * A valve regulates in one of these modes, and its discovery message does not say in which. The
- * other one is its own schedule for some models, and "fully open" for others.
+ * A valve regulates in one of these modes, but its discovery message doesn't say which. Depending
+ * on the model, the other mode either follows the valve's own schedule or opens it fully.
  */
 const MODES = ["heat", "auto"];
 /** The preset in which a valve stays open. */
@@ -21,7 +25,6 @@ interface MqttValveConfig {
   readonly regulates_in?: string | undefined;
 }
 
-/** The platform `mqtt_valve`: the climate entity of a discovered device. */
 export class MqttValve implements ValveDriver {
   private readonly link: DiscoveredLink;
   private readonly parts: ClimateParts;
@@ -38,19 +41,21 @@ export class MqttValve implements ValveDriver {
     const channel = await this.link.channel("setpoint", this.config.entity);
     const { device } = this.link;
     const degC = this.parts.degC("setpoint") ?? 0;
-    const own = this.parts.degC("own-temperature");
+    const temperature = this.parts.degC("own-temperature");
     const action = this.parts.text("action");
-    const isColder = own === undefined ? undefined : own < degC;
-    const mode = this.mode();
+    const isColder = temperature === undefined ? undefined : temperature < degC;
+
+    const mode = this.classifyMode();
     const preset = this.parts.text("preset") ?? "";
     const isScheduled = SCHEDULES.includes(preset) || this.isAutoInDoubt(preset);
     const isCommanded = mode !== "wrong" && this.parts.degC("commanded") === degC;
+
     return {
       setpoint: reportedSetpoint(degC),
       mode: mode === "regulating" && [OPEN, BOOST].includes(preset) ? "unknown" : mode,
       isByProgram: mode !== "off" && (isScheduled || isCommanded),
-      warning: this.warning(mode, preset),
-      temperature: own,
+      warning: this.findWarning(mode, preset),
+      temperature,
       isHeating: action?.startsWith("heat") ?? (mode !== "off" && isColder),
       battery: device?.firstValue("battery"),
       nearest: (wanted) => nearestSetpoint(channel, wanted),
@@ -60,8 +65,8 @@ export class MqttValve implements ValveDriver {
   async set(degC: number): Promise<void> {
     const channel = await this.link.channel("setpoint", this.config.entity);
     const mode = this.parts.channel("mode");
-    const right = this.rightMode();
-    if (mode && right && this.modeText() !== right) await this.link.command(mode, right);
+    const required = this.regulatingMode();
+    if (mode && required && this.modeText() !== required) await this.link.command(mode, required);
     await this.link.command(channel, String(allowedSetpoint(channel, degC)));
   }
 
@@ -69,42 +74,43 @@ export class MqttValve implements ValveDriver {
     this.link.close();
   }
 
-  /** The mode in which it regulates. Undefined: it has two, and nobody has said which. */
-  private rightMode(): string | undefined {
+  /** Returns the mode in which the valve regulates, or undefined if that needs `regulates_in`. */
+  private regulatingMode(): string | undefined {
     const offered = MODES.filter((mode) => this.parts.channel("mode")?.modes?.includes(mode));
     return offered.length === 1 ? offered[0] : this.config.regulates_in;
   }
 
-  /** A valve with only one mode need not report it. */
+  /** Returns the current mode. A valve that only has one mode doesn't have to report it. */
   private modeText(): string | undefined {
     const channel = this.parts.channel("mode");
     return this.parts.text("mode") ?? (channel?.modes?.length === 1 ? channel.modes[0] : undefined);
   }
 
-  private mode(): ValveStatus["mode"] {
+  private classifyMode(): ValveStatus["mode"] {
     const channel = this.parts.channel("mode");
     const text = this.modeText();
-    const right = this.rightMode();
+    const required = this.regulatingMode();
     if (channel === undefined) return "regulating";
     if (text === "off") return "off";
 
-    // The setting is a person's word for a mode that can't be read.
+    // If the mode can't be read, `regulates_in` counts as the user's confirmation that it is right.
     const isUnreadable = channel.topic === undefined && text === undefined;
     if (isUnreadable) return this.config.regulates_in ? "regulating" : "unknown";
-    if (right === undefined) return MODES.includes(text ?? "") ? "regulating" : "unknown";
-    if (text === right) return "regulating";
+    if (required === undefined) return MODES.includes(text ?? "") ? "regulating" : "unknown";
+    if (text === required) return "regulating";
     return channel.command === undefined ? "unknown" : "wrong";
   }
 
+  /** Whether the valve is in "auto" mode, and we can't tell if that means its own schedule. */
   private isAutoInDoubt(preset: string): boolean {
     const isAuto = this.modeText() === "auto";
-    return isAuto && this.rightMode() === undefined && preset !== "manual";
+    return isAuto && this.regulatingMode() === undefined && preset !== "manual";
   }
 
-  /** Says what a person has to set, so that the valve surely follows its setpoint. */
-  private warning(mode: ValveStatus["mode"], preset: string): Fault | undefined {
+  /** Returns a warning if someone has to change a setting to make the valve follow its setpoint. */
+  private findWarning(mode: ValveStatus["mode"], preset: string): Fault | undefined {
     const canSetMode =
-      this.parts.channel("mode")?.command !== undefined && this.rightMode() !== undefined;
+      this.parts.channel("mode")?.command !== undefined && this.regulatingMode() !== undefined;
     if (mode === "off") return canSetMode ? undefined : fault("valve-off");
     if (mode === "wrong") return undefined;
     if (mode === "unknown") return fault("valve-mode-unknown");

@@ -1,21 +1,21 @@
+// Reads the kernel's neighbour table by running `ip neigh`, from the iproute2 package.
+
 import { parseMac } from "#base/mac";
 import { isContainerInterface } from "#base/network/interface-kinds";
 import { diagnose } from "#base/problems/diagnoses";
 import { SECOND_MS } from "#base/time/time";
 import { runTool, ToolMissing } from "../run-tool.ts";
-import { deviceIp, type Neighbour, type ReadNeighbours } from "./arp-table.ts";
+import { type Neighbour, parseHostIp, type ReadNeighbours } from "./arp-table.ts";
 
 const ARGUMENTS = ["-s", "-json", "neigh", "show"];
 const NOT_INSTALLED = diagnose("tool-missing", { command: "ip", package: "iproute2" });
 
 export interface IpNeighOptions {
-  /** Empty: all interfaces except loopback. */
   readonly interfaces: InterfaceList;
   /** The command before `-s -json neigh show`. Tests use it to enter a network namespace. */
   readonly command?: readonly [string, ...string[]];
 }
 
-/** Reads the kernel's table with iproute2. */
 export function createIpNeigh({ interfaces, command = ["ip"] }: IpNeighOptions): ReadNeighbours {
   const [file, ...before] = command;
   const run = () =>
@@ -36,16 +36,16 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Per read. The kernel's own limit (gc_thresh3) is 1024 for each address family. */
+/** The most entries that we read. The kernel's limit (gc_thresh3) is 1024 per address family. */
 const NEIGHBOURS_COUNT_MAX = 8_192;
 
 /**
- * The states in which the kernel has had proof of the device. The others (PERMANENT, NOARP, FAILED,
- * INCOMPLETE, NONE) are for manual entries and for requests without an answer.
+ * The states of a host that has responded at some point. The other states (PERMANENT, NOARP,
+ * FAILED, INCOMPLETE and NONE) belong to manual entries and unanswered requests.
  */
 const PROVEN_STATES = new Set(["REACHABLE", "DELAY", "PROBE", "STALE"]);
 
-/** Names of interfaces. Empty: all except loopback and those of containers. */
+/** The interfaces to watch. An empty list means all, except loopback and container interfaces. */
 export type InterfaceList = readonly string[];
 
 export function isWatched(name: string, interfaces: InterfaceList): boolean {
@@ -53,7 +53,7 @@ export function isWatched(name: string, interfaces: InterfaceList): boolean {
   return name !== "lo" && !isContainerInterface(name);
 }
 
-/** The devices in the output of `ip -s -json neigh show` (iproute2). Never throws. */
+/** Returns the hosts in the parsed output of `ip -s -json neigh show`. Never throws. */
 export function parseIpNeigh(answer: unknown, interfaces: InterfaceList): Neighbour[] {
   if (!Array.isArray(answer)) return [];
   const entries = answer.slice(0, NEIGHBOURS_COUNT_MAX);
@@ -62,6 +62,7 @@ export function parseIpNeigh(answer: unknown, interfaces: InterfaceList): Neighb
 
 function parseEntry(entry: unknown, interfaces: InterfaceList): Neighbour | undefined {
   if (typeof entry !== "object" || entry === null) return undefined;
+
   const { dst, dev, lladdr, confirmed, state } = entry as Readonly<Record<string, unknown>>;
   if (typeof dst !== "string" || typeof dev !== "string" || typeof lladdr !== "string") {
     return undefined;
@@ -70,8 +71,9 @@ function parseEntry(entry: unknown, interfaces: InterfaceList): Neighbour | unde
   if (typeof confirmed !== "number" || !Number.isFinite(confirmed) || confirmed < 0) {
     return undefined;
   }
+
   const mac = parseMac(lladdr);
-  const ip = deviceIp(dst);
+  const ip = parseHostIp(dst);
   if (mac === undefined || ip === undefined || !isWatched(dev, interfaces)) return undefined;
   return { mac, ip, interface: dev, confirmedMs: confirmed * SECOND_MS };
 }

@@ -1,3 +1,6 @@
+// Implements `LocalNetworks` for this machine, so that a Pi can find the hosts on its subnets
+// without root privileges.
+
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
@@ -6,12 +9,12 @@ import { canonicalAddress, firstAddress, isLinkLocal } from "#base/ip";
 import type { Log } from "#base/log";
 import { lanMac } from "#base/network/interface-kinds";
 import { createIpNeigh, type InterfaceList, isWatched } from "./ip-neigh.ts";
-import { createMakers } from "./makers.ts";
+import { createMakerLookup } from "./makers.ts";
 import type { LocalNetworks, OwnAddress } from "./port.ts";
 import { nameServers, reverseName } from "./reverse-names.ts";
 import { readArpEntry, readGateways } from "./routers.ts";
 
-/** The discard service (RFC 863). No answer is needed. */
+/** Probes go to the discard service (RFC 863), because they don't need a response. */
 const DISCARD_PORT = 9;
 /** The port and groups of multicast DNS (RFC 6762, section 3). */
 const MDNS_PORT = 5353;
@@ -20,7 +23,7 @@ const MDNS_IPV6 = "ff02::fb";
 /** A router answers an ARP request within a few milliseconds, or a few dozen over Wi-Fi. */
 const ARP_PAUSES_MS = [5, 50, 200];
 
-/** The networks of a Linux machine. */
+/** Returns access to the networks on the given interfaces. Socket errors are logged, not thrown. */
 export function linuxNetworks(interfaces: InterfaceList, log: Log): LocalNetworks {
   const warn = (message: string) => (error: NodeJS.ErrnoException) =>
     log.write("warn", message, { code: `${error.code}` });
@@ -30,15 +33,16 @@ export function linuxNetworks(interfaces: InterfaceList, log: Log): LocalNetwork
     neighbours: createIpNeigh({ interfaces }),
     routers: readGateways,
     routerMac: (ip, from) => resolveMac(ip, from, warn("can't look up the router")),
-    ask: (ip, from) => sendEmpty(ip, from, warn("can't probe a host")),
-    listen: (at, onSender) => listenToMdns(at, onSender, warn("can't listen for hosts with mDNS")),
+    ask: (ip, from) => sendProbe(ip, from, warn("can't probe a host")),
+    listen: (local, onSender) =>
+      listenToMdns(local, onSender, warn("can't listen for hosts with mDNS")),
     nameServers,
     reverseName,
-    makerOf: createMakers(),
+    makerOf: createMakerLookup(),
   };
 }
 
-/** Looks an IPv4 neighbour up in the kernel's table, and asks for it if it is not there. */
+/** Returns an IPv4 neighbour's MAC address, and probes it if the kernel doesn't know it yet. */
 async function resolveMac(
   ip: string,
   from: OwnAddress,
@@ -47,7 +51,7 @@ async function resolveMac(
   const known = await readArpEntry(ip, from.interface);
   if (known !== undefined) return known;
 
-  sendEmpty(ip, from, onError);
+  sendProbe(ip, from, onError);
   for (const pauseMs of ARP_PAUSES_MS) {
     await delay(pauseMs);
     const answered = await readArpEntry(ip, from.interface);
@@ -57,10 +61,11 @@ async function resolveMac(
 }
 
 /**
- * An empty datagram makes the kernel send an ARP request or a neighbour solicitation. Devices that
- * ignore pings answer these too. Unlike `ping` and `arping`, it needs no capabilities.
+ * Probes a host with an empty datagram, which makes the kernel send an ARP request or an IPv6
+ * neighbour solicitation. Even hosts that ignore pings respond to those. Unlike `ping` and
+ * `arping`, this needs no special privileges.
  */
-function sendEmpty(ip: string, from: OwnAddress, onError: (error: Error) => void): void {
+function sendProbe(ip: string, from: OwnAddress, onError: (error: Error) => void): void {
   const socket = createSocket(isIPv4(ip) ? "udp4" : "udp6").unref();
   const end = (error: Error | null) => {
     if (error !== null) onError(error);
@@ -68,7 +73,8 @@ function sendEmpty(ip: string, from: OwnAddress, onError: (error: Error) => void
   };
   socket.once("error", end);
 
-  // If the address is gone meanwhile, binding fails. Unbound, the datagram would go to a router.
+  // Bind to our address on that subnet, so that the probe fails if we have lost the address. An
+  // unbound socket would send it to a router instead.
   const isScoped = !isIPv4(ip) && isLinkLocal(ip);
   socket.bind(0, isScoped ? "::" : from.ip, () => {
     socket.setTTL(1);
@@ -76,9 +82,9 @@ function sendEmpty(ip: string, from: OwnAddress, onError: (error: Error) => void
   });
 }
 
-/** Packets are not read: anybody can send them, and only their sender matters. */
+/** Reports the sender of each mDNS packet, without parsing the untrusted contents. */
 function listenToMdns(
-  at: OwnAddress,
+  local: OwnAddress,
   onSender: (ip: string) => void,
   onError: (error: Error) => void,
 ): () => void {
@@ -89,7 +95,7 @@ function listenToMdns(
     socket.on("error", failed);
     socket.on("message", (_, { address }) => onSender(canonicalAddress(address)));
 
-    // Bound to the group, the socket takes no unicast answers away from avahi.
+    // Bind to the multicast address, so that we don't take unicast responses away from Avahi.
     socket.bind(MDNS_PORT, bound, () => {
       try {
         socket.addMembership(group, through);
@@ -99,19 +105,19 @@ function listenToMdns(
     });
   };
 
-  if (isIPv4(at.ip)) open(MDNS_IPV4, MDNS_IPV4, at.ip, onError);
-  // IPv6 is often turned off.
-  open(MDNS_IPV6, `${MDNS_IPV6}%${at.interface}`, `::%${at.interface}`, () => {});
+  if (isIPv4(local.ip)) open(MDNS_IPV4, MDNS_IPV4, local.ip, onError);
+  // Ignore errors here, because IPv6 is often turned off.
+  open(MDNS_IPV6, `${MDNS_IPV6}%${local.interface}`, `::%${local.interface}`, () => {});
 
   return () => {
     for (const socket of sockets.splice(0)) socket.close();
   };
 }
 
-/** The end of a tunnel is alone in its subnet. */
-const WHOLE_PREFIXES = ["/32", "/128"];
+/** A subnet with a single address, such as the end of a tunnel, has no hosts to find. */
+const SINGLE_HOST_PREFIXES = ["/32", "/128"];
 
-/** The addresses of this machine. Link-local ones are left out: they fit every network. */
+/** Returns this machine's addresses, except link-local ones, which don't identify a network. */
 export function ownAddresses(
   interfaces: InterfaceList,
   machine: ReturnType<typeof networkInterfaces> = networkInterfaces(),
@@ -124,7 +130,7 @@ export function ownAddresses(
 
     for (const { cidr, internal, address, mac } of infos) {
       if (internal || cidr === null || isLinkLocal(address)) continue;
-      if (WHOLE_PREFIXES.some((whole) => cidr.endsWith(whole))) continue;
+      if (SINGLE_HOST_PREFIXES.some((suffix) => cidr.endsWith(suffix))) continue;
 
       const prefix = Number(cidr.split("/")[1]);
       const subnet = `${canonicalAddress(firstAddress(address, prefix) ?? address)}/${prefix}`;

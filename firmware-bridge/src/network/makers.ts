@@ -1,18 +1,21 @@
+// Looks up a host's manufacturer by the prefix of its MAC address, in udev's hardware database.
+
 import { isPrivateMac } from "#base/mac";
 import { setNewest } from "#base/set-newest";
 import { runTool } from "../run-tool.ts";
 
-/** The IEEE gives out blocks with a prefix of 24 bits, and divides some into those of 36. */
+/** The IEEE assigns 24-bit prefixes, and subdivides some of them into 36-bit prefixes. */
 const LARGE_BLOCK_DIGITS = 6;
 const SMALL_BLOCK_DIGITS = 9;
+/** The owner that the database lists for a subdivided prefix. */
 const DIVIDED = "IEEE Registration Authority";
 const REMEMBERED_MAX = 1_024;
 
 /**
- * Returns a function that names the maker of a MAC address, from the hardware database of udev. It
- * gives undefined for a private or unknown address, and where the database is missing.
+ * Returns a lookup function with its own cache. That function returns undefined for a private or
+ * unknown MAC address, or if the database is missing.
  */
-export function createMakers(): (mac: string) => Promise<string | undefined> {
+export function createMakerLookup(): (mac: string) => Promise<string | undefined> {
   const known = new Map<string, string | undefined>();
   const lookUp = async (digits: string) => {
     if (!known.has(digits)) setNewest(known, digits, await query(digits), REMEMBERED_MAX);

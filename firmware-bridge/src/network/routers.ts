@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { isIPv4 } from "node:net";
 import { parseMac } from "#base/mac";
 import { runTool } from "../run-tool.ts";
-import { deviceIp } from "./arp-table.ts";
+import { parseHostIp } from "./arp-table.ts";
 
 /** The flag ATF_COM of arp(7): the kernel has a valid MAC address for the entry. */
 const ARP_COMPLETE = 0x2;
@@ -13,25 +13,28 @@ const ARP_COMPLETE = 0x2;
 const read = (path: string) => readFile(path, "utf8").catch(() => "");
 const readNetstat = () => runTool("netstat", ["-rn", "-f", "inet"], "").catch(() => "");
 
-/** The addresses of this machine's default routers, those of IPv4 first. Never rejects. */
+/** Returns the addresses of this machine's default routers, IPv4 first. Never rejects. */
 export async function readGateways(): Promise<readonly string[]> {
   if (process.platform === "darwin") return gatewaysInNetstat(await readNetstat());
 
-  const four = await read("/proc/net/route");
-  const six = await read("/proc/net/ipv6_route");
+  const ipv4Routes = await read("/proc/net/route");
+  const ipv6Routes = await read("/proc/net/ipv6_route");
 
-  const ipv4 = [...four.matchAll(/^\S+\s+00000000\s+([0-9A-F]{8})\s/gm)].map(([, gateway = ""]) =>
-    // Little-endian, as on all Pis.
-    [...Buffer.from(gateway, "hex")].reverse().join("."),
+  const ipv4 = [...ipv4Routes.matchAll(/^\S+\s+00000000\s+([0-9A-F]{8})\s/gm)].map(
+    ([, gateway = ""]) =>
+      // The address is in the machine's byte order, which is little-endian on all Pis.
+      [...Buffer.from(gateway, "hex")].reverse().join("."),
   );
   // The columns are destination, its prefix length, source, its prefix length, and next hop.
-  const ipv6 = [...six.matchAll(/^0{32} 00 \S+ \S+ ([0-9a-f]{32}) /gm)].flatMap(
-    ([, gateway = ""]) => deviceIp(gateway.replace(/.{4}(?!$)/g, "$&:")) ?? [],
+  const ipv6 = [...ipv6Routes.matchAll(/^0{32} 00 \S+ \S+ ([0-9a-f]{32}) /gm)].flatMap(
+    ([, gateway = ""]) => parseHostIp(gateway.replace(/.{4}(?!$)/g, "$&:")) ?? [],
   );
   return [...ipv4, ...ipv6];
 }
 
-/** The MAC address that the kernel has for an IPv4 address on an interface. Never rejects. */
+/**
+ * Returns the MAC address of an IPv4 neighbour on the interface `name`, if known. Never rejects.
+ */
 export async function readArpEntry(ip: string, name: string): Promise<string | undefined> {
   if (process.platform === "darwin") return macInNetstat(await readNetstat(), ip, name);
   return macInArpTable(await read("/proc/net/arp"), ip, name);

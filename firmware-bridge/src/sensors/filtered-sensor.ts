@@ -1,3 +1,13 @@
+// The pipeline that every reading passes through between its driver and the office:
+// - Impossible values, sudden spikes and the values of stuck sensors are rejected.
+// - The configured filters run. By default, a wired sensor only reports changes and a regular
+//   heartbeat.
+// - The user's calibration offset is added.
+//
+// Each "channel" has its own state. A channel is one kind of reading from one sensor key, such as
+// the temperature of one probe. If a channel fails or goes silent, its last value is reported again
+// and marked as stale.
+
 import { isDeepStrictEqual } from "node:util";
 import { diagnose, kindName } from "#base/problems/diagnoses";
 import { type Fault, fault } from "#base/problems/fault";
@@ -32,30 +42,33 @@ export interface FilterDeps
     "clock" | "timers" | "log" | "lastFault" | "hasDevice" | "recall" | "awaited"
   > {
   /**
-   * Both refuse spikes. "chip": also a value that never changes. "wireless": passes unchanged
-   * values and lets none expire, because other Pis may hear what this one misses.
+   * The type of hardware to check for faults. Spikes are rejected for both types.
+   * - "chip" also rejects a value that never changes.
+   * - "wireless" passes unchanged values on, and doesn't let values expire, because other Pis may
+   *   receive what this one misses.
    */
   readonly guard?: "chip" | "wireless";
-  /** A script or a board decides when it sends, so its rhythm has to be learned. */
+  /** Set for a script or board that decides when to send. We learn its pattern, or "rhythm". */
   readonly isProgram?: true;
   /** Kinds that are not reported. */
   readonly leftOut?: readonly Kind[];
 }
 
-/** One refused value is a lost bit. This many in a row are a fault. */
+/** A single rejected value may be a transmission error. This many in a row are a fault. */
 const REFUSALS_UNTIL_FAULT = 2;
 /** A reading this close to the time of a heartbeat counts as that heartbeat. */
 const JITTER_MS = 10 * SECOND_MS;
-/** A reading without a time is dated on arrival, so the next one can seem this much older. */
+/** A reading without a timestamp is dated on arrival, so a newer one can seem this much older. */
 const TRANSIT_MS_MAX = 30 * SECOND_MS;
 /**
- * A sudden rise in temperature is believed if the sensor doesn't take it back within this time. Its
- * next reading may be an hour away. An overheating alert takes 2 minutes more, and is due within 3.
+ * A sudden rise in temperature is accepted unless the sensor contradicts it within this time. We
+ * can't wait for the next reading, which may be an hour away. An overheating alert takes another 2
+ * minutes, and must be raised within 3 minutes in total.
  */
 const RISE_WAIT_MS = 30 * SECOND_MS;
-/** Further digits are rounding errors of a sum. */
+/** Values are rounded to remove the floating-point noise from adding an offset. */
 const DECIMALS = 9;
-/** For one device, because each needs memory on all Pis. */
+/** The limits for one device's sensor keys and channels, which use memory on every Pi. */
 const PARTS_COUNT_MAX = 64;
 const CHANNELS_COUNT_MAX = 256;
 export const TOO_MANY = diagnose("too-many-values", {
@@ -65,7 +78,7 @@ export const TOO_MANY = diagnose("too-many-values", {
 
 type ChannelName = Pick<Reading, "sensor" | "kind">;
 
-/** When a value last came, monotonic, and how much later the next one is overdue. */
+/** When a value last arrived (monotonic time), and how much later the next one is overdue. */
 interface Expectation {
   readonly heardMs: Millis;
   readonly validity: Pick<Validity, "overdueMs">;
@@ -73,15 +86,15 @@ interface Expectation {
 
 /** The state of one kind of one sensor key. Times are monotonic. */
 interface Channel {
-  /** The newest reading of the driver, and when it came. */
+  /** The driver's latest reading, even if it was rejected. It arrived at `heardMs`. */
   last: Reading;
   heardMs: Millis;
   validity: Validity;
-  /** Only the channels of scripts and boards have one. */
+  /** The learned sending pattern. It is only set for scripts and boards. */
   rhythm?: Rhythm;
   readonly spikeGate: ReturnType<typeof createSpikeGate>;
   readonly isStuck: ReturnType<typeof createStuckDetector>;
-  /** Missing before the first value. */
+  /** The filters, which are created when the first value is accepted. */
   chain?: FilterChain | undefined;
   /** The newest good value before the filters, and when it was measured. */
   raw?: number;
@@ -91,23 +104,20 @@ interface Channel {
   /** Whether the office was told that the last good value is stale. */
   isStale: boolean;
   cancelExpiry?: () => void;
-  /** Discards the sudden rise that is waiting to be believed. */
+  /** Discards the sudden rise that `acceptLater` is holding back. */
   cancelRise?: () => void;
-  /** Refused values in a row. */
+  /** The number of consecutive rejected values. */
   refusals: number;
   fault?: Fault | undefined;
   cancelTimer?: (() => void) | undefined;
 }
 
-/**
- * The way of each reading of each platform: the check of plausibility, the filters, the offset.
- * Each kind of each sensor key goes it separately.
- */
+/** Wraps a driver, and emits its readings once they are checked, filtered and calibrated. */
 export class FilteredSensor implements Sensor {
   readonly name: string;
   readonly platform: string;
   private readonly channels = new Map<string, Channel>();
-  /** The values that a script or a board had sent before this start, until it sends them again. */
+  /** The channels that a script or board sent before this sensor started, but not since. */
   private readonly awaited = new Map<string, Expectation>();
   private readonly offsets = new Map<string, number>();
   private readonly refused = new Map<string, number>();
@@ -141,11 +151,11 @@ export class FilteredSensor implements Sensor {
     this.driver.onPassage?.(listener);
   }
 
-  /** The state of the driver, or what is wrong with its values. */
+  /** Returns the driver's health. If the driver is working, also checks its values for faults. */
   health(): SensorHealth {
     const health = this.driver.health();
-    const found = health.state === "ok" ? this.faultOfValues() : undefined;
-    return found === undefined ? health : { state: "failing", fault: found };
+    const valueFault = health.state === "ok" ? this.findValueFault() : undefined;
+    return valueFault === undefined ? health : { state: "failing", fault: valueFault };
   }
 
   status(): SensorStatus | undefined {
@@ -170,11 +180,11 @@ export class FilteredSensor implements Sensor {
 
   calibrate(sensor: string, kind: Kind, offset: number): void {
     this.offsets.set(keyOf({ sensor, kind }), offset);
-    this.correct({ sensor, kind });
-    this.correct({ sensor, kind: "humidity" });
+    this.reapplyOffset({ sensor, kind });
+    this.reapplyOffset({ sensor, kind: "humidity" });
   }
 
-  /** Another Pi reports this channel now. Its next value here counts as the first. */
+  /** Discards a channel's state, because another Pi reports that channel now. */
   forget(name: ChannelName): void {
     const channel = this.channels.get(keyOf(name));
     channel?.cancelTimer?.();
@@ -199,18 +209,24 @@ export class FilteredSensor implements Sensor {
     await this.driver.stop();
   }
 
-  /** Whether all these fit beside the known channels. If not, the sensor is failing for an hour. */
+  /**
+   * Returns whether these readings fit within the device's channel limits. If they don't, the
+   * sensor is reported as failing for an hour.
+   */
   protected admit(readings: readonly Reading[]): boolean {
-    if (readings.every((one) => this.channels.has(keyOf(one)))) return true;
-    const all = [...[...this.channels.values()].map(({ last }) => last), ...readings];
-    const parts = new Set(all.map(({ sensor }) => sensor)).size;
-    if (parts <= PARTS_COUNT_MAX && new Set(all.map(keyOf)).size <= CHANNELS_COUNT_MAX) return true;
+    if (readings.every((reading) => this.channels.has(keyOf(reading)))) return true;
+
+    const combined = [...[...this.channels.values()].map(({ last }) => last), ...readings];
+    const parts = new Set(combined.map(({ sensor }) => sensor)).size;
+    if (parts <= PARTS_COUNT_MAX && new Set(combined.map(keyOf)).size <= CHANNELS_COUNT_MAX)
+      return true;
+
     this.countRefusal("too many sensors");
     this.overfullMs = this.deps.clock.monotonicMs();
     return false;
   }
 
-  /** Filters such as `multiply` count, because they may give a value its unit. */
+  /** Checks the calibrated value, because a filter such as `multiply` may convert its unit. */
   protected whyImpossible({ kind, value }: Reading): string | undefined {
     return whyImpossible(kind, calibrated(this.specsOf(kind), value));
   }
@@ -222,39 +238,50 @@ export class FilteredSensor implements Sensor {
     return { ...reading, value, everyMs };
   }
 
+  /** Checks a new reading, and either accepts or rejects it. */
   protected handle(reading: Reading): void {
     const { kind, value, ageMs = 0 } = reading;
     if (this.emit === undefined || this.deps.leftOut?.includes(kind)) return;
+
     const known = this.channels.get(keyOf(reading));
     if (known === undefined && !this.admit([reading])) return;
+
     const nowMs = this.deps.clock.monotonicMs();
     const channel = known ?? this.addChannel(reading);
-    if (this.isOvertaken(channel, nowMs - ageMs)) return this.countRefusal("out of order");
+    if (this.isOutOfOrder(channel, nowMs - ageMs)) return this.countRefusal("out of order");
 
-    if (this.deps.isProgram) this.learn(channel, reading, nowMs);
+    if (this.deps.isProgram) this.learnRhythm(channel, reading, nowMs);
     channel.last = reading;
     channel.heardMs = nowMs;
+
     const corrected = calibrated(this.specsOf(kind), value);
     if (!isPlausible(kind, corrected)) {
       return this.refuse(channel, `implausible ${kind}`, impossibleDiagnosis(kind, corrected));
     }
-    const verdict = this.checkSpike(channel, nowMs);
-    if (verdict === "echo") return;
+
+    const spikeResult = this.checkSpike(channel, nowMs);
+    if (spikeResult === "echo") return;
 
     channel.cancelRise?.();
-    if (verdict === "believed") return this.accept(channel, reading, nowMs);
+    if (spikeResult === "believed") return this.accept(channel, reading, nowMs);
 
     this.refuse(channel, `${kind} spike`, diagnose("value-jumps", { kind: kindName(kind, "en") }));
     if (this.mayBeOverheating(channel, corrected)) this.acceptLater(channel, reading);
   }
 
-  /** A rise that could start a cooler needs a second reading, unless it is above every target. */
+  /**
+   * Whether a spike is a rise in temperature that should be accepted without a second reading. That
+   * excludes a rise that could start a cooler, unless it exceeds every possible target.
+   */
   private mayBeOverheating({ last, raw = last.value }: Channel, degC: number): boolean {
     if (last.kind !== "temperature" || last.value <= raw) return false;
     return degC > targetRange("temperature").max || !this.deps.hasDevice?.("cooling", last.room);
   }
 
-  /** The spike gate isn't told, so it believes a return to the earlier temperature at once. */
+  /**
+   * Accepts a reading after `RISE_WAIT_MS`. The spike gate doesn't learn about this, so it
+   * immediately accepts a return to the earlier temperature.
+   */
   private acceptLater(channel: Channel, reading: Reading): void {
     const { clock, timers } = this.deps;
     const aged = { ...reading, ageMs: (reading.ageMs ?? 0) + RISE_WAIT_MS };
@@ -268,33 +295,41 @@ export class FilteredSensor implements Sensor {
     const { sensor, kind, value, ageMs = 0 } = reading;
     const isChip = this.deps.guard === "chip";
     channel.refusals = 0;
+
     const isFirst = channel.raw === undefined;
     const wasStuck = isFirst && isDeepStrictEqual(this.deps.lastFault, stuckFault(kind, value));
-    // The device lives, but its thermometer may not.
+    // A device that keeps repeating a day-old temperature may have a dead thermometer.
     const isOutdated = kind === "temperature" && ageMs > DAY_MS;
     if (isOutdated || (isChip && (channel.isStuck(value, nowMs) || wasStuck))) {
       return this.fail(channel, stuckFault(kind, value));
     }
+
     channel.fault = undefined;
     channel.raw = value;
     channel.measuredMs = nowMs - ageMs;
+
     channel.cancelExpiry?.();
     const freshMs = Math.max(0, channel.validity.validMs - ageMs);
     if (this.deps.guard !== "wireless") {
       channel.cancelExpiry = this.deps.timers.set(freshMs, () => this.expire(channel));
     }
-    // Values from before a fault or a silence must not come back in a median.
+
+    // Reset the filters, so that values from before a fault or silence don't affect a median.
     if (channel.isStale) channel.chain = undefined;
     channel.isStale = false;
     channel.chain ??= createFilterChain(this.specsOf(kind), reading.everyMs || JITTER_MS);
-    // Each passage changes the count of the room, even if its value is that of the one before.
-    this.pass(channel, reading.isPassage ? value : channel.chain.input(value, nowMs), nowMs);
-    // Some chips give their humidity first.
-    if (isFirst && kind === "temperature") this.correct({ sensor, kind: "humidity" });
+    // Passages bypass the filters, because even a repeated value changes the room's count.
+    this.handleFilterOutput(
+      channel,
+      reading.isPassage ? value : channel.chain.input(value, nowMs),
+      nowMs,
+    );
+    // The humidity is corrected using the temperature, but some chips report the humidity first.
+    if (isFirst && kind === "temperature") this.reapplyOffset({ sensor, kind: "humidity" });
   }
 
-  /** Continues the rhythm of a channel, which another Pi or an earlier process may have begun. */
-  private learn(channel: Channel, reading: Reading, nowMs: Millis): void {
+  /** Updates a channel's rhythm, building on what another Pi or an earlier run has learned. */
+  private learnRhythm(channel: Channel, reading: Reading, nowMs: Millis): void {
     const { rhythm: known, last, heardMs } = channel;
     const previous: Previous | undefined = known
       ? { value: last.value, rhythm: known, pauseMs: nowMs - heardMs }
@@ -307,35 +342,40 @@ export class FilteredSensor implements Sensor {
     this.awaited.delete(keyOf(reading));
   }
 
-  /** A script or a board may send its backlog after a newer value, which must stay. */
-  private isOvertaken(channel: Channel, measuredMs: Millis): boolean {
+  /** Whether a reading is older than the current one, as when a script or board sends a backlog. */
+  private isOutOfOrder(channel: Channel, measuredMs: Millis): boolean {
     if (this.deps.guard !== undefined || channel.raw === undefined) return false;
     return measuredMs < channel.measuredMs - TRANSIT_MS_MAX;
   }
 
-  /** A script or a board may mean its jump, so it is believed unless it could start a device. */
+  /**
+   * Checks the latest reading for a spike. A jump from a script or board may be intentional, so we
+   * accept it unless it could start a heater or cooler.
+   */
   private checkSpike({ spikeGate, last, raw = last.value }: Channel, nowMs: Millis) {
-    const verdict = spikeGate(last.value, nowMs, last.ageMs);
-    if (verdict === "believed" || this.deps.guard !== undefined) return verdict;
+    const spikeResult = spikeGate(last.value, nowMs, last.ageMs);
+    if (spikeResult === "believed" || this.deps.guard !== undefined) return spikeResult;
 
-    const started = last.value < raw ? "heating" : "cooling";
-    return this.deps.hasDevice?.(started, last.room) ? verdict : "believed";
+    const affectedKind = last.value < raw ? "heating" : "cooling";
+    return this.deps.hasDevice?.(affectedKind, last.room) ? spikeResult : "believed";
   }
 
-  private faultOfValues(): Fault | undefined {
+  private findValueFault(): Fault | undefined {
     const nowMs = this.deps.clock.monotonicMs();
     if (nowMs - this.overfullMs < HOUR_MS) {
       return fault("sensor-value-failing", { detail: TOO_MANY });
     }
 
     const status = this.status();
-    const all = [...this.channels.values()];
+    const channels = [...this.channels.values()];
     const isRecent = ({ heardMs, validity }: Channel) =>
       nowMs - heardMs <= (status?.silenceMs ?? validity.validMs);
-    const found = all.find((one) => one.fault !== undefined && isRecent(one))?.fault;
-    // A wireless device knows by itself whether it is silent.
+    const found = channels.find(
+      (channel) => channel.fault !== undefined && isRecent(channel),
+    )?.fault;
+    // A wireless driver detects silence by itself.
     if (found !== undefined || status !== undefined) return found;
-    return silenceOf([...all, ...this.awaited.values()], nowMs);
+    return detectSilence([...channels, ...this.awaited.values()], nowMs);
   }
 
   private countRefusal(reason: string): void {
@@ -343,11 +383,13 @@ export class FilteredSensor implements Sensor {
     this.deps.log.write("warn", "refused a reading", { sensor: this.name, reason });
   }
 
+  /** Counts a rejected value, and fails the channel if that repeats or the device sent an error. */
   private refuse(channel: Channel, label: string, why: string): void {
     this.countRefusal(label);
     channel.refusals += 1;
     const hasFailed = this.deps.guard === "wireless" && Number.isNaN(channel.last.value);
     if (channel.refusals < REFUSALS_UNTIL_FAULT && !hasFailed) return;
+
     const part = channel.last.sensor.slice(this.name.length + 1);
     const reason = hasFailed
       ? diagnose("value-failed", { kind: kindName(channel.last.kind, "en") })
@@ -369,26 +411,27 @@ export class FilteredSensor implements Sensor {
     this.report(channel, channel.reported, this.deps.clock.monotonicMs());
   }
 
-  /** Reports the output of the filters, if there is one, and waits for their next. */
-  private pass(channel: Channel, filtered: number | undefined, nowMs: Millis) {
-    // A value that waited in a filter is as old as its measurement.
+  /** Reports the filters' output, if there is any, and schedules their next tick. */
+  private handleFilterOutput(channel: Channel, filtered: number | undefined, nowMs: Millis) {
+    // A value that a filter has delayed keeps the time of its measurement.
     const { chain, last, measuredMs } = channel;
     const dueMs = chain?.dueMs();
     channel.cancelTimer?.();
     if (dueMs !== undefined) {
-      // At least 1 ms. Timers can fire a little early and would then run in a loop.
+      // Wait at least 1 ms, because a timer that fires slightly early would cause a busy loop.
       channel.cancelTimer = this.deps.timers.set(Math.max(1, Math.ceil(dueMs - nowMs)), () => {
         const laterMs = this.deps.clock.monotonicMs();
-        this.pass(channel, chain?.tick(laterMs), laterMs);
+        this.handleFilterOutput(channel, chain?.tick(laterMs), laterMs);
       });
     }
+
     if (filtered === undefined) return;
     if (isPlausible(last.kind, filtered)) this.report(channel, { filtered, measuredMs }, nowMs);
     else this.countRefusal(`implausible ${last.kind}`);
   }
 
   /** Reports the last value again, with its age, if an offset has changed it. */
-  private correct(name: ChannelName): void {
+  private reapplyOffset(name: ChannelName): void {
     const channel = this.channels.get(keyOf(name));
     const reported = channel?.reported;
     if (!reported || this.withOffset(name, reported.filtered) === reported.value) return;
@@ -401,18 +444,20 @@ export class FilteredSensor implements Sensor {
     nowMs: Millis,
   ): void {
     if (output === undefined) return;
+
     const { filtered, measuredMs } = output;
     const value = this.withOffset(channel.last, filtered);
     channel.reported = { filtered, value, measuredMs };
+
     const heartbeatMs = heartbeatOf(this.specsOf(channel.last.kind));
     const everyMs = channel.isStale ? 0 : Math.max(channel.validity.everyMs, heartbeatMs);
     const ageMs = Math.round(nowMs - measuredMs);
-    const sending = sendingOf(channel, measuredMs);
-    // A spread that adds a field is slow in Node 20.
+    const sending = describeSending(channel, measuredMs);
+    // We use `Object.assign`, because a spread that adds a field is slow in Node 20.
     this.emit?.(Object.assign({}, channel.last, { value, everyMs, ageMs }, sending && { sending }));
   }
 
-  /** Within the range of the kind: 99 % with an offset of 3 are 100 %, and darkness stays 0 lx. */
+  /** Adds the offset, and clamps the result to the kind's range, so that 99% plus 3 gives 100%. */
   private withOffset(name: ChannelName, filtered: number): number {
     const { min, max } = KINDS[name.kind];
     const value = name.kind === "humidity" ? this.roomHumidity(name.sensor, filtered) : filtered;
@@ -425,11 +470,12 @@ export class FilteredSensor implements Sensor {
     const key = keyOf({ sensor, kind: "temperature" });
     const measured = this.channels.get(key)?.raw;
     if (measured === undefined) return humidity;
+
     const room = calibrated(this.specsOf("temperature"), measured) + (this.offsets.get(key) ?? 0);
     return humidityAt(humidity, measured, room);
   }
 
-  /** Without filters of its own, a kind reports only changes. */
+  /** Returns a kind's filters. By default, only changes pass, unless the sensor is wireless. */
   private specsOf(kind: Kind): readonly FilterSpec[] {
     const usual = this.deps.guard === "wireless" ? [] : [{ delta: KINDS[kind].deadband }];
     return this.filters[kind] ?? usual;
@@ -452,18 +498,24 @@ export class FilteredSensor implements Sensor {
   }
 }
 
-/** A device is silent if all its expected values are overdue, and nothing else has come either. */
-function silenceOf(all: readonly Expectation[], nowMs: Millis): Fault | undefined {
-  const expected = all.filter(({ validity }) => validity.overdueMs < Infinity);
-  if (expected.some((one) => nowMs - one.heardMs <= one.validity.overdueMs)) return undefined;
+/** Returns a fault if all expected values are overdue, and no other value has arrived either. */
+function detectSilence(channels: readonly Expectation[], nowMs: Millis): Fault | undefined {
+  const expected = channels.filter(({ validity }) => validity.overdueMs < Infinity);
+  if (expected.some((channel) => nowMs - channel.heardMs <= channel.validity.overdueMs))
+    return undefined;
 
   const silentMs = Math.min(...expected.map(({ validity }) => validity.overdueMs));
-  if (expected.length === 0 || all.some((one) => nowMs - one.heardMs <= silentMs)) return undefined;
+  if (expected.length === 0 || channels.some((channel) => nowMs - channel.heardMs <= silentMs))
+    return undefined;
   return fault("sensor-without-values", { silent_s: Math.round(silentMs / SECOND_MS) });
 }
 
-/** `measuredMs` is the time of the reported value. The filters may have held back later ones. */
-function sendingOf(channel: Channel, measuredMs: Millis): Sending | undefined {
+/**
+ * Returns a channel's rhythm, and the age at which the reported value is overdue. That value was
+ * measured at `measuredMs`, but the filters may have held back later ones, which extend the
+ * deadline.
+ */
+function describeSending(channel: Channel, measuredMs: Millis): Sending | undefined {
   const { rhythm, validity, heardMs } = channel;
   if (rhythm === undefined || validity.overdueMs === Infinity) return rhythm;
   return { ...rhythm, overdueMs: Math.ceil(heardMs - measuredMs + validity.overdueMs) };
@@ -471,7 +523,8 @@ function sendingOf(channel: Channel, measuredMs: Millis): Sending | undefined {
 
 function impossibleDiagnosis(kind: Kind, value: number): string {
   const { min, max, unit } = KINDS[kind];
-  const withUnit = (one: number) => `${Number(one.toPrecision(6))} ${UNITS[unit].symbol}`.trim();
+  const withUnit = (amount: number) =>
+    `${Number(amount.toPrecision(6))} ${UNITS[unit].symbol}`.trim();
   const figures = { kind: kindName(kind, "en"), value: withUnit(value), min, max: withUnit(max) };
   return diagnose("value-impossible", figures);
 }

@@ -1,20 +1,19 @@
+// Decides when a sensor counts as failing. Corrupted bits and briefly loose cables are normal, so a
+// failure only makes the sensor "doubtful" at first. It becomes "failing" if nothing succeeds
+// within a grace period, which is called its patience.
+
 import type { Fault } from "#base/problems/fault";
 import { diagnosis } from "#base/problems/fault-error";
 import type { Millis } from "#base/time/time";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import type { SensorDeps, SensorHealth } from "./sensor.ts";
 
-/** For a sensor that has not given anything yet: long enough for some tries. */
+/** The grace period for a sensor that has never worked. It is long enough for a few retries. */
 const FIRST_PATIENCE_MS = SECOND_MS;
 /** A sensor that fails for a moment this many times in an hour is unreliable. */
 const UNRELIABLE_COUNT = 5;
 
-/**
- * The state of a sensor, from its failures and successes.
- *
- * Wires lose single bits, and cables are loose for a second. So the state only changes to failing
- * when nothing has worked for `patienceMs`, and the log gets a line when the state changes.
- */
+/** Call `works` or `fails` after each attempt. Lasting failures and recoveries are logged. */
 export class HealthWatch {
   private state: "ok" | "doubtful" | "failing" = "ok";
   private reason = "";
@@ -36,13 +35,14 @@ export class HealthWatch {
     this.limitMs = this.patienceMs;
   }
 
-  /** The reason is one line that says what to do. */
+  /** Records a failure. `reason` is a one-line message that tells the user what to do. */
   fails(reason: string, toFault: (reason: string) => Fault = diagnosis): void {
     const isNew = reason !== this.reason;
     this.reason = reason;
     this.toFault = toFault;
     if (this.state === "failing" && isNew) this.log("warn", "sensor fails", { error: reason });
     if (this.state !== "ok") return;
+
     this.state = "doubtful";
     this.countDoubt();
     this.cancel = this.deps.timers.set(this.limitMs, () => {

@@ -1,4 +1,5 @@
-// How to connect common sensors that have no driver here.
+// Advice on connecting popular sensors that have no platform of their own. It is shown when someone
+// enters the name of such a sensor as the platform.
 
 const RADAR =
   "An LD2410 doesn't need a serial port. Connect its OUT pin to a GPIO pin, and add it as a " +
@@ -18,7 +19,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^sense[-_ ]?hat/i, SENSE_HAT],
 ];
 
-/** The advice for a name such as `ld2410b` or `MH-Z19`, if there is one. */
+/** Returns the advice for a name such as `ld2410b` or `MH-Z19`, or undefined if there is none. */
 export function adviceForChip(name: string): string | undefined {
   return ADVICE.find(([names]) => names.test(name))?.[1];
 }

@@ -60,7 +60,7 @@ export const channels = optional(
     "as `{ temperature: probe }`. Defaults to the device's main channel.",
 );
 
-/** Tells the line reader what the messages of a serial board or an MQTT topic leave open. */
+/** Settings for interpreting serial or MQTT messages that don't fully describe their values. */
 export const lineSettings = {
   field: optional(
     text(1),
@@ -139,7 +139,7 @@ export type CommonConfig = Completed<OutputOf<typeof commonSettings>>;
  * Converts validated settings to a driver's config. It renames the keys, and collects the settings
  * for individual kinds into `filters` and `leftOut`.
  */
-export function complete<T extends object>(settings: T): Completed<T> {
+export function completeSensor<T extends object>(settings: T): Completed<T> {
   const filters: { [K in Kind]?: FiltersByKind[K] } = {};
   const leftOut: Kind[] = [];
   const renamed: Record<string, unknown> = { updateIntervalMs: 0 };

@@ -1,3 +1,6 @@
+// Runs the drivers of sensors that have to be polled, such as I2C chips. A driver only has to take
+// one measurement, and `PolledSensor` adds the schedule, the retries and the health.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { fault } from "#base/problems/fault";
 import { jittered } from "#base/random";
@@ -18,9 +21,9 @@ import {
 export interface Measurement {
   readonly kind: Kind;
   readonly value: number;
-  /** Tells apart several values of one kind. It is added to the sensor's name. */
+  /** Distinguishes several values of the same kind. It is appended to the sensor's name. */
   readonly part?: string | undefined;
-  /** For a wireless device that passes on an earlier measurement: the time since then. */
+  /** The age of the value, if a wireless device has passed on an earlier measurement. */
   readonly ageMs?: Millis;
   /** A leak state of unknown age, such as one from a retained MQTT message. */
   readonly isCached?: true;
@@ -33,22 +36,22 @@ export interface MissingKind {
 }
 
 /**
- * The driver of a chip that has to be read.
+ * The driver for a chip that is read on request.
  *
- * `measure` always ends in bounded time, because all buses and files have a time limit. If it
- * fails, it throws one line that says what to do, and the next call sets the chip up again.
+ * `measure` never hangs, because all buses and files have timeouts. On failure, it throws a
+ * one-line message that says what to do, and the next call sets the chip up again.
  */
 export interface PolledDriver {
   /** An empty list means that the chip has nothing new. */
   measure(): Promise<readonly Measurement[]>;
-  /** The kinds that a working chip has not given. */
+  /** Returns the kinds that an otherwise working chip failed to measure. */
   missing?(): readonly MissingKind[];
   close?(): Promise<void>;
 }
 
 /**
- * The first pause after a failure. It doubles each time. Short, because most failures are one lost
- * bit, and the next try works.
+ * The delay before the first retry, which then doubles each time. It is short, because most
+ * failures are a single corrupted bit, and the next attempt succeeds.
  */
 const RETRY_MS_MIN = 100;
 /** The longest pause, unless the sensor's own interval is longer. */
@@ -59,7 +62,7 @@ const EMPTY_MS_MAX = 2 * MINUTE_MS;
 /** How long `stop` waits for a running measurement, and then for the driver to close. */
 const STOP_MS_MAX = SECOND_MS / 2;
 
-/** Reads a driver at an interval. After a failure it retries with growing pauses. */
+/** Polls a driver at the update interval, and retries failures with exponential backoff. */
 export class PolledSensor implements Sensor {
   readonly name: string;
   private readonly watch: HealthWatch;
@@ -67,7 +70,7 @@ export class PolledSensor implements Sensor {
   private emit: ((reading: Reading) => void) | undefined;
   private cancelTimer: (() => void) | undefined;
   private measuring: Promise<void> | undefined;
-  private readingMs: Millis = 0;
+  private lastReadingMs: Millis = 0;
 
   constructor(
     readonly platform: string,
@@ -81,7 +84,7 @@ export class PolledSensor implements Sensor {
 
   start(emit: (reading: Reading) => void): void {
     this.emit = emit;
-    this.readingMs = this.deps.clock.monotonicMs();
+    this.lastReadingMs = this.deps.clock.monotonicMs();
     this.measuring = this.measure();
   }
 
@@ -94,7 +97,8 @@ export class PolledSensor implements Sensor {
     this.cancelTimer?.();
     this.watch.stop();
 
-    // Close the driver even if it is still measuring. Later, its successor may be using the chip.
+    // Close the driver even if it is still measuring. If we closed it later, its replacement might
+    // already be using the chip.
     const waitFor = (work: Promise<void> = Promise.resolve()) =>
       withDeadline(this.deps.timers, STOP_MS_MAX, work, () => "hangs").catch(() => {});
     await waitFor(this.measuring);
@@ -107,32 +111,36 @@ export class PolledSensor implements Sensor {
     let pauseMs: Millis;
     try {
       const measurements = await this.driver.measure();
-      if (measurements.length > 0) this.readingMs = startedMs;
-      const isEmpty = startedMs - this.readingMs > EMPTY_MS_MAX + this.config.updateIntervalMs;
-      const missing = this.missing();
+      if (measurements.length > 0) this.lastReadingMs = startedMs;
+
+      const isEmpty = startedMs - this.lastReadingMs > EMPTY_MS_MAX + this.config.updateIntervalMs;
+      const missing = this.explainMissing();
       if (isEmpty) this.watch.fails(diagnose("chip-empty"));
       else if (missing === undefined) this.watch.works();
       else this.watch.fails(missing, (detail) => fault("sensor-value-failing", { detail }));
+
       this.retryMs = RETRY_MS_MIN;
       for (const measurement of measurements) this.report(measurement);
+
       const { updateIntervalMs } = this.config;
-      // At the same moments as other sensors with this interval, so that their values are sent
-      // together.
+      // Align the schedule with other sensors that have the same interval, so that their values are
+      // sent together.
       const nextMs = Math.round(startedMs / updateIntervalMs + 1) * updateIntervalMs;
       pauseMs = Math.max(0, nextMs - clock.monotonicMs());
     } catch (error) {
       if (this.emit === undefined) return;
       this.watch.fails(messageOf(error));
-      pauseMs = this.retryPause();
+      pauseMs = this.nextRetryDelay();
     }
+
     if (this.emit === undefined) return;
     this.cancelTimer = timers.set(pauseMs, () => {
       this.measuring = this.measure();
     });
   }
 
-  /** Why there is no value of a kind that somebody wants. */
-  private missing(): string | undefined {
+  /** Returns why a kind is missing, ignoring the kinds that the settings leave out. */
+  private explainMissing(): string | undefined {
     const { leftOut = [] } = this.config;
     return this.driver.missing?.().find(({ kind }) => !leftOut.includes(kind))?.reason;
   }
@@ -142,7 +150,7 @@ export class PolledSensor implements Sensor {
     this.emit?.(toReading(this.config, { sensor, kind, value }));
   }
 
-  private retryPause(): Millis {
+  private nextRetryDelay(): Millis {
     const pauseMs = jittered(this.deps.random, this.retryMs, RETRY_JITTER_SHARE);
     const longestMs = Math.max(RETRY_MS_MAX, this.config.updateIntervalMs);
     this.retryMs = Math.min(longestMs, this.retryMs * 2);

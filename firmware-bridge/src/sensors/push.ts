@@ -1,3 +1,5 @@
+// The `push` platform, for sensors whose readings another program sends through the API.
+
 import type { Kind } from "#base/readings/kind";
 import {
   PASSING_COUNT_MAX,
@@ -12,26 +14,28 @@ import { type FilterDeps, FilteredSensor, TOO_MANY } from "./filtered-sensor.ts"
 import type { CommonConfig } from "./platform.ts";
 import { type Sensor, toReading } from "./sensor.ts";
 
-/** One reading of `POST /v1/readings`, for a known sensor. */
+/** One reading that a program has sent for a known sensor. */
 export interface PushedValue {
   readonly kind: Kind;
   readonly value: number | boolean;
   /** The key of a room. Each room is a part of the device, with the sensor key `ID.ROOM`. */
   readonly room?: string;
-  /** For a count: the number of people who went through a door in this direction. */
+  /** If this is set for a count, `value` is the number of people who passed in this direction. */
   readonly passage?: PassageDirection;
   readonly simulated?: boolean;
   /** The time since it was measured. */
   readonly ageMs?: Millis;
 }
 
-/** A pushed value that will be used. */
+/** A value that has passed `check`, and is ready for `push`. */
 export interface CheckedValue {
   readonly reading: Reading;
   readonly people: Pick<Passage, "ins" | "outs"> | undefined;
 }
 
-/** The platform `push`: gets its readings from another program, through the API. */
+/**
+ * Call `check` on a whole batch before you `push` its values, so that none is used if one fails.
+ */
 export class PushSensor extends FilteredSensor {
   private passageListener: ((passage: Passage) => void) | undefined;
 
@@ -53,13 +57,14 @@ export class PushSensor extends FilteredSensor {
     this.passageListener = listener;
   }
 
-  /** Checks values together, without using them. An impossible one counts against its sensor. */
+  /** Validates a batch without reporting it. An impossible value affects the sensor's health. */
   check(pushed: readonly PushedValue[]): Result<readonly CheckedValue[]> {
     if (this.emit === undefined)
       return err(`The sensor "${this.name}" isn't running. Try again in a moment.`);
+
     const checked: CheckedValue[] = [];
-    for (const one of pushed) {
-      const read = this.read(one);
+    for (const value of pushed) {
+      const read = this.convertValue(value);
       if (!read.ok) return read;
 
       const impossible = this.explainImpossible(read.value.reading);
@@ -73,13 +78,13 @@ export class PushSensor extends FilteredSensor {
   }
 
   /**
-   * Checks and calibrates values for the history. Passages are left out, because the number of
-   * people at that time can't be worked out from them.
+   * Validates and calibrates values that arrive late, for the history. Passages are left out,
+   * because they don't reveal how many people were in the room at that time.
    */
   correctLate(pushed: readonly PushedValue[]): Result<readonly Reading[]> {
     const corrected: Reading[] = [];
     for (const value of pushed) {
-      const read = this.read(value);
+      const read = this.convertValue(value);
       if (!read.ok) return read;
 
       const { reading, people } = read.value;
@@ -97,7 +102,7 @@ export class PushSensor extends FilteredSensor {
     this.handle(people === undefined ? reading : { ...reading, isPassage: true });
   }
 
-  private read({
+  private convertValue({
     kind,
     value,
     room,
@@ -113,6 +118,7 @@ export class PushSensor extends FilteredSensor {
         `The room name "${room}" is too long for this device. Add a separate device for that room.`,
       );
     }
+
     const people = passage && kind === "count" ? passageCounts(passage, reading.value) : undefined;
     if (passage !== undefined && people === undefined) {
       return err(`A passage must have a count of 1 to ${PASSING_COUNT_MAX} people.`);

@@ -25,17 +25,20 @@ export async function createSensor(config: SensorConfig, deps: CreateDeps): Prom
   const driver = await platform.create(config, { ...deps, hardware });
   const { filters, leftOut = [] } = config;
   const filterDeps = { ...deps, leftOut };
+
   if ("listen" in driver) {
     const { WirelessSensor } = await import("../wireless/wireless-sensor.ts");
     const sensor = new WirelessSensor(config.platform, driver, config, deps);
     return new FilteredSensor(sensor, filters, { ...filterDeps, guard: "wireless" });
   }
+
   if (!("start" in driver)) {
     const { PolledSensor } = await import("./polled-sensor.ts");
     const sensor = new PolledSensor(config.platform, driver, config, deps);
     const guard = platform.reach === undefined ? "chip" : "wireless";
     return new FilteredSensor(sensor, filters, { ...filterDeps, guard });
   }
+
   // A push sensor already has its filters, because it must know whether they reject a value before
   // it responds to the request.
   if (driver instanceof FilteredSensor) return driver;

@@ -1,3 +1,7 @@
+// The driver for the `serial` platform, for a board such as an Arduino that prints its readings as
+// lines of text. It keeps the port open, and explains what is wrong if the lines are unusable.
+// `buses/serial/serial-line.ts` does the parsing.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { jittered } from "#base/random";
 import type { Kind } from "#base/readings/kind";
@@ -28,25 +32,25 @@ import {
   toReading,
 } from "./sensor.ts";
 
-/** The first and the longest pause before a port is opened again. It doubles. */
+/** The delay before reopening a port starts at the minimum, and doubles up to the maximum. */
 const REOPEN_PAUSE_MS_MIN = SECOND_MS;
 const REOPEN_PAUSE_MS_MAX = 30 * SECOND_MS;
 const REOPEN_JITTER_SHARE = 0.2;
 /**
- * How long a box that gave readings may send only lines that can't be used, such as messages of its
- * programmer, before its state is failing.
+ * How long a previously working board may send only unusable lines, such as debugging output,
+ * before it is reported as failing.
  */
 const LINES_PATIENCE_MS = 5 * MINUTE_MS;
-/** A board that has never sent anything for this long has a problem. */
+/** A board is reported as failing if it still hasn't sent anything after this long. */
 const SILENCE_MS_MAX = 5 * MINUTE_MS;
-/** The first lines of an ESP32 or ESP8266 after each start. They are no sign of a problem. */
+/** Matches the harmless messages that an ESP32 or ESP8266 prints when it boots. */
 const BOOT_LINE = /^(?:ets |rst:|clk_drv:|configsip:|mode:|load:|entry |ho |[IWE] \(\d+\) )/;
 /** A value that was refused is no longer a problem if the board doesn't repeat it in this time. */
 const REFUSED_MS = 2 * MINUTE_MS;
 /** The first bytes of each frame of an LD2410 or LD2412 (Hi-Link's protocol, 2.3.1). */
 const RADAR_FRAME = "\xf4\xf3\xf2\xf1";
 
-/** The platform `serial`: a microcontroller that prints its readings as lines of text. */
+/** The sensor is only healthy if the port stays open and the board's lines are usable. */
 export class SerialDriver implements Sensor {
   readonly platform = "serial";
   readonly isProgram = true;
@@ -56,9 +60,9 @@ export class SerialDriver implements Sensor {
   private opening: Promise<void> | undefined;
   private cancelTimer: (() => void) | undefined;
   private pauseMs = REOPEN_PAUSE_MS_MIN;
-  private readonly port: HealthWatch;
-  private readonly lines: HealthWatch;
-  /** Why its lines could not be used since the last reading. */
+  private readonly portHealth: HealthWatch;
+  private readonly lineHealth: HealthWatch;
+  /** Why the lines since the last reading were unusable. */
   private problem: string | undefined;
   /** How specific `problem` is, from 0 to 2. */
   private problemRank = 0;
@@ -73,8 +77,8 @@ export class SerialDriver implements Sensor {
     private readonly deps: SensorDeps,
   ) {
     this.name = config.name;
-    this.port = new HealthWatch(this.name, PORT_PATIENCE_MS, deps);
-    this.lines = new HealthWatch(this.name, LINES_PATIENCE_MS, deps);
+    this.portHealth = new HealthWatch(this.name, PORT_PATIENCE_MS, deps);
+    this.lineHealth = new HealthWatch(this.name, LINES_PATIENCE_MS, deps);
   }
 
   start(emit: (reading: Reading) => void): void {
@@ -87,8 +91,8 @@ export class SerialDriver implements Sensor {
   }
 
   health(): SensorHealth {
-    const port = this.port.health();
-    return port.state === "ok" ? this.lines.health() : port;
+    const port = this.portHealth.health();
+    return port.state === "ok" ? this.lineHealth.health() : port;
   }
 
   async stop(): Promise<void> {
@@ -97,18 +101,20 @@ export class SerialDriver implements Sensor {
     await this.opening;
     await this.stream?.close();
     this.stream = undefined;
-    for (const watch of [this.port, this.lines]) watch.stop();
+    for (const watch of [this.portHealth, this.lineHealth]) watch.stop();
   }
 
   private async tryOpen(): Promise<void> {
     const lines = new TextLines();
     let isFirst = true;
     let lostReason: string | undefined;
+
     try {
       const stream = await this.open({
         data: (bytes) => {
           for (const event of lines.feed(bytes)) {
-            // The port may have been opened in the middle of a line, such as "Outdoor temp: 3".
+            // The port may have opened in the middle of a line, turning "Outdoor temp: 3" into
+            // "temp: 3". Skip the first line, unless it is complete JSON.
             if (!isFirst || (event.text.startsWith("{") && parseJson(event.text)))
               this.handle(event);
             isFirst = false;
@@ -122,6 +128,7 @@ export class SerialDriver implements Sensor {
         },
       });
       if (lostReason !== undefined) return this.fail(lostReason);
+
       this.stream = stream;
       if (this.emit === undefined) return;
       this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => this.onSteady());
@@ -131,17 +138,18 @@ export class SerialDriver implements Sensor {
   }
 
   private onSteady(): void {
-    this.port.works();
+    this.portHealth.works();
     this.cancelTimer = this.deps.timers.set(SILENCE_MS_MAX, () => {
       if (this.lastReadingMs !== undefined || this.problem !== undefined) return;
-      this.lines.fails(diagnose("serial-silent"));
+      this.lineHealth.fails(diagnose("serial-silent"));
     });
   }
 
   private fail(reason: string): void {
     this.cancelTimer?.();
     if (this.emit === undefined) return;
-    this.port.fails(reason);
+
+    this.portHealth.fails(reason);
     const afterMs = jittered(this.deps.random, this.pauseMs, REOPEN_JITTER_SHARE);
     this.pauseMs = Math.min(REOPEN_PAUSE_MS_MAX, this.pauseMs * 2);
     this.cancelTimer = this.deps.timers.set(afterMs, () => {
@@ -158,9 +166,9 @@ export class SerialDriver implements Sensor {
     const line = readSerialLine(this.config, event.text, this.deps.clock.wallMs());
     if (line.type === "bad") return this.refuse(line.error, event.text);
 
-    // Only a valid line proves that the box works. A bad port can open and break for ever.
+    // Only a valid line resets the backoff, because a faulty port can open and close forever.
     this.pauseMs = REOPEN_PAUSE_MS_MIN;
-    this.port.works();
+    this.portHealth.works();
     if (line.type === "hello") {
       this.deps.log.write("info", "serial device started", {
         sensor: this.name,
@@ -175,7 +183,7 @@ export class SerialDriver implements Sensor {
     for (const { kind } of line.readings) this.refusedMs.delete(kind);
     if ([...this.refusedMs.values()].every((atMs) => nowMs - atMs > REFUSED_MS)) {
       this.problem = undefined;
-      this.lines.works();
+      this.lineHealth.works();
     }
 
     for (const reading of line.readings) this.report(reading);
@@ -187,7 +195,7 @@ export class SerialDriver implements Sensor {
     // Sketches print other things between their readings, such as the altitude or a row of dashes.
     if (isOtherText(error) && nowMs - (this.lastReadingMs ?? -Infinity) < REFUSED_MS) return;
 
-    // The explanation for a value is more useful than that for the board's greeting.
+    // Keep the most specific problem. An error in a value matters more than an unknown greeting.
     const rank = Number(code !== "line-no-readings") + Number(!isOtherText(error));
     if (this.problem === undefined || rank > this.problemRank) {
       this.problem = undefined;
@@ -206,6 +214,7 @@ export class SerialDriver implements Sensor {
 
   private skip(reason: string, text: string): void {
     if (BOOT_LINE.test(text)) return;
+
     this.deps.log.write("warn", "skipped a line of a serial device", { sensor: this.name, reason });
     const line = forLog(text);
     if (text.includes(RADAR_FRAME)) this.problem = diagnose("serial-radar");
@@ -213,6 +222,6 @@ export class SerialDriver implements Sensor {
       reason === "not text"
         ? diagnose("serial-not-text", { line })
         : diagnose("serial-bad-line", { reason, line });
-    this.lines.fails(this.problem);
+    this.lineHealth.fails(this.problem);
   }
 }

@@ -1,3 +1,7 @@
+// A simple model of a room that produces believable readings without hardware. `SimulatedRoom`
+// derives the air, light and noise from the number of people, and `SimulatedOffice` makes people
+// come and go. The `simulated` platform reports the results.
+
 import type { Random } from "#base/random";
 import { jittered } from "#base/random";
 import type { ActuatorKind } from "#base/readings/actuator";
@@ -25,15 +29,15 @@ export const SIMULATED_KINDS_DEFAULT: readonly SimulatedKind[] = [
 // The properties of the room. All are guesses, close to a meeting room of 40 m3.
 const SEATS = 6;
 const CO2_OUTSIDE_PPM = 420;
-/** The rise with one person and normal ventilation. */
+/** How much one person raises the CO2 level with normal ventilation. */
 const CO2_PER_PERSON_PPM = 160;
 const CO2_LAG_MS = 12 * MINUTE_MS;
 const HEAT_PER_PERSON_DEGC = 0.3;
 const HEAT_LAG_MS = 25 * MINUTE_MS;
-/** How long people stay, and how long a seat stays empty in a busy hour. Both are means. */
+/** The average time that a person stays, and that a seat stays empty during a busy hour. */
 const STAY_MS = 7 * MINUTE_MS;
 const ABSENCE_MS = 5 * MINUTE_MS;
-/** A second, short day, so that people also come at night. */
+/** A short activity cycle on top of the daily one, so that there is activity at night too. */
 const SHORT_DAY_MS = 20 * MINUTE_MS;
 const SHORT_DAY_SHARE = 0.35;
 /** The longest step of the simulation, and the number of steps in one call. */
@@ -41,22 +45,22 @@ const STEP_MS_MAX = 30 * SECOND_MS;
 const STEPS_COUNT_MAX = 240;
 
 interface RoomTraits {
-  /** How much warmer it is than other rooms. */
+  /** How much warmer the room is than an average room, in °C. */
   readonly warmth: number;
-  /** The rise of CO2 with one person. More in a small room with bad ventilation. */
+  /** How much one person raises the CO2 level. It is higher in a small, badly ventilated room. */
   readonly co2PerPersonPpm: number;
 }
 
 type Influence = ActuatorKind | "open-door";
 
-/** These change a simulated room by this many °C in the end. */
+/** How much each influence changes the temperature if it lasts long enough. */
 const INFLUENCES_DEGC: Partial<Record<Influence, number>> = {
   heating: 8,
   cooling: -5,
 };
-/** The walls and the furniture have to follow too. */
+/** Heating and cooling are slow, because the walls and furniture change temperature too. */
 const INFLUENCE_LAG_MS = 2 * HOUR_MS;
-/** These leave this share of the CO2 that people add. */
+/** The fraction of people's CO2 that remains in the room under each influence. */
 const CO2_SHARES: Partial<Record<Influence, number>> = { ventilation: 0.4, "open-door": 0.18 };
 
 /** The air, light and noise of a room, which depend on the people in it. */
@@ -72,41 +76,49 @@ export class SimulatedRoom {
     private readonly traits: RoomTraits,
   ) {}
 
-  /** These people have been in the room for this long, under these influences. */
+  /** Simulates `spanMs` of time, during which each value moves towards its steady state. */
   advance(spanMs: Millis, people: number, influences: readonly Influence[] = []): void {
     this.people = people;
-    const share = Math.min(1, ...influences.map((one) => CO2_SHARES[one] ?? 1));
-    const steady = CO2_OUTSIDE_PPM + people * share * this.traits.co2PerPersonPpm;
-    this.co2 += (steady - this.co2) * (1 - Math.exp(-spanMs / CO2_LAG_MS));
-    const pull = influences.reduce((sum, one) => sum + (INFLUENCES_DEGC[one] ?? 0), 0);
-    this.influence += (pull - this.influence) * (1 - Math.exp(-spanMs / INFLUENCE_LAG_MS));
-    const warm = people * HEAT_PER_PERSON_DEGC;
-    this.heat += (warm - this.heat) * (1 - Math.exp(-spanMs / HEAT_LAG_MS));
+
+    const share = Math.min(1, ...influences.map((influence) => CO2_SHARES[influence] ?? 1));
+    const steadyCo2 = CO2_OUTSIDE_PPM + people * share * this.traits.co2PerPersonPpm;
+    this.co2 += (steadyCo2 - this.co2) * (1 - Math.exp(-spanMs / CO2_LAG_MS));
+
+    const steadyInfluence = influences.reduce(
+      (sum, influence) => sum + (INFLUENCES_DEGC[influence] ?? 0),
+      0,
+    );
+    this.influence +=
+      (steadyInfluence - this.influence) * (1 - Math.exp(-spanMs / INFLUENCE_LAG_MS));
+
+    const steadyHeat = people * HEAT_PER_PERSON_DEGC;
+    this.heat += (steadyHeat - this.heat) * (1 - Math.exp(-spanMs / HEAT_LAG_MS));
+
     const hours = spanMs / HOUR_MS;
     this.drift += -this.drift * Math.min(1, hours) + 0.5 * Math.sqrt(hours) * this.noise();
     this.drift = Math.max(-2, Math.min(2, this.drift));
   }
 
-  /** The value of a sensor, with noise. `hour` is the local time from 0 to 24. */
+  /** Returns a noisy reading. `hour` is the local time, from 0 to 24. */
   measure(kind: SimulatedKind, hour: number): number {
     const noise = this.noise();
     const busy = this.people > 0;
     switch (kind) {
       case "temperature":
-        return limited(this.temperature(hour) + 0.04 * noise, 10, 40, 2);
+        return clampAndRound(this.temperature(hour) + 0.04 * noise, 10, 40, 2);
       case "humidity": {
         const humidity = 44 - 1.8 * (this.temperature(hour) - 21.5) + 0.6 * this.people;
-        return limited(humidity + 3 * this.drift + 0.2 * noise, 5, 95, 1);
+        return clampAndRound(humidity + 3 * this.drift + 0.2 * noise, 5, 95, 1);
       }
       case "co2":
-        return limited(this.co2 + 6 * noise, 400, 5_000, 0);
+        return clampAndRound(this.co2 + 6 * noise, 400, 5_000, 0);
       case "sound": {
         const talk = busy ? 14 + 4 * Math.log2(this.people) + 3 * noise : noise;
-        return limited(33 + talk, 25, 95, 1);
+        return clampAndRound(33 + talk, 25, 95, 1);
       }
       case "light": {
         const lamps = busy ? 320 : 0;
-        return limited((350 * daylight(hour) + lamps + 2) * (1 + 0.02 * noise), 0, 5_000, 0);
+        return clampAndRound((350 * daylight(hour) + lamps + 2) * (1 + 0.02 * noise), 0, 5_000, 0);
       }
       case "motion":
         // People don't move all the time.
@@ -121,7 +133,7 @@ export class SimulatedRoom {
     return 21.5 + this.traits.warmth + day + this.heat + this.influence + 0.3 * this.drift;
   }
 
-  /** Close to a normal distribution, from -3 to 3 (Irwin-Hall). */
+  /** Returns a roughly normally distributed number from -3 to 3 (Irwin-Hall distribution). */
   private noise(): number {
     let sum = 0;
     for (let draw = 0; draw < 3; draw++) sum += jittered(this.random, 1, 1) - 1;
@@ -133,7 +145,7 @@ export class SimulatedRoom {
 export class SimulatedOffice {
   private people = 0;
   private readonly room: SimulatedRoom;
-  /** The short days of rooms begin at different times. */
+  /** Shifts the short activity cycle, so that rooms aren't all busy at the same time. */
   private readonly phase: number;
 
   constructor(private readonly random: Random) {
@@ -142,7 +154,7 @@ export class SimulatedOffice {
     this.phase = random.next();
   }
 
-  /** `hour` is the local time from 0 to 24, `elapsedMs` the time since start. */
+  /** Simulates `spanMs` of time. `hour` is local (0 to 24), and `elapsedMs` is monotonic time. */
   advance(spanMs: Millis, hour: number, elapsedMs: Millis): void {
     const count = Math.min(STEPS_COUNT_MAX, Math.ceil(spanMs / STEP_MS_MAX));
     for (let step = 0; step < count; step++) this.step(spanMs / count, hour, elapsedMs);
@@ -156,6 +168,7 @@ export class SimulatedOffice {
     const active = this.activity(hour, elapsedMs);
     const arrives = 1 - Math.exp((-spanMs / ABSENCE_MS) * active);
     const leaves = 1 - Math.exp((-spanMs / STAY_MS) * (1.5 - active));
+
     let change = 0;
     for (let seat = 0; seat < SEATS; seat++) {
       const taken = seat < this.people;
@@ -174,9 +187,9 @@ export class SimulatedOffice {
   }
 }
 
-/** 0 at night and 1 in office hours, with soft edges and a lunch break. */
+/** Returns 0 at night and 1 during office hours, with smooth transitions and a dip for lunch. */
 function officeHours(hour: number): number {
-  const edge = (at: number) => 1 / (1 + Math.exp(-(hour - at) * 3));
+  const edge = (edgeHour: number) => 1 / (1 + Math.exp(-(hour - edgeHour) * 3));
   const lunch = 0.5 * Math.exp(-((hour - 12.5) ** 2) / 0.2);
   return Math.max(0, edge(8.5) - edge(18) - lunch);
 }
@@ -185,6 +198,6 @@ function daylight(hour: number): number {
   return Math.max(0, Math.sin(((hour - 6) / 12) * Math.PI));
 }
 
-function limited(value: number, min: number, max: number, digits: number): number {
+function clampAndRound(value: number, min: number, max: number, digits: number): number {
   return rounded(Math.min(max, Math.max(min, value)), digits);
 }

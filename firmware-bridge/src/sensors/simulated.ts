@@ -1,3 +1,6 @@
+// The driver for the `simulated` platform, which needs no hardware. Its values come from the model
+// in `simulated-office.ts`, and are marked as simulated.
+
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import { MINUTE_MS } from "#base/time/time";
@@ -18,7 +21,6 @@ interface SimulatedConfig extends BaseConfig {
   readonly kinds: readonly SimulatedKind[];
 }
 
-/** The platform `simulated`: the sensor of a simulated room. */
 export class SimulatedDriver implements Sensor {
   readonly platform = "simulated";
   readonly name: string;
@@ -37,7 +39,7 @@ export class SimulatedDriver implements Sensor {
 
   start(emit: (reading: Reading) => void): void {
     const repeat = () => {
-      // Set before measuring, so that an error in `emit` does not stop the sensor.
+      // Set the timer first, so that an error in `emit` doesn't stop the sensor.
       this.cancelInterval = this.deps.timers.set(this.config.updateIntervalMs, repeat);
       this.measure(emit);
     };
@@ -58,6 +60,7 @@ export class SimulatedDriver implements Sensor {
     const hour = localHour(clock.wallMs());
     this.office.advance(nowMs - this.lastMs, hour, nowMs);
     this.lastMs = nowMs;
+
     for (const kind of this.config.kinds) {
       const value = this.office.measure(kind, hour);
       emit({ ...toReading(this.config, { kind, value }), simulated: true });

@@ -1,12 +1,13 @@
-// The air monitors AirGradient ONE and Open Air, by the local API of firmware 3.0.10 and later.
+// The driver for the AirGradient ONE and Open Air monitors. It polls their local HTTP API, which
+// needs firmware 3.0.10 or later.
 
 import * as v from "valibot";
-import { askDevice, jsonIn } from "../actuators/device-request.ts";
+import { askDevice, parseJsonReply } from "../actuators/device-request.ts";
 import { type LanConfig, type LanDeps, PlugFinder, reportedMac } from "../actuators/plug.ts";
 import type { BaseConfig } from "../sensors/sensor.ts";
-import { type Probed, polling } from "./polling.ts";
+import { createPollingDriver, type Probed } from "./polling.ts";
 
-/** The firmware leaves out the field of a sensor that fails. */
+/** The response field for each kind. The firmware omits the field of a failing sensor. */
 const FIELDS = [
   ["temperature", "atmp"],
   ["humidity", "rhum"],
@@ -19,7 +20,7 @@ const measuresSchema = v.looseObject({ serialno: reportedMac, wifi: v.optional(v
 
 async function measure(address: string, deps: Pick<LanDeps, "request"> = {}) {
   const reply = await askDevice({ url: `http://${address}/measures/current` }, deps);
-  const measures = jsonIn(address, reply, measuresSchema);
+  const measures = parseJsonReply(address, reply, measuresSchema);
   const values = FIELDS.flatMap(([kind, field]) => {
     const value = measures[`${field}Compensated`] ?? measures[field];
     return typeof value === "number" ? { kind, value } : [];
@@ -29,10 +30,10 @@ async function measure(address: string, deps: Pick<LanDeps, "request"> = {}) {
 
 export function airGradient(config: BaseConfig & LanConfig, deps: LanDeps) {
   const finder = new PlugFinder(config, deps);
-  return polling(config, deps, () => finder.find((address) => measure(address, deps)));
+  return createPollingDriver(config, deps, () => finder.find((address) => measure(address, deps)));
 }
 
-/** Rejects if no AirGradient answers. */
+/** Describes the monitor at an address, for discovery. Rejects if no AirGradient responds. */
 export async function probeAirGradient(address: string): Promise<readonly Probed[]> {
   const { mac, values } = await measure(address);
   return [{ name: "AirGradient", settings: { platform: "airgradient", mac }, values }];

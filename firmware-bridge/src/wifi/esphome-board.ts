@@ -1,4 +1,5 @@
-// One connection to a device with ESPHome, by its native API.
+// One connection to a board that runs ESPHome, over its native API. The board lists its sensors and
+// switches as "entities", and then pushes their states. `esphome.ts` builds the drivers on this.
 
 import {
   EncryptionKeyInvalidError,
@@ -17,7 +18,7 @@ import { FaultError } from "#base/problems/fault-error";
 import { pause, withDeadline } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
-import { anotherDevice } from "../actuators/plug.ts";
+import { addressTakenError } from "../actuators/plug.ts";
 
 // The library needs this function, and Node.js 20 lacks it.
 (Promise as { withResolvers?: unknown }).withResolvers ??= () => {
@@ -26,25 +27,28 @@ import { anotherDevice } from "../actuators/plug.ts";
   return { ...ends, promise };
 };
 
-/** The firmware collects new states for 100 ms before it sends them. */
-const ANSWER_MS_MAX = 4 * SECOND_MS;
+/** The timeout for connecting, and for a ping. */
+const TIMEOUT_MS = 4 * SECOND_MS;
+/** How `waitFor` polls. The firmware collects new states for 100 ms before it sends them. */
 const STATE_WAIT = { steps: 20, stepMs: 50 };
 /**
- * A false device could fill the memory with entities, images or requests. So a connection ends
- * after this many frames, not counting changes of states and answers to our pings.
+ * A malicious device could fill our memory with entities, images or requests, so we disconnect
+ * after this many frames. State changes and responses to our pings don't count.
  */
 const FRAMES_MAX = 500;
 const FRAME_BYTES_MAX = 4_096;
-/** More changes of states in one second count as frames, so that a flood ends too. */
+/** State changes beyond this rate count towards `FRAMES_MAX`, so that a flood is cut off too. */
 const CHANGES_PER_SECOND_MAX = 2_000;
 
 const ignore = () => {};
 
-/** The device needs an encryption key, or another one. */
+/** The encryption key is missing or wrong, or the board doesn't use encryption. */
 export class KeyRefused extends FaultError {}
 
 export class Board {
-  /** The entities that we use. The library mixes up equal names, so those are left out. */
+  /**
+   * The supported entities. Those with duplicate names are omitted, as the library confuses them.
+   */
   readonly entities: readonly Entity[];
 
   private constructor(
@@ -53,17 +57,17 @@ export class Board {
     private readonly timers: Timers,
     private readonly frames: { count: number },
   ) {
-    const all = client.entitiesByDevice(undefined);
-    this.entities = all.filter(
-      (one) =>
-        ["sensor", "binary_sensor", "switch", "climate"].includes(one.type) &&
-        !all.some((other) => other !== one && other.key === one.key),
+    const listed = client.entitiesByDevice(undefined);
+    this.entities = listed.filter(
+      (entity) =>
+        ["sensor", "binary_sensor", "switch", "climate"].includes(entity.type) &&
+        !listed.some((other) => other !== entity && other.key === entity.key),
     );
   }
 
   /**
-   * Connects, and waits for the first states. The password is the encryption key, which a false
-   * device can't learn. Rejects with one line that says what to do.
+   * Connects, and waits for the initial states. `password` is the encryption key, which the
+   * handshake doesn't reveal to an impostor. Rejects with a one-line message that says what to do.
    */
   static async connect(
     address: string,
@@ -77,6 +81,7 @@ export class Board {
       abort.abort();
       client.disconnect();
     };
+
     const client: EspHomeClient = new EspHomeClient({
       ...(splitAddress(address) ?? { host: address }),
       psk: password ?? null,
@@ -87,6 +92,8 @@ export class Board {
       logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
       metrics: { increment, timing: ignore, gauge: ignore },
     });
+
+    // Subtract state changes from the frame count, except for each entity's first state.
     const keys = new Set<number>();
     let changes = 0;
     const startSecond = () => {
@@ -97,17 +104,23 @@ export class Board {
       if (changes === 0) timers.set(SECOND_MS, startSecond);
       if (++changes <= CHANGES_PER_SECOND_MAX) frames.count--;
     });
-    const cancel = timers.set(ANSWER_MS_MAX, () => abort.abort());
+
+    const cancel = timers.set(TIMEOUT_MS, () => abort.abort());
     try {
-      await client.connect({ signal: abort.signal }).catch((error) => refuse(address, error));
-      // The library goes on without encryption if the other side has none.
+      await client
+        .connect({ signal: abort.signal })
+        .catch((error) => throwConnectionError(address, error));
+      // The library silently continues without encryption if the board doesn't offer it.
       if (password !== undefined && !client.isEncrypted) {
         throw new KeyRefused(fault("board-key-unused"));
       }
-      const found = parseMac(client.deviceInfo()?.macAddress ?? "");
-      if (found === undefined || (mac && found !== parseMac(mac))) throw anotherDevice(address);
-      const board = new Board(client, found, timers, frames);
-      await board.waitFor(() => board.entities.every((one) => board.latest(one)));
+
+      const boardMac = parseMac(client.deviceInfo()?.macAddress ?? "");
+      if (boardMac === undefined || (mac && boardMac !== parseMac(mac)))
+        throw addressTakenError(address);
+
+      const board = new Board(client, boardMac, timers, frames);
+      await board.waitFor(() => board.entities.every((entity) => board.latest(entity)));
       return board;
     } catch (error) {
       client.disconnect();
@@ -117,28 +130,28 @@ export class Board {
     }
   }
 
-  /** The switches that people use. Those for a restart or a setting have a category. */
+  /** Returns the ordinary switches, without those that restart or configure the board. */
   switches(): readonly Entity[] {
-    return this.entities.filter((one) => one.type === "switch" && !hasCategory(one));
+    return this.entities.filter((entity) => entity.type === "switch" && !hasCategory(entity));
   }
 
-  /** The last state, with 1 for on. NaN: the sensor has failed. Undefined: it has none yet. */
+  /** Returns the last state, with 1 for on and NaN for a failure, or undefined if there is none. */
   stateOf(entity: Entity): number | undefined {
     const event = this.latest(entity);
     // The protocol leaves out 0 and false.
     return !event || event.missingState ? undefined : Number(event.state ?? 0);
   }
 
-  /** Rejects if the device does not answer. After that, the last states are still true. */
+  /** Rejects if the board doesn't respond. A response confirms that its last states are current. */
   async ping(): Promise<void> {
     const answer = this.client.once("heartbeat");
     this.client.sendPing();
     const reason = () => diagnose("esphome-silent");
-    await withDeadline(this.timers, ANSWER_MS_MAX, answer, reason);
+    await withDeadline(this.timers, TIMEOUT_MS, answer, reason);
     this.frames.count--;
   }
 
-  /** Waits for states, but only for a second. */
+  /** Waits until `isDone` returns true. After one second, it resolves anyway. */
   async waitFor(isDone: () => boolean): Promise<void> {
     const { steps, stepMs } = STATE_WAIT;
     for (let step = 0; step < steps && !isDone(); step++) await pause(this.timers, stepMs);
@@ -149,11 +162,12 @@ export class Board {
   }
 }
 
+/** Whether an entity is for configuration or diagnostics, rather than for everyday use. */
 export function hasCategory({ entityCategory = EntityCategory.NONE }: Entity): boolean {
   return entityCategory !== EntityCategory.NONE;
 }
 
-function refuse(address: string, error: unknown): never {
+function throwConnectionError(address: string, error: unknown): never {
   if (error instanceof EncryptionRequiredError || error instanceof EncryptionKeyInvalidError) {
     throw new KeyRefused(fault("board-key-missing"));
   }

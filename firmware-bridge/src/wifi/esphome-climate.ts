@@ -1,4 +1,4 @@
-// Translates a climate entity of ESPHome's native API.
+// Adapts an ESPHome climate entity to the interface that `actuators/air-conditioner.ts` expects.
 
 import {
   ClimateAction,
@@ -16,16 +16,16 @@ import type { Board } from "./esphome-board.ts";
 const RANGE = { cooling: "targetTemperatureHigh", heating: "targetTemperatureLow" } as const;
 const SINGLE = { cooling: "targetTemperature", heating: "targetTemperature" } as const;
 
-/** The climate entities of a board that can cool. */
+/** Returns the board's climate entities that can cool. */
 export function airConditionersOf(board: Board): readonly Described[] {
   return board.entities
-    .filter((one) => one.type === "climate")
+    .filter((entity) => entity.type === "climate")
     .filter(({ supportedModes }) => supportedModes?.includes(ClimateMode.COOL));
 }
 
-/** Throws if the board has no air conditioner with this id. */
+/** Returns an air conditioner's current state. Throws if the board has none with this id. */
 export function climateEntityOf(board: Board, objectId: string): ClimateEntity {
-  const described = airConditionersOf(board).find((one) => one.objectId === objectId);
+  const described = airConditionersOf(board).find((entity) => entity.objectId === objectId);
   if (described === undefined) {
     throw new Error(diagnose("esphome-no-climate", { name: objectId }));
   }
@@ -39,12 +39,13 @@ export function climateEntityOf(board: Board, objectId: string): ClimateEntity {
   const fields = hasRange ? RANGE : SINGLE;
   const degC = (value: number | string | undefined) =>
     Number.isFinite(Number(value)) ? rounded(toCelsius(scale, Number(value)), 2) : undefined;
+
   return {
-    modes: described.supportedModes?.map((mode) => wordOf(ClimateMode, mode)) ?? [],
+    modes: described.supportedModes?.map((mode) => enumName(ClimateMode, mode)) ?? [],
     scale,
     hasRange,
-    mode: state ? wordOf(ClimateMode, state.mode) : undefined,
-    action: state && described.supportsAction ? wordOf(ClimateAction, state.action) : undefined,
+    mode: state ? enumName(ClimateMode, state.mode) : undefined,
+    action: state && described.supportsAction ? enumName(ClimateAction, state.action) : undefined,
     setpoints: { cooling: degC(state?.[fields.cooling]), heating: degC(state?.[fields.heating]) },
     status: { temperature: degC(state?.currentTemperature), isByProgram: false },
     async send({ setpoints, ...mode }: UnitCommand) {
@@ -64,8 +65,8 @@ function scaleOf(described: Described): SetpointScale {
   };
 }
 
-/** The names of ESPHome's constants are Home Assistant's words. The protocol leaves out a 0. */
-function wordOf(constants: Readonly<Record<string, number>>, value = 0): string {
-  const name = Object.keys(constants).find((one) => constants[one] === value);
+/** Returns Home Assistant's name for an enum value. The protocol omits a value of 0. */
+function enumName(constants: Readonly<Record<string, number>>, value = 0): string {
+  const name = Object.keys(constants).find((key) => constants[key] === value);
   return name?.toLowerCase() ?? String(value);
 }

@@ -1,4 +1,5 @@
-// The sensors, switches and air conditioners of devices with ESPHome.
+// The drivers for the sensors, switches and air conditioners on ESPHome boards, and the probe that
+// discovers them. `esphome-board.ts` handles the connection itself.
 
 import { type Entity, entityId } from "esphome-client";
 import { diagnose } from "#base/problems/diagnoses";
@@ -12,23 +13,28 @@ import type { ActuatorDriver, ValveDriver } from "../actuators/driver.ts";
 import { type LanConfig, type LanDeps, PlugFinder } from "../actuators/plug.ts";
 import type { BaseConfig } from "../sensors/sensor.ts";
 import { type ChosenChannels, pickAmbient } from "../wireless/channels.ts";
-import { meaningOf } from "../wireless/device-classes.ts";
+import { interpretEntity } from "../wireless/device-classes.ts";
 import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";
 import { Board, hasCategory, KeyRefused } from "./esphome-board.ts";
 import { airConditionersOf, climateEntityOf } from "./esphome-climate.ts";
-import { type Probed, polling, sleeping, withNeededParts } from "./polling.ts";
+import {
+  createPollingDriver,
+  describeSleepingDevice,
+  type Probed,
+  withNeededParts,
+} from "./polling.ts";
 
-/** A sensor's key has 63 characters at most, and begins with the id of its device. */
+/** Entity names are shortened, because they share a 63-character sensor key with the device id. */
 const PART_LENGTH_MAX = 22;
 const ACTUATORS_MAX = 16;
 
-/** Hears that the sensor with this key has a new state. */
-type BoardUser = (board: Board, key: number) => void;
+/** Called when the sensor entity with this key has a new state. */
+type StateListener = (board: Board, key: number) => void;
 
-/** An ESP takes only a few connections, so its sensors and switches share one. */
+/** An ESP chip only accepts a few connections, so all drivers for a board share one. */
 class SharedBoard {
-  private static readonly all = new Map<string, SharedBoard>();
-  private readonly users = new Set<BoardUser>();
+  private static readonly instances = new Map<string, SharedBoard>();
+  private readonly users = new Set<StateListener>();
   private readonly finder: PlugFinder;
   private board: Promise<Board> | undefined;
 
@@ -39,14 +45,16 @@ class SharedBoard {
     this.finder = new PlugFinder(config, deps);
   }
 
-  static open(config: LanConfig, deps: LanDeps, user: BoardUser) {
+  /** Returns a handle to the shared connection, which ends when its last handle is closed. */
+  static open(config: LanConfig, deps: LanDeps, user: StateListener) {
     const key = JSON.stringify([config.mac, config.address, config.password]);
-    const shared = SharedBoard.all.get(key) ?? new SharedBoard(config, deps);
-    SharedBoard.all.set(key, shared);
+    const shared = SharedBoard.instances.get(key) ?? new SharedBoard(config, deps);
+    SharedBoard.instances.set(key, shared);
     shared.users.add(user);
+
     const close = () => {
       if (!shared.users.delete(user) || shared.users.size > 0) return;
-      SharedBoard.all.delete(key);
+      SharedBoard.instances.delete(key);
       shared.drop(shared.board);
     };
     return { reach: () => shared.reach(), close };
@@ -55,6 +63,7 @@ class SharedBoard {
   /** Connects if necessary, and checks that the device answers. */
   private async reach(): Promise<Board> {
     if (this.users.size === 0) throw new Error(diagnose("device-closed"));
+
     this.board ??= this.connect();
     const connecting = this.board;
     try {
@@ -71,11 +80,11 @@ class SharedBoard {
     const connecting = this.finder.find(async (address) => {
       const board = await Board.connect(address, this.config, this.deps.timers);
       board.client.on("disconnect", () => this.drop(connecting));
-      const tell = ({ key }: { readonly key: number }) => {
+      const notifyUsers = ({ key }: { readonly key: number }) => {
         for (const user of this.users) user(board, key);
       };
-      board.client.on("binary_sensor", tell);
-      board.client.on("sensor", tell);
+      board.client.on("binary_sensor", notifyUsers);
+      board.client.on("sensor", notifyUsers);
       return board;
     });
     return connecting;
@@ -87,33 +96,37 @@ class SharedBoard {
   }
 }
 
-function sensorsOf(board: Board, chosen: ChosenChannels = {}) {
-  const all = board.entities.flatMap((entity) => {
+/** Returns the sensor entities to report, and the alternatives that the user can choose from. */
+function pickSensors(board: Board, chosen: ChosenChannels = {}) {
+  const supported = board.entities.flatMap((entity) => {
     const { type: component, name } = entity;
     const deviceClass = "deviceClass" in entity ? entity.deviceClass : undefined;
     const unit = "unitOfMeasurement" in entity ? entity.unitOfMeasurement : undefined;
     const isDiagnostic = hasCategory(entity);
-    const meaning = meaningOf({ component, name, deviceClass, unit, isDiagnostic });
+    const meaning = interpretEntity({ component, name, deviceClass, unit, isDiagnostic });
     const part = roomKey(name);
     return meaning ? { ...meaning, entity, name: part, part: part.slice(-PART_LENGTH_MAX) } : [];
   });
-  // An air conditioner's thermometer may be outdoors, so none counts until a person chooses it.
-  const usual = airConditionersOf(board).length > 0 ? { temperature: "" } : {};
-  const { picked, choices } = pickAmbient(all, { ...usual, ...chosen });
+
+  // An air conditioner's thermometer may be outdoors, so it is only used if someone chooses it.
+  const defaults = airConditionersOf(board).length > 0 ? { temperature: "" } : {};
+  const { picked, choices } = pickAmbient(supported, { ...defaults, ...chosen });
   return { sensors: withNeededParts(picked), choices };
 }
 
-function messageFrom(
+function buildMessage(
   board: Board,
-  { sensors, choices } = sensorsOf(board),
+  { sensors, choices } = pickSensors(board),
   ageOf = (_: Entity): Millis => 0,
 ): DeviceMessage {
-  const all = sensors.flatMap(({ kind, part, entity, convert }) => {
-    // A contact's last state would otherwise hold for as long as its board answers.
+  const measurements = sensors.flatMap(({ kind, part, entity, convert }) => {
+    // Report a binary sensor without a state as failed. Otherwise, its previous state would stay
+    // valid for as long as the board responds.
     const state = board.stateOf(entity) ?? (entity.type === "sensor" ? undefined : Number.NaN);
     if (state === undefined) return [];
+
     const ageMs = ageOf(entity);
-    // The protocol has floats of 32 bits.
+    // Round to 7 digits, which is the precision of the protocol's 32-bit floats.
     return {
       kind,
       part,
@@ -121,10 +134,11 @@ function messageFrom(
       ...(ageMs > 0 && { ageMs }),
     };
   });
+
   return {
-    values: all.flatMap(({ kind, ...rest }) => (isKind(kind) ? { ...rest, kind } : [])),
-    battery: all.find(({ kind }) => kind === "battery")?.value,
-    signal: all.find(({ kind }) => kind === "signal")?.value,
+    values: measurements.flatMap(({ kind, ...rest }) => (isKind(kind) ? { ...rest, kind } : [])),
+    battery: measurements.find(({ kind }) => kind === "battery")?.value,
+    signal: measurements.find(({ kind }) => kind === "signal")?.value,
     choices,
   };
 }
@@ -132,9 +146,10 @@ function messageFrom(
 /** Reports motion, contacts and leaks at once, and the other values at the interval. */
 export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): WirelessDriver {
   let link: ReturnType<typeof SharedBoard.open>;
-  // A board keeps the last state of a sensor that has died, and tells it to each new connection.
+  // Track when each value was measured. A board keeps the last state of a dead sensor, and sends it
+  // on every new connection, so a state isn't necessarily fresh.
   let measured = new Map<number, { readonly state: number | undefined; readonly atMs: Millis }>();
-  const polled = polling(config, deps, async () => {
+  const polled = createPollingDriver(config, deps, async () => {
     const board = await link.reach();
     const nowMs = deps.clock.monotonicMs();
     const sensors = board.entities.filter(({ type }) => type === "sensor");
@@ -145,22 +160,26 @@ export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): Wi
         return [entity.key, known && known.state === state ? known : { state, atMs: nowMs }];
       }),
     );
+
     const ageOf = ({ key }: Entity) => nowMs - (measured.get(key)?.atMs ?? nowMs);
-    return messageFrom(board, sensorsOf(board, config.channels), ageOf);
+    return buildMessage(board, pickSensors(board, config.channels), ageOf);
   });
+
   return {
     ...polled,
     listen(reception) {
       link = SharedBoard.open(config, deps, (board, key) => {
-        const entity = board.entities.find((one) => one.key === key);
+        const entity = board.entities.find((candidate) => candidate.key === key);
         if (entity?.type === "sensor") {
           measured.set(key, { state: board.stateOf(entity), atMs: deps.clock.monotonicMs() });
           return;
         }
-        const { sensors: all, choices } = sensorsOf(board, config.channels);
-        const sensors = all.filter(({ entity }) => entity.key === key);
-        if (sensors.length > 0) reception.hear(messageFrom(board, { sensors, choices }));
+
+        const { sensors: allSensors, choices } = pickSensors(board, config.channels);
+        const sensors = allSensors.filter(({ entity }) => entity.key === key);
+        if (sensors.length > 0) reception.hear(buildMessage(board, { sensors, choices }));
       });
+
       const stop = polled.listen(reception);
       return () => {
         link.close();
@@ -170,6 +189,7 @@ export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): Wi
   };
 }
 
+/** Creates the driver for the `esphome_switch` platform. */
 export function esphomeSwitch(
   config: LanConfig & { readonly entity: string },
   deps: LanDeps,
@@ -183,6 +203,7 @@ export function esphomeSwitch(
     const state = () => (["off", "on"] as const)[board.stateOf(entity) ?? -1];
     return { board, state };
   };
+
   return {
     hasTimer: false,
     async read() {
@@ -198,6 +219,7 @@ export function esphomeSwitch(
   };
 }
 
+/** Creates the driver for the `esphome_climate` platform. */
 export function esphomeClimate(
   config: LanConfig & { readonly entity: string; readonly may_heat?: boolean },
   deps: LanDeps,
@@ -210,8 +232,9 @@ export function esphomeClimate(
 }
 
 /**
- * Lists a device's sensors and actuators, and disconnects. Without its encryption key, only the
- * announcement tells of it. Rejects if no ESPHome answers.
+ * Connects briefly to list a board's sensors and actuators, for discovery. If we lack the board's
+ * encryption key, the result only contains what the board announced. Rejects if no ESPHome board
+ * responds.
  */
 export async function probeEsphome(
   announced: Record<"address" | "host", string> &
@@ -220,6 +243,7 @@ export async function probeEsphome(
 ): Promise<readonly Probed[]> {
   const { address, key: password } = announced;
   const host = announced.host.replace(/\.local$/, "");
+
   let board: Board;
   try {
     board = await Board.connect(address, { password }, timers);
@@ -228,30 +252,32 @@ export async function probeEsphome(
     if (!(error instanceof KeyRefused && mac)) throw error;
     return [{ name: host, settings: { platform: "esphome", mac }, needsPassword: true }];
   }
+
   board.client.disconnect();
   const { friendlyName, hasDeepSleep } = board.client.deviceInfo() ?? {};
   const { mac } = board;
   const name = friendlyName || host;
   const needsPassword = password !== undefined;
-  if (hasDeepSleep) return [sleeping(name)];
+  if (hasDeepSleep) return [describeSleepingDevice(name)];
 
-  // The other entities of an air conditioner are its options, and its own thermometers.
-  const units = airConditionersOf(board).map((one, _, all) => ({
-    name: all.length > 1 ? one.name || name : name,
-    settings: { platform: "esphome_climate", kind: "cooling", mac, entity: one.objectId },
+  // Only offer the air conditioners. Such a board's other entities are options and thermometers.
+  const units = airConditionersOf(board).map((entity, _, entities) => ({
+    name: entities.length > 1 ? entity.name || name : name,
+    settings: { platform: "esphome_climate", kind: "cooling", mac, entity: entity.objectId },
     needsPassword,
   }));
   if (units.length > 0) return units.slice(0, ACTUATORS_MAX);
 
-  const switches = board.switches().map((one) => ({
-    name: one.name,
-    settings: { platform: "esphome_switch", kind: "switch", mac, entity: one.objectId },
-    values: [{ kind: "relay" as const, value: board.stateOf(one) ?? Number.NaN }],
+  const switches = board.switches().map((entity) => ({
+    name: entity.name,
+    settings: { platform: "esphome_switch", kind: "switch", mac, entity: entity.objectId },
+    values: [{ kind: "relay" as const, value: board.stateOf(entity) ?? Number.NaN }],
     needsPassword,
   }));
-  const { values } = messageFrom(board);
+
+  const { values } = buildMessage(board);
   const sensor = { name, settings: { platform: "esphome", mac }, values, needsPassword };
-  const { sensors, choices } = sensorsOf(board);
+  const { sensors, choices } = pickSensors(board);
   const hasSensors = choices.length > 0 || sensors.some(({ kind }) => isKind(kind));
   if (!hasSensors && switches.length === 0) return [{ name: diagnose("found-unusable", { name }) }];
   return [...(hasSensors ? [sensor] : []), ...switches.slice(0, ACTUATORS_MAX)];

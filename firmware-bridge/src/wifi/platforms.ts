@@ -1,4 +1,5 @@
-// The settings of devices in the network, and the platforms of their sensors.
+// The catalogue entries for Wi-Fi sensors, and the address settings that they share with Wi-Fi
+// actuators.
 
 import * as v from "valibot";
 import { parseMac } from "#base/mac";
@@ -28,6 +29,7 @@ export const lanSettings = {
   ),
 };
 
+/** The settings of a discovered Wi-Fi device, whose address must be on a private network. */
 export const discoveredInLan = { mac: discoveredMac, address: lanAddress };
 
 export const WIFI_SENSORS = {

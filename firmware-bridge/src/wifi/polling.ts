@@ -1,4 +1,4 @@
-// The parts that all sensors in the network share.
+// The polling loop that all Wi-Fi sensors share, and the result of probing a device for discovery.
 
 import { diagnose } from "#base/problems/diagnoses";
 import { faultOfError } from "#base/problems/fault-error";
@@ -8,23 +8,24 @@ import type { Measurement } from "../sensors/polled-sensor.ts";
 import type { BaseConfig, SensorDeps } from "../sensors/sensor.ts";
 import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.ts";
 
-/** A sensor or a switch, as its device describes it. Any device can send any text. */
+/** A sensor or actuator that a probe has found. Its texts come from an untrusted device. */
 export interface Probed {
   readonly name: string;
-  /** With `platform` and `mac`. Missing: it can't be used, and the name says why. */
+  /** Includes `platform` and `mac`. If omitted, the device is unsupported, and `name` says why. */
   readonly settings?: Readonly<Record<string, string | number>>;
   readonly values?: readonly Measurement[];
   readonly needsPassword?: boolean;
 }
 
-export const sleeping = (name: string): Probed => ({
+/** Describes a device that can't be polled, because it sleeps between measurements. */
+export const describeSleepingDevice = (name: string): Probed => ({
   name: diagnose("found-sleeping", { name }),
 });
 
 const RETRY_MS = 5 * SECOND_MS;
 
-/** Asks a device at its interval. A value that is missing from a later answer has failed. */
-export function polling(
+/** Creates a driver that calls `ask` at each interval. A value that disappears counts as failed. */
+export function createPollingDriver(
   { updateIntervalMs }: BaseConfig,
   { timers }: Pick<SensorDeps, "timers">,
   ask: () => Promise<DeviceMessage>,
@@ -36,12 +37,16 @@ export function polling(
     listen(reception) {
       let before: readonly Measurement[] = [];
       let isStopped = false;
+
       const poll = async () => {
         let pauseMs = updateIntervalMs;
         try {
           const { values, ...status } = await ask();
           const lost = before
-            .filter((old) => !values.some((one) => one.kind === old.kind && one.part === old.part))
+            .filter(
+              (old) =>
+                !values.some((current) => current.kind === old.kind && current.part === old.part),
+            )
             .map((old) => ({ ...old, value: Number.NaN }));
           before = values;
           choices = status.choices;
@@ -52,6 +57,7 @@ export function polling(
         }
         if (!isStopped) cancel = timers.set(pauseMs, poll);
       };
+
       let cancel = timers.set(0, poll);
       return () => {
         isStopped = true;
@@ -61,10 +67,11 @@ export function polling(
   };
 }
 
-/** Takes the part from each value that is the only one of its kind. */
+/** Clears `part` where it isn't needed, which is on a value that is the only one of its kind. */
 export function withNeededParts<
   T extends { readonly kind: string; readonly part?: string | undefined },
->(all: readonly T[]): readonly T[] {
-  const hasSibling = (one: T) => all.some((other) => other !== one && other.kind === one.kind);
-  return all.map((one) => (hasSibling(one) ? one : { ...one, part: undefined }));
+>(values: readonly T[]): readonly T[] {
+  const hasSibling = (value: T) =>
+    values.some((other) => other !== value && other.kind === value.kind);
+  return values.map((value) => (hasSibling(value) ? value : { ...value, part: undefined }));
 }

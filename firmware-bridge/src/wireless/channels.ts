@@ -1,28 +1,30 @@
-// A device can have several values of one kind, such as a temperature and a dew point. One counts.
+// Chooses which value to use if a device has several "channels" of the same kind, such as a
+// temperature and a dew point. The user's choice wins. Otherwise, we look for the main channel by
+// its name, and ask the user if that is ambiguous.
 
 import { groupBy } from "#base/group-by";
 import { isKind, type Kind } from "#base/readings/kind";
 
-/** The setting `channels`: the name of the value that a person chose, by kind. */
+/** The `channels` setting, which has the name of the chosen channel for each kind. */
 export type ChosenChannels = Readonly<Partial<Record<Kind, string>>>;
 
 /** The values of one kind that a person can choose from. */
 export interface ChannelChoice {
   readonly kind: Kind;
   readonly names: readonly string[];
-  /** Missing: none counts until a person chooses. */
+  /** The channel in use. If this is undefined, the kind isn't reported until someone chooses. */
   readonly used?: string | undefined;
 }
 
 export interface NamedChannel {
   readonly kind: string;
-  /** It passes `isName`. */
+  /** A name that is valid according to `isName`. */
   readonly name: string;
-  /** The device has it, but we can't read it. Another one must not take its place unasked. */
+  /** Set if we can't read this channel. It is listed so that no other one silently replaces it. */
   readonly isUnread?: boolean;
 }
 
-/** The kinds that describe a room's air, light and sound, with the words for their plain value. */
+/** The kinds that describe a room's air, light and sound, with the names of their main channel. */
 const AMBIENT: Readonly<Record<string, RegExp>> = {
   temperature: /temp(?:erature|c)?$/,
   humidity: /hum(?:idity)?$/,
@@ -33,7 +35,7 @@ const AMBIENT: Readonly<Record<string, RegExp>> = {
   sound: /(?:sound|noise)$/,
   light: /(?:illuminance|light|lux)$/,
 };
-/** Computed values, settings and chips have the class and the unit of a measurement too. */
+/** Matches computed values, settings and chip temperatures, which only look like measurements. */
 const NOT_MEASURED = [
   /(?:dew|frost|set).?point|heat.?index|humidex|wind.?chill|wet.?bulb|apparent|feels.?like/,
   /(?:^|[_-])(?:dew|absolute|target|threshold|offset|calibration|cpu|mcu|chip)(?:$|[_-])/,
@@ -41,22 +43,25 @@ const NOT_MEASURED = [
 ];
 
 export const isAmbient = (kind: string) => Object.hasOwn(AMBIENT, kind);
-export const isMeasurement = (name: string) => !NOT_MEASURED.some((one) => one.test(name));
+export const isMeasurement = (name: string) => !NOT_MEASURED.some((pattern) => pattern.test(name));
 
 /**
- * At most one channel of each kind: the chosen one, or else the plain one. If several ambient
- * values compete, none counts. Of other kinds the first does. `choices` has the kinds for which
- * there is something to choose.
+ * Picks at most one channel of each kind, preferring the one in `chosen`. Without a choice, an
+ * ambient kind uses its main channel, or none if that is ambiguous. Other kinds use their first
+ * channel. `choices` lists the kinds for which the user has something to choose.
  */
-export function pickChannels<T extends NamedChannel>(all: readonly T[], chosen: ChosenChannels) {
+export function pickChannels<T extends NamedChannel>(
+  channels: readonly T[],
+  chosen: ChosenChannels,
+) {
   const picked: T[] = [];
   const choices: ChannelChoice[] = [];
-  for (const [kind, siblings] of groupBy(all, (one): string => one.kind)) {
+  for (const [kind, siblings] of groupBy(channels, (channel): string => channel.kind)) {
     const readable = siblings.filter(({ isUnread }) => !isUnread);
     if (!isKind(kind) || readable.length === 0) continue;
 
-    const usual = isAmbient(kind) ? plainOf(kind, siblings) : readable[0];
-    const wanted = chosen[kind] ?? usual?.name;
+    const byDefault = isAmbient(kind) ? findMainChannel(kind, siblings) : readable[0];
+    const wanted = chosen[kind] ?? byDefault?.name;
     const used = readable.find(({ name }) => name === wanted);
     if (used !== undefined) picked.push(used);
     if (used !== undefined && readable.length === 1) continue;
@@ -66,19 +71,33 @@ export function pickChannels<T extends NamedChannel>(all: readonly T[], chosen: 
 }
 
 /** Like `pickChannels`, but it keeps all meters, contacts and motion sensors. */
-export function pickAmbient<T extends NamedChannel>(all: readonly T[], chosen: ChosenChannels) {
-  const ambient = all.filter(({ kind }) => isAmbient(kind));
+export function pickAmbient<T extends NamedChannel>(
+  channels: readonly T[],
+  chosen: ChosenChannels,
+) {
+  const ambient = channels.filter(({ kind }) => isAmbient(kind));
   const { picked, choices } = pickChannels(ambient, chosen);
-  return { picked: all.filter((one) => !isAmbient(one.kind) || picked.includes(one)), choices };
+  return {
+    picked: channels.filter((channel) => !isAmbient(channel.kind) || picked.includes(channel)),
+    choices,
+  };
 }
 
-/** The only measurement, or the one that is named like its kind after a prefix that all share. */
-function plainOf<T extends NamedChannel>(kind: Kind, siblings: readonly T[]): T | undefined {
+/**
+ * Returns the only real measurement, or else the channel whose name is just its kind, after a
+ * prefix that all of them share. For example, `lab_temperature` wins over `lab_probe_temperature`.
+ */
+function findMainChannel<T extends NamedChannel>(
+  kind: Kind,
+  siblings: readonly T[],
+): T | undefined {
   const measured = siblings.filter(({ name }) => isMeasurement(name));
   if (measured.length === 1) return measured[0];
 
   return measured.find(({ name }) => {
-    const at = AMBIENT[kind]?.exec(name)?.index;
-    return at !== undefined && measured.every((other) => other.name.startsWith(name.slice(0, at)));
+    const start = AMBIENT[kind]?.exec(name)?.index;
+    return (
+      start !== undefined && measured.every((other) => other.name.startsWith(name.slice(0, start)))
+    );
   });
 }

@@ -1,21 +1,22 @@
-// Home Assistant's device classes, which ESPHome and MQTT discovery use too, as our kinds.
+// Maps Home Assistant's device classes, such as `carbon_dioxide`, to our kinds of reading. Both
+// ESPHome and MQTT discovery describe their entities with these classes.
 
 import { conversionOf } from "#base/readings/convert-unit";
 import { KIND_NAMES, type Kind } from "#base/readings/kind";
 
 export interface DescribedEntity {
-  /** Only "sensor" and "binary_sensor" have a meaning. */
+  /** The type of entity. Only "sensor" and "binary_sensor" are mapped. */
   readonly component: string;
   readonly name?: string | undefined;
   readonly deviceClass?: string | undefined;
   readonly unit?: string | undefined;
-  /** It describes the device and not the room, like the temperature of a chip. */
+  /** Whether the entity describes the device instead of the room, like a chip's temperature. */
   readonly isDiagnostic: boolean;
 }
 
 export interface EntityMeaning {
   readonly kind: Kind | "battery" | "signal";
-  /** From the entity's unit to ours. A binary sensor gives 1 for on. NaN stays NaN. */
+  /** Converts a value to our unit. For a binary sensor, pass 1 for on. NaN stays NaN. */
   convert(value: number): number;
 }
 
@@ -49,8 +50,8 @@ const OPENINGS = ["door", "garage_door", "opening", "window"];
 /** Rain sensors share the class "moisture" with leak sensors, but are meant to get wet. */
 const RAIN = /(?<![a-z])rain/i;
 
-/** Undefined if we have no such kind, or can't convert the unit. */
-export function meaningOf(entity: DescribedEntity): EntityMeaning | undefined {
+/** Returns an entity's kind and conversion, or undefined if its class or unit is unsupported. */
+export function interpretEntity(entity: DescribedEntity): EntityMeaning | undefined {
   const { component, name = "", deviceClass = "", unit = "" } = entity;
   if (component === "binary_sensor" && !entity.isDiagnostic) {
     if (MOTION.includes(deviceClass)) return { kind: "motion", convert: Number };
@@ -60,17 +61,20 @@ export function meaningOf(entity: DescribedEntity): EntityMeaning | undefined {
   if (component === "binary_sensor" && deviceClass === "battery") {
     return { kind: "battery", convert: (isLow) => 100 * (1 - isLow) };
   }
+
   if (component !== "sensor") return undefined;
   if (deviceClass === "battery" && unit === "%") return { kind: "battery", convert: Number };
   if (deviceClass === "signal_strength" && unit === "dBm") {
     return { kind: "signal", convert: Number };
   }
+
   // The VOC index has no class of its own.
   const isVocIndex = ["", "aqi"].includes(deviceClass) && /voc/i.test(name) && !/raw/i.test(name);
   const kind = isVocIndex
     ? "voc"
-    : KIND_NAMES.find((one) => SENSOR_CLASSES[one].includes(deviceClass));
+    : KIND_NAMES.find((candidate) => SENSOR_CLASSES[candidate].includes(deviceClass));
   if (!kind || entity.isDiagnostic) return undefined;
+
   const convert = conversionOf(kind, unit);
   return convert && { kind, convert };
 }

@@ -1,8 +1,14 @@
+// Smooths the strength of a radio signal. The Pis with the strongest signal listen to a sensor, so
+// every fluctuation could otherwise move the sensor to another Pi.
+
 import { MINUTE_MS, type Millis } from "#base/time/time";
 
-/** With smaller steps, the strongest Pi changed 20 times an hour in a recorded office. */
+/**
+ * The smallest change that counts. With smaller steps, the Pi with the strongest signal changed 20
+ * times an hour in a recording of an office.
+ */
 export const SIGNAL_STEP_DB = 6;
-/** A Pi that seldom listens must not follow two stray packets. */
+/** The fewest samples for a change, so that stray packets don't sway a Pi that rarely listens. */
 const SAMPLES_MIN = 4;
 
 /** A signal in whole dBm that changes only when it has differed by a step for a minute. */
@@ -13,14 +19,17 @@ export class SteadySignal {
 
   add(sample: number | undefined, nowMs: Millis): void {
     if (sample === undefined) return;
+
     this.value ??= Math.round(sample);
     const difference = sample - this.value;
     const isNear = Math.abs(difference) < SIGNAL_STEP_DB;
     if (isNear || difference * (this.drift?.sum ?? 0) < 0) this.drift = undefined;
     if (isNear) return;
+
     this.drift ??= { sinceMs: nowMs, sum: 0, count: 0 };
     this.drift.sum += difference;
     if (++this.drift.count < SAMPLES_MIN || nowMs - this.drift.sinceMs < MINUTE_MS) return;
+
     this.value += Math.round(this.drift.sum / this.drift.count);
     this.drift = undefined;
   }

@@ -1,3 +1,7 @@
+// Runs the drivers of Bluetooth, MQTT and Wi-Fi sensors. A driver only passes on what it receives.
+// `WirelessSensor` turns those messages into readings, limits their rate, and detects when the
+// device has gone silent.
+
 import { type Fault, fault } from "#base/problems/fault";
 import { isSlowKind } from "#base/readings/kind";
 import type { Reading } from "#base/readings/reading";
@@ -13,46 +17,53 @@ import {
 } from "../sensors/sensor.ts";
 
 export interface DeviceMessage extends Omit<SensorStatus, "isAlive"> {
-  /** Without an age, they are measured now. NaN: the device says that this sensor has failed. */
+  /** A value without `ageMs` was measured just now. NaN means that the device reports a failure. */
   readonly values: readonly Measurement[];
 }
 
+/** The callbacks through which a driver reports. */
 export interface Reception {
-  /** A message without values says that the last ones still hold. */
+  /** Reports a message. One without values confirms that the previous values are still valid. */
   hear(message: DeviceMessage): void;
-  /** The fault holds until the next message. */
+  /** Reports a fault, which lasts until the next message. */
   fail(found: Fault): void;
 }
 
 /** The driver of a device that sends by itself. */
 export interface WirelessDriver {
-  /** After this time without a message, the device is silent. It may change. */
+  /** How long the device may go without a message before it counts as silent. This can change. */
   readonly silenceMs: Millis;
   /** True if the device has described its values, and none of them is an event such as motion. */
   readonly hasOnlySlowKinds?: boolean;
-  /** True while the device's last word is that it is gone. A new listener may not be told that. */
+  /** True if the device has declared itself offline, which a new listener may not find out. */
   readonly isSignedOff?: boolean;
   /** The kinds of which the device has several values. Undefined until it has described them. */
   choices?(): SensorStatus["choices"];
   /** Returns the fault to report for a silent device, if the receiver may be the cause. */
   explainSilence?(): Fault | undefined;
-  /** Never throws, and retries by itself. Returns the function that stops it. */
+  /**
+   * Starts listening, and returns a function that stops it. Never throws, and retries by itself.
+   */
   listen(reception: Reception): () => void | Promise<void>;
 }
 
-/** A device may send this many messages in each period. Later ones wait for its end. */
+/** A device may send `MESSAGES_MAX` messages per period. Further values wait until it ends. */
 const PERIOD_MS = 10 * SECOND_MS;
 const MESSAGES_MAX = 100;
-/** A change of motion or of a contact counts as this many, because all Pis get it at once. */
+/**
+ * The extra cost, in messages, of a motion or contact change, which goes to all Pis immediately.
+ */
 const EVENT_COST = 5;
-/** A connection that is lost for a shorter time is no problem. */
+/** A failure, such as a lost connection, is only reported once it has lasted this long. */
 const PATIENCE_MS = 15 * SECOND_MS;
-/** A device is frequent once it has sent values for `forMs` without a longer gap. */
+/**
+ * A device is "frequent" once it has sent its values for `forMs`, with no gap above `gapMs`. Such a
+ * device only needs one listening Pi.
+ */
 const FREQUENT = { gapMs: 30 * SECOND_MS, forMs: MINUTE_MS };
 /** More than a device can have. */
 const VALUES_MAX = 256;
 
-/** Turns the messages of a device into readings, and knows whether the device is alive. */
 export class WirelessSensor implements Sensor {
   readonly name: string;
   private emit: ((reading: Reading) => void) | undefined;
@@ -61,7 +72,7 @@ export class WirelessSensor implements Sensor {
   /** The newest value of each channel, and whether it has yet to be reported. */
   private readonly values = new Map<string, { measurement: Measurement; isWaiting: boolean }>();
   private period = { endsMs: Number.NEGATIVE_INFINITY, cost: 0 };
-  private slowedMs: Millis = Number.NEGATIVE_INFINITY;
+  private lastThrottledMs: Millis = Number.NEGATIVE_INFINITY;
   private heardMs: Millis = 0;
   /** For each value, its first and its last message since the last long gap. */
   private readonly streaks = new Map<string, { firstMs: Millis; lastMs: Millis }>();
@@ -123,22 +134,26 @@ export class WirelessSensor implements Sensor {
     const { failure, driver } = this;
     const nowMs = this.nowMs();
     if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.found;
-    const open = this.choices()?.find(({ used }) => used === undefined);
-    if (open) return fault("sensor-channel-unchosen", { names: open.names.join(", ") });
+
+    const undecided = this.choices()?.find(({ used }) => used === undefined);
+    if (undecided) return fault("sensor-channel-unchosen", { names: undecided.names.join(", ") });
+
     if (this.isSilent()) {
       const silent = fault("sensor-silent", { silent_s: driver.silenceMs / SECOND_MS });
       return driver.explainSilence?.() ?? silent;
     }
-    return nowMs - this.slowedMs < HOUR_MS ? fault("sensor-flooding") : undefined;
+    return nowMs - this.lastThrottledMs < HOUR_MS ? fault("sensor-flooding") : undefined;
   }
 
   private hear({ values, battery, signal }: DeviceMessage): void {
     if (this.emit === undefined) return;
+
     const nowMs = this.nowMs();
     this.heardMs = nowMs;
     this.failure = undefined;
     if (battery !== undefined && battery >= 0 && battery <= 100) this.battery = battery;
     if (Number.isFinite(signal)) this.signal = signal;
+
     if (nowMs >= this.period.endsMs) this.period = { endsMs: nowMs + PERIOD_MS, cost: 0 };
     this.period.cost += 1;
     for (const measurement of values) {
@@ -151,8 +166,9 @@ export class WirelessSensor implements Sensor {
       this.values.set(key, { measurement, isWaiting: true });
       this.extendStreak(key, nowMs);
     }
+
     if (this.period.cost <= MESSAGES_MAX) return this.report();
-    this.slowedMs = nowMs;
+    this.lastThrottledMs = nowMs;
     this.cancelWait ??= this.deps.timers.set(this.period.endsMs - nowMs, () => this.report());
   }
 
@@ -161,6 +177,7 @@ export class WirelessSensor implements Sensor {
     this.cancelWait = undefined;
     for (const channel of this.values.values()) {
       if (!channel.isWaiting) continue;
+
       channel.isWaiting = false;
       const { kind, value, part, isCached, ageMs = 0 } = channel.measurement;
       const sensor = part === undefined ? this.name : `${this.name}.${part}`;
@@ -175,13 +192,14 @@ export class WirelessSensor implements Sensor {
     else this.streaks.set(key, { firstMs: nowMs, lastMs: nowMs });
   }
 
-  /** Each value counts by itself, because a new listener would lack one that comes seldom. */
+  /** Every value must be frequent, because a new listener would wait a long time for a rare one. */
   private isFrequent(): boolean {
     if (this.driver.hasOnlySlowKinds !== true || this.streaks.size === 0) return false;
 
     const streaks = [...this.streaks.values()];
     if (streaks.some(({ firstMs, lastMs }) => lastMs - firstMs < FREQUENT.forMs)) return false;
-    // Other Pis would take it for alive, and repeat its last values.
+    // Stay the only listener. Other Pis would assume that the device is alive, and repeat its
+    // values.
     if (this.driver.isSignedOff === true) return true;
 
     const nowMs = this.nowMs();

@@ -1,7 +1,10 @@
+// The interface through which the API looks up tokens, networks and access settings, without
+// depending on the features that store them.
+
 import type { Result } from "#base/result";
 import type { Caller, RequestSender } from "#feature/caller";
 
-/** A node whose page may read the live socket of this one. */
+/** A node whose dashboard is allowed to use this node's API and live socket. */
 interface PageHost {
   readonly name: string;
   /** The URLs of its API. */
@@ -10,7 +13,7 @@ interface PageHost {
 
 /** The facts about the office that decide who may do what. `node` provides them. */
 export interface AccessFacts {
-  /** The rights of a sender. The error says why its token is not accepted. */
+  /** Returns a sender's identity and rights, or an error that says why its token was rejected. */
   callerOf(sender: RequestSender): Result<Caller>;
   /** Whether an address is on a network of this Pi, and not behind a router. */
   isNear(ip: string): Promise<boolean>;

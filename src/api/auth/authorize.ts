@@ -1,3 +1,7 @@
+// Authenticates and authorises API requests. A caller's rights depend on their credentials, and on
+// where the request comes from, because visitors on the office's network don't have to sign in. See
+// docs/internals/trust.md.
+
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { canonicalAddress } from "#base/ip";
@@ -10,12 +14,13 @@ import type { ApiOptions } from "../options.ts";
 import type { Clients } from "./clients.ts";
 import { isLoopback, mayBePlainProxy } from "./origin-check.ts";
 
-/** Most proxies add one of these. nginx adds none by default. */
+/** The headers that reveal a proxy. Most proxies add one of them, but nginx doesn't by default. */
 const PROXY_HEADERS = /^(?:forwarded|via|x-forwarded-.*|x-real-ip|x-client-ip|cf-connecting-ip)$/;
 
 /** Browsers can't add headers to a WebSocket, so its token is a subprotocol with this prefix. */
 const BEARER_PROTOCOL = "bearer.";
 
+/** The error message for each level of access that a caller can lack. */
 export const REFUSALS: Readonly<Record<Exclude<Need, "nothing">, string>> = {
   view: 'To view this office, sign in or use an API token with the role "view" or "use".',
   use: 'To make this change, sign in or use an API token with the role "use".',
@@ -44,7 +49,7 @@ export function markAsRoot(socket: Socket): void {
   rootSockets.add(socket);
 }
 
-/** Finds out who sends a request, and whether they may. It needs only the request's headers. */
+/** Only uses a request's headers and connection, so it can run before the body is read. */
 export class Authorizer {
   private readonly nearSockets = new WeakSet<Socket>();
 
@@ -53,12 +58,15 @@ export class Authorizer {
     private readonly clients: Clients,
   ) {}
 
-  /** Throws `Refused`: 401 without valid credentials, and 403 if their role is not enough. */
+  /**
+   * Returns the caller if they may use the operation. Otherwise throws `Refused`, with status 401
+   * if they have no valid credentials, or 403 if their role is insufficient.
+   */
   async admit({ needs }: Operation, incoming: IncomingMessage): Promise<Caller> {
-    const found = this.options.facts.callerOf(await this.senderOf(incoming));
-    if (!found.ok) throw new Refused(401, found.error);
+    const identified = this.options.facts.callerOf(await this.senderOf(incoming));
+    if (!identified.ok) throw new Refused(401, identified.error);
 
-    const caller = found.value;
+    const caller = identified.value;
     if (needs === "nothing" || meets(caller, needs)) return caller;
     if (caller.bearer !== undefined) throw new Refused(403, REFUSALS[needs]);
 
@@ -72,13 +80,13 @@ export class Authorizer {
   }
 
   /**
-   * Admits a page of another website by an API token that is not an admin token. The network, the
-   * device and the cookies of its browser give it no rights. Throws `Refused` with 403.
+   * Authorises a request from another website, which needs an API token other than an admin token.
+   * The browser's network, device and cookies grant it no rights. Throws `Refused` with status 403.
    */
   async admitOtherSite({ needs, method }: Operation, incoming: IncomingMessage): Promise<Caller> {
     const { headers, socket } = incoming;
     const client = await this.clients.identify(incoming);
-    const found = this.options.facts.callerOf({
+    const identified = this.options.facts.callerOf({
       from: "elsewhere",
       ip: remoteAddressOf(socket),
       address: client.address,
@@ -86,7 +94,7 @@ export class Authorizer {
       accepts: headers.accept ?? "",
       bearer: bearerOf(headers),
     });
-    if (!found.ok || found.value.kind !== "token" || found.value.role === "admin") {
+    if (!identified.ok || identified.value.kind !== "token" || identified.value.role === "admin") {
       throw new Refused(403, OTHER_SITE);
     }
 
@@ -97,13 +105,14 @@ export class Authorizer {
         "Other websites aren't allowed to make this request. Use the dashboard instead.",
       );
     }
-    if (needs !== "nothing" && !meets(found.value, needs)) throw new Refused(403, REFUSALS[needs]);
-    return found.value;
+    if (needs !== "nothing" && !meets(identified.value, needs))
+      throw new Refused(403, REFUSALS[needs]);
+    return identified.value;
   }
 
-  /** For long connections: whether the caller of a request would still get to read the same. */
+  /** Whether the caller of a long-lived connection is still allowed to see the same data. */
   isUnchanged(caller: Caller, incoming: IncomingMessage): boolean {
-    const now = this.options.facts.callerOf({ ...caller, from: this.placeOf(incoming) });
+    const now = this.options.facts.callerOf({ ...caller, from: this.locateRequest(incoming) });
     return now.ok && meets(now.value, "view") && audienceOf(now.value) === audienceOf(caller);
   }
 
@@ -112,7 +121,7 @@ export class Authorizer {
     const client = await this.clients.identify(incoming);
     await this.noteIfNear(incoming.socket);
 
-    const from = this.placeOf(incoming);
+    const from = this.locateRequest(incoming);
     return {
       from,
       ip: address === "" || isLoopback(address) ? undefined : address,
@@ -124,20 +133,23 @@ export class Authorizer {
     };
   }
 
+  /** Checks once per connection whether it comes from one of this Pi's own networks. */
   private readonly noteIfNear = oncePer(async (socket: Socket): Promise<void> => {
     const address = remoteAddressOf(socket);
     if (address === "" || isLoopback(address)) return;
     if (await this.options.facts.isNear(address)) this.nearSockets.add(socket);
   });
 
-  private placeOf(incoming: IncomingMessage): RequestSender["from"] {
-    const place = this.placeOfSocket(incoming.socket);
-    if (place === "elsewhere" || isPassedOn(incoming)) return "elsewhere";
+  private locateRequest(incoming: IncomingMessage): RequestSender["from"] {
+    const place = this.locateSocket(incoming.socket);
+    if (place === "elsewhere" || hasProxyHeader(incoming)) return "elsewhere";
     return mayBePlainProxy(incoming) ? "maybe-proxy" : place;
   }
 
-  /** A loopback address proves little: a tunnel or a proxy on this Pi has it too. */
-  private placeOfSocket(socket: Socket): RequestSender["from"] {
+  /**
+   * Loopback isn't treated as root, because a tunnel or proxy on this Pi also connects from there.
+   */
+  private locateSocket(socket: Socket): RequestSender["from"] {
     if (rootSockets.has(socket)) return "socket";
 
     const address = remoteAddressOf(socket);
@@ -147,31 +159,37 @@ export class Authorizer {
   }
 }
 
+/** Returns a sentence that explains why the sender doesn't get visitor access. */
 function whyNoVisitor(incoming: IncomingMessage): string {
-  if (isPassedOn(incoming)) return THROUGH_PROXY;
+  if (hasProxyHeader(incoming)) return THROUGH_PROXY;
 
   const address = remoteAddressOf(incoming.socket);
   if (isTailnetHost(address)) return THROUGH_VPN;
 
-  // This is the Pi's router, or a stranger next to a laptop. The setting does not apply to them.
+  // Don't suggest `access.networks` for an address on our own LAN, where it has no effect. Such a
+  // sender is the Pi's router or, if this node is a laptop, a stranger on the same network.
   const outside = ` Your request came from ${address}, which is outside the office's networks.`;
   return isOnOwnLan(address) ? outside : outside + OTHER_NETWORK;
 }
 
-/** The token in `Authorization: Bearer`, or in the subprotocol of a live socket. */
+/** Returns the token from `Authorization: Bearer`, or from the subprotocol of a live socket. */
 function bearerOf(headers: IncomingHttpHeaders): string | undefined {
   const { authorization } = headers;
   if (authorization !== undefined) return /^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? "";
 
-  const offered = (headers["sec-websocket-protocol"] ?? "").split(",").map((one) => one.trim());
-  return offered.find((one) => one.startsWith(BEARER_PROTOCOL))?.slice(BEARER_PROTOCOL.length);
+  const offered = (headers["sec-websocket-protocol"] ?? "")
+    .split(",")
+    .map((protocol) => protocol.trim());
+  return offered
+    .find((protocol) => protocol.startsWith(BEARER_PROTOCOL))
+    ?.slice(BEARER_PROTOCOL.length);
 }
 
-function isPassedOn({ headers }: IncomingMessage): boolean {
+function hasProxyHeader({ headers }: IncomingMessage): boolean {
   return Object.keys(headers).some((header) => PROXY_HEADERS.test(header));
 }
 
-/** An IPv4 caller of a port for both families has its IPv4 address here. "": a socket file. */
+/** Returns the client's address, with IPv4-mapped addresses as IPv4, or "" for the socket file. */
 function remoteAddressOf(socket: Socket): string {
   return canonicalAddress(socket.remoteAddress ?? "");
 }

@@ -1,3 +1,7 @@
+// Checks the Host and Origin headers, so that a malicious website can't use the browser of someone
+// in the office to reach the API. The Host check stops DNS rebinding, and the Origin check stops
+// cross-site requests.
+
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { isIP, isIPv4 } from "node:net";
 import { canonicalAddress } from "#base/ip";
@@ -13,10 +17,11 @@ export interface Host {
   readonly port: string;
 }
 
-/** Parses a Host header. Undefined if it is invalid. */
+/** Parses a Host header. Returns undefined if it is invalid. */
 export function parseHost(header: string): Host | undefined {
   const match = /^(?:\[([0-9a-f:.]+)(?:%[\w.-]+)?\]|([\w.-]+))(?::(\d{1,5}))?$/i.exec(header);
   if (match === null) return undefined;
+
   const [, address, name, port = ""] = match;
   if (address !== undefined) {
     return isIP(address) === 6 ? { name: canonicalAddress(address), port } : undefined;
@@ -25,43 +30,52 @@ export function parseHost(header: string): Host | undefined {
 }
 
 /**
- * Whether a Host header names this machine. `extra` are the office's names and those of the
- * certificate. In them, `*.` stands for one part of a name.
+ * Whether a Host header names this machine. `extra` contains the office's host names and those in
+ * the certificate, in which `*.` matches one label.
  *
- * This stops DNS rebinding: a web site whose name resolves to the Pi's address passes the check of
- * its Origin, but its requests still have the site's name in the Host header.
+ * This stops DNS rebinding. A website whose name resolves to the Pi's address passes the Origin
+ * check, but its requests still have the website's name in the Host header.
  *
- * That attack needs a name, so any host's IP address is accepted. A node in a container or behind a
+ * That attack needs a name, so we accept any host's IP address. A node in a container or behind a
  * forwarded port can't know the address at which people reach it.
  */
-export function isOwnHost(header: string, own: OwnNames, extra: readonly string[]): boolean {
+export function isOwnHost(header: string, ownNames: OwnNames, extra: readonly string[]): boolean {
   const host = parseHost(header);
   if (host === undefined) return false;
+
   const { name } = host;
   if (isIP(name) !== 0) return !UNSPECIFIED_ADDRESSES.includes(name);
   if (name === "localhost") return true;
 
   const wildcard = name.replace(/^[^.]+\./, "*.");
-  if ([name, wildcard].some((one) => isAmong(one, extra, own.domains))) return true;
-  if (name === own.hostName || own.dnsNames.includes(name)) return true;
-  const [first = ""] = own.hostName.split(".");
+  if ([name, wildcard].some((candidate) => matchesHostName(candidate, extra, ownNames.domains)))
+    return true;
+  if (name === ownNames.hostName || ownNames.dnsNames.includes(name)) return true;
+
+  const [shortName = ""] = ownNames.hostName.split(".");
   const [label = "", ...rest] = name.split(".");
   const domain = rest.join(".");
-  return isNumbered(label, first) && (domain === "" || isOfficeDomain(domain, own.domains));
+  return (
+    isVariantOf(label, shortName) && (domain === "" || isOfficeDomain(domain, ownNames.domains))
+  );
 }
 
 /**
- * Whether a request has this machine's MagicDNS name, and came through Tailscale: to its address
- * there, or from `tailscale serve`. The Pi does not need to know the name of its tailnet.
+ * Whether a request uses this machine's MagicDNS name, and arrived through Tailscale, either at its
+ * Tailscale address or from `tailscale serve`. The Pi doesn't need to know its tailnet's name.
  *
- * Anybody can publish a website under such a name with Tailscale Funnel. But only Tailscale decides
- * where the name leads, and the name is still refused at the Pi's address in the office's network.
+ * Anyone can publish a website under such a name with Tailscale Funnel. That is harmless, because
+ * only Tailscale decides where the name points, and we still reject the name at the Pi's address on
+ * the office's network.
  */
-export function isOwnTailnetHost({ headers, socket }: IncomingMessage, own: OwnNames): boolean {
+export function isOwnTailnetHost(
+  { headers, socket }: IncomingMessage,
+  ownNames: OwnNames,
+): boolean {
   const isServed = isLoopback(socket.remoteAddress) && headers["x-forwarded-for"] !== undefined;
-  const [first = ""] = own.hostName.split(".");
+  const [shortName = ""] = ownNames.hostName.split(".");
   const name = parseHost(headers.host ?? "")?.name ?? "";
-  return (isServed || isOverTailnet(socket)) && isTailnetNameOf(name, first);
+  return (isServed || isOverTailnet(socket)) && isTailnetNameOf(name, shortName);
 }
 
 /** Whether a connection came to this machine's address in a tailnet. */
@@ -71,50 +85,60 @@ export function isOverTailnet({ localAddress = "" }: IncomingMessage["socket"]):
 
 /** Whether `name` is the MagicDNS name of a machine with this host name, in any tailnet. */
 export function isTailnetNameOf(name: string, hostName: string): boolean {
-  return isNumbered(tailnetMachine(name) ?? "", hostName);
+  return isVariantOf(tailnetMachine(name) ?? "", hostName);
 }
 
 /**
- * Whether a name in lower case is one of `names`. A name in `.local` also counts without a domain,
- * and under the router's. `fromDhcp` are this machine's search domains.
+ * Whether a lower-case host name is one of `names`. An entry such as `lab.local` also matches
+ * `lab`, and `lab` under the router's domain. `searchDomains` are the domains from DHCP.
  */
-export function isAmong(
+export function matchesHostName(
   name: string,
   names: readonly string[],
-  fromDhcp: readonly string[],
+  searchDomains: readonly string[],
 ): boolean {
   const [label = "", ...rest] = name.split(".");
-  const isLocal = label !== "*" && (rest.length === 0 || isOfficeDomain(rest.join("."), fromDhcp));
+  const isLocal =
+    label !== "*" && (rest.length === 0 || isOfficeDomain(rest.join("."), searchDomains));
   return names
     .map(canonicalName)
-    .some((one) => one === name || (isLocal && one === `${label}.local`));
-}
-
-/** Avahi, routers and Tailscale add a number to a name that is taken, as in `lab-pi-2`. */
-function isNumbered(label: string, own: string): boolean {
-  return own !== "" && label.startsWith(own) && /^(?:-?\d{1,3})?$/.test(label.slice(own.length));
+    .some((allowed) => allowed === name || (isLocal && allowed === `${label}.local`));
 }
 
 /**
- * Whether only the office's own network can have names in this domain. A domain of DHCP with one
- * part does not count: anybody can register `lab-pi.studio`.
+ * Whether `label` is the host name, with or without a number. Avahi, routers and Tailscale add a
+ * number to a name that is already taken, as in `lab-pi-2`.
  */
-function isOfficeDomain(domain: string, fromDhcp: readonly string[]): boolean {
-  return PRIVATE_DOMAIN.test(domain) || (domain.includes(".") && fromDhcp.includes(domain));
+function isVariantOf(label: string, hostName: string): boolean {
+  return (
+    hostName !== "" &&
+    label.startsWith(hostName) &&
+    /^(?:-?\d{1,3})?$/.test(label.slice(hostName.length))
+  );
 }
 
 /**
- * Whether a browser sent the request for a page of another site. Programs send neither of the two
- * headers, and are allowed.
+ * Whether only the office's own network can create names in this domain. A search domain with a
+ * single label doesn't qualify, because anyone could register a name such as `lab-pi.studio`.
+ */
+function isOfficeDomain(domain: string, searchDomains: readonly string[]): boolean {
+  return PRIVATE_DOMAIN.test(domain) || (domain.includes(".") && searchDomains.includes(domain));
+}
+
+/**
+ * Whether a browser sent the request on behalf of another site. Other programs send neither
+ * `Sec-Fetch-Site` nor `Origin`, so they pass.
  *
- * Requests over HTTPS are only allowed from pages loaded over HTTPS, because somebody in the
- * network could have changed a page loaded over HTTP. Requests over HTTP are allowed from both,
- * because a proxy may have ended the TLS connection.
+ * An HTTPS request must come from a page that was loaded over HTTPS, because someone on the network
+ * could have tampered with an HTTP page. An HTTP request may come from either, because a proxy may
+ * have terminated TLS.
  */
 export function isCrossSite(headers: IncomingHttpHeaders, over: Scheme = "http"): boolean {
   if (headers["sec-fetch-site"] === "cross-site") return true;
+
   const { origin, host } = headers;
   if (origin === undefined) return false;
+
   const match = /^(https?):\/\/([^/]+)$/i.exec(origin);
   if (over === "https" && match?.[1]?.toLowerCase() !== "https") return true;
   return match?.[2]?.toLowerCase() !== host?.toLowerCase();
@@ -135,7 +159,7 @@ export function mayBePlainProxy({ httpVersion }: IncomingMessage): boolean {
   return httpVersion === "1.0";
 }
 
-/** Whether an address is of this machine. That says nothing about who sent the request. */
+/** Whether an address is a loopback address. The real sender may still be behind a local proxy. */
 export function isLoopback(address: string | undefined): boolean {
   if (address === undefined) return false;
   const plain = canonicalAddress(address);

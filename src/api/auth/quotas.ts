@@ -3,7 +3,7 @@
 import { groupBy } from "#base/group-by";
 import type { Client } from "./clients.ts";
 
-/** A browser opens this many connections. A client with more takes none from smaller clients. */
+/** A browser opens this many connections. A client with more can't evict a smaller client. */
 const FEW_PLACES = 6;
 
 /** A connection that takes one of a limited number of places. */
@@ -14,8 +14,8 @@ export interface Place {
 }
 
 /**
- * A client can take any place that is free. If all places are taken, the client with the most loses
- * its oldest one to a client with fewer, so nobody can lock others out.
+ * Any client can take a free place. If all places are taken, the client that holds the most loses
+ * its oldest place to a client with fewer, so that no one can lock the others out.
  */
 export class Quotas {
   /** The oldest place comes first. */
@@ -41,20 +41,20 @@ export class Quotas {
     return true;
   }
 
-  /** Gives a place back. Does nothing if it was taken away. */
+  /** Releases a place. Does nothing if the place was already evicted. */
   leave(place: Place): void {
     this.places.delete(place);
   }
 
   private chooseEviction(newcomer: Client): Place | undefined {
-    const all = [...this.places];
+    const places = [...this.places];
     // Comparing networks catches a computer that uses another IPv6 address for each connection.
     for (const field of ["key", "network"] as const) {
-      const shares = groupBy(all, ({ client }) => client[field]);
-      const own = shares.get(newcomer[field]) ?? [];
+      const shares = groupBy(places, ({ client }) => client[field]);
+      const newcomerPlaces = shares.get(newcomer[field]) ?? [];
       const largest = [...shares.values()].reduce(longerOf);
-      if (largest.length > own.length + 1) return largest[0];
-      if (own.length > FEW_PLACES) return undefined;
+      if (largest.length > newcomerPlaces.length + 1) return largest[0];
+      if (newcomerPlaces.length > FEW_PLACES) return undefined;
     }
     return undefined;
   }

@@ -1,3 +1,6 @@
+// Assembles the Fastify application that serves the API's operations, the live WebSocket and the
+// dashboard. Read `prepare` to see the steps that every request goes through.
+
 import fastifyCompress from "@fastify/compress";
 import fastifyWebsocket from "@fastify/websocket";
 import Fastify, { type FastifyReply, type FastifyRequest, type RouteOptions } from "fastify";
@@ -20,13 +23,13 @@ import { addCrossOriginRules, type OfficeNames } from "./cross-origin.ts";
 import { callerOf, operationRoute } from "./operation-route.ts";
 import type { OwnNamesReader } from "./own-names.ts";
 import { addSecurityHeaders, asksForManualPage, servePage } from "./page.ts";
-import { refusalOf, sendProblem, UNKNOWN_PATH } from "./problems.ts";
+import { sendProblem, toClientError, UNKNOWN_PATH } from "./problems.ts";
 import { sendRemovalNotice } from "./removal-notice.ts";
 import { findOperation, ROUTER_OPTIONS, type Route, routesOf } from "./router.ts";
 
 const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"];
 
-/** The Fastify application with all operations, the live socket and the page. It opens no port. */
+/** The application only handles requests. It doesn't listen on a port itself. */
 export class ApiApp implements RunningApi {
   readonly fastify = Fastify({
     bodyLimit: BODY_BYTES_MAX,
@@ -35,7 +38,7 @@ export class ApiApp implements RunningApi {
     schemaController: {
       compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler },
     },
-    // A busy Pi may start slowly.
+    // Disable the timeout, because a busy Pi can be slow to start.
     pluginTimeout: 0,
     frameworkErrors: (_error, _request, reply) =>
       sendProblem(reply, new Refused(404, UNKNOWN_PATH)),
@@ -55,8 +58,8 @@ export class ApiApp implements RunningApi {
     this.live = new Live(options.context);
     this.authorizer = new Authorizer(options, limits.clients);
     this.queue = new RequestQueue(options.context.clock, systemTimers);
-    const own = apiOperations.map((operation) => ({ operation, feature: this }));
-    this.routes = [...routesOf(options.context.features), ...own];
+    const builtInRoutes = apiOperations.map((operation) => ({ operation, feature: this }));
+    this.routes = [...routesOf(options.context.features), ...builtInRoutes];
   }
 
   /** Registers plugins, hooks and routes. A request passes them in this order. */
@@ -80,7 +83,8 @@ export class ApiApp implements RunningApi {
       checkTarget(request);
       if (options.isRemoved?.()) return sendRemovalNotice(reply);
 
-      // Fastify would first read the body, and complain about that.
+      // Reject unknown routes now. Fastify would read the body first, and might report that
+      // instead.
       if (request.is404) refuseUnknownRoute(request, reply);
 
       return options.gate?.pass();
@@ -90,9 +94,9 @@ export class ApiApp implements RunningApi {
     });
 
     for (const route of this.routes) {
-      const plain = operationRoute(route, this.authorizer, this.queue, options.context);
-      if (plain.url === LIVE_PATH) this.addLiveRoute(plain);
-      else fastify.route(plain);
+      const httpRoute = operationRoute(route, this.authorizer, this.queue, options.context);
+      if (httpRoute.url === LIVE_PATH) this.addLiveRoute(httpRoute);
+      else fastify.route(httpRoute);
     }
     await servePage(fastify, options);
     await fastify.ready();
@@ -113,15 +117,16 @@ export class ApiApp implements RunningApi {
     }
   }
 
-  private addLiveRoute(plain: RouteOptions): void {
+  private addLiveRoute(httpRoute: RouteOptions): void {
     this.fastify.route({
-      ...plain,
+      ...httpRoute,
       preHandler: async (request) => {
         if (!request.ws) return;
 
         const client = await this.limits.clients.identify(request.raw);
         this.live.reserve(request.socket, client);
-        // `wsHandler` follows immediately, so it computes the snapshot in this turn.
+        // Wait for our turn in the queue. `wsHandler` runs next, and uses it to compute the
+        // snapshot.
         await this.queue.run({ clientKey: client.key, lane: "read" }, async () => {});
       },
       wsHandler: (socket, request) => {
@@ -129,7 +134,7 @@ export class ApiApp implements RunningApi {
         const isStillValid = () => this.authorizer.isUnchanged(caller, request.raw);
         this.count(LIVE_PATH, 101);
         try {
-          this.live.welcome(socket, audienceOf(caller), isStillValid);
+          this.live.addReader(socket, audienceOf(caller), isStillValid);
         } catch (error) {
           throw this.logFailure(`GET ${LIVE_PATH}`, error);
         }
@@ -140,14 +145,14 @@ export class ApiApp implements RunningApi {
   private answerError(error: unknown, reply: FastifyReply): void {
     const { request } = reply;
     const route = `${request.method} ${request.routeOptions.config.operationPath ?? "/"}`;
-    const refused = refusalOf(error, request) ?? this.logFailure(route, error);
-    // A client that is still sending would see a broken connection instead of the error. Node.js
-    // drops the rest of the body, within the time limit for a request.
+    const refused = toClientError(error, request) ?? this.logFailure(route, error);
+    // Keep the connection open, or a client that is still sending would never see the error.
+    // Node.js discards the rest of the body, within the request's timeout.
     if (refused.status === 413) reply.removeHeader("Connection");
     sendProblem(reply, refused);
   }
 
-  /** Returns the error for the client, which gets no details. */
+  /** Logs an unexpected error, and returns a generic one that reveals no details to the client. */
   private logFailure(route: string, error: unknown): Refused {
     this.options.context.counters.warn(`${route} failed`, messageOf(error), "error");
     return new Refused(
@@ -202,7 +207,7 @@ function noCompiler() {
   };
 }
 
-/** Tells a wrong method from a wrong path. Fastify answers 404 to both. */
+/** Throws 405 for a wrong method, and 404 for a wrong path. Fastify would use 404 for both. */
 function refuseUnknownRoute({ server, url, method }: FastifyRequest, reply: FastifyReply): never {
   const allowed = METHODS.filter((other) => {
     const found = server.findRoute({ method: other, url });

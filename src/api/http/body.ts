@@ -1,3 +1,5 @@
+// Parses the bodies of API requests, with error messages that tell the client what to fix.
+
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { fromUtf8 } from "#base/bytes/bytes";
 import { type Operation, Refused } from "#feature/operation";
@@ -7,7 +9,7 @@ export const BODY_BYTES_MAX = 64 * 1024;
 export const SEND_JSON =
   'Send the request body as JSON, with the header "Content-Type: application/json".';
 
-/** Leaves bodies as bytes, so that only operations with a body parse one, in `bodyOf`. */
+/** Makes Fastify keep bodies as bytes, so that only operations that expect a body parse one. */
 export function keepBodiesRaw(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
@@ -17,8 +19,11 @@ function bytesOf({ body }: FastifyRequest): Uint8Array {
   return body instanceof Uint8Array ? body : new Uint8Array();
 }
 
-/** The request's JSON, or what the operation makes of a text. Throws `Refused` with 415 or 400. */
-export function bodyOf(request: FastifyRequest, { bodyOfText }: Operation): unknown {
+/**
+ * Parses a JSON body, or passes another type of body to the operation's `bodyOfText`. Throws
+ * `Refused` with status 415 for an unsupported type, or 400 for invalid content.
+ */
+export function parseBody(request: FastifyRequest, { bodyOfText }: Operation): unknown {
   const isJson = /^application\/(?:[\w.-]+\+)?json$/.test(request.mediaType ?? "");
   if (!isJson && bodyOfText === undefined) throw new Refused(415, SEND_JSON);
   if (request.headers["content-encoding"] !== undefined) {
@@ -28,12 +33,14 @@ export function bodyOf(request: FastifyRequest, { bodyOfText }: Operation): unkn
     );
   }
 
-  // curl and wget call every body a form, and one name in Latin-1 must not spoil the other lines.
+  // Accept any content type as text, because curl and wget label every body as a form. Decode it
+  // leniently, so that one name in Latin-1 doesn't invalidate the other lines.
   if (!isJson) return bodyOfText?.(new TextDecoder().decode(bytesOf(request)));
 
   const text = fromUtf8(bytesOf(request));
   if (text === undefined)
     throw new Refused(400, "The request body isn't valid UTF-8. Check its encoding.");
+
   try {
     return JSON.parse(text);
   } catch (error) {

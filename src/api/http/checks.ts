@@ -1,4 +1,5 @@
-// The checks that every request passes, whatever its path.
+// The checks that every request has to pass, whatever its path. Each throws `Refused` on failure.
+
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { Refused } from "#feature/operation";
 import type { ClientLimits } from "../auth/client-limits.ts";
@@ -19,6 +20,7 @@ const THROUGH_FUNNEL =
   'Funnel. Use "tailscale serve" on the Pi instead, and connect your computer or phone to ' +
   "the tailnet.";
 
+/** Counts the request towards its client's rate limit, and rejects it if that is exceeded. */
 export async function checkRate(reply: FastifyReply, limits: ClientLimits): Promise<void> {
   if (limits.countRequest(await limits.clients.identify(reply.request.raw))) return;
 
@@ -26,11 +28,11 @@ export async function checkRate(reply: FastifyReply, limits: ClientLimits): Prom
   throw new Refused(429, TOO_MANY_REQUESTS);
 }
 
-/** Stops DNS rebinding. `hosts` are the names that all Pis accept. */
-export function checkHost(reply: FastifyReply, own: OwnNames, hosts: readonly string[]): void {
+/** Rejects unknown host names, to stop DNS rebinding. `hosts` are the names that all Pis accept. */
+export function checkHost(reply: FastifyReply, ownNames: OwnNames, hosts: readonly string[]): void {
   const { httpVersion, headersDistinct } = reply.request.raw;
   const [host, ...further] = headersDistinct.host ?? [];
-  // HTTP/1.0 needs no Host, and no browser leaves it out.
+  // HTTP/1.0 doesn't require a Host header. That is safe, because browsers always send one.
   if (host === undefined && httpVersion === "1.0") return;
   if (host === undefined || further.length > 0) {
     reply.header("Connection", "close");
@@ -38,13 +40,13 @@ export function checkHost(reply: FastifyReply, own: OwnNames, hosts: readonly st
   }
 
   if (headersDistinct["tailscale-funnel-request"]) throw new Refused(403, THROUGH_FUNNEL);
-  if (isOwnTailnetHost(reply.request.raw, own)) return;
+  if (isOwnTailnetHost(reply.request.raw, ownNames)) return;
 
-  if (!isOwnHost(host, own, hosts)) throw new Refused(421, UNKNOWN_HOST);
+  if (!isOwnHost(host, ownNames, hosts)) throw new Refused(421, UNKNOWN_HOST);
 }
 
 export function checkTarget(request: FastifyRequest): void {
-  // A whole URL would name a second host, which nothing has checked.
+  // An absolute URL would contain a second host name, which we haven't checked.
   if (!request.url.startsWith("/"))
     throw new Refused(400, "The request target isn't valid. Send a path such as /v1/rooms.");
   if (request.ws && request.routeOptions.url !== LIVE_PATH) {

@@ -1,19 +1,20 @@
-// A page that any Pi of the office has served may use the API of this one. So an open page goes on
-// when its own Pi dies. A page of any other site needs an API token.
+// The API's CORS rules. A dashboard that was loaded from any of the office's Pis may use this Pi's
+// API, so that it keeps working if its own Pi goes offline. Any other website needs an API token.
+
 import type { IncomingMessage } from "node:http";
 import fastifyCors, { type FastifyCorsOptions } from "@fastify/cors";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import {
-  isAmong,
   isCrossSite,
   isOverTailnet,
   isTailnetNameOf,
+  matchesHostName,
   parseHost,
   schemeOf,
 } from "../auth/origin-check.ts";
 import type { ApiOptions } from "../options.ts";
 
-/** The facts that tell the office's pages from others. */
+/** The information that distinguishes the office's dashboards from other websites. */
 export interface OfficeNames {
   /** The host names that all Pis accept. */
   readonly hosts: readonly string[];
@@ -22,17 +23,19 @@ export interface OfficeNames {
   readonly facts: ApiOptions["facts"];
 }
 
-/** It allows no credentials, so a browser sends no cookie with a request that it may read. */
+/**
+ * Credentials aren't allowed, so another origin can't read the response to a request with cookies.
+ */
 const CORS: FastifyCorsOptions = {
   methods: ["GET", "POST", "PUT", "PATCH", "DELETE"],
   exposedHeaders: ["Date", "Retry-After", "ETag", "Location"],
   maxAge: 600,
-  // A preflight passes the checks of rate and Host too, and gets their errors.
+  // Let preflight requests continue, so that the rate and Host checks apply to them too.
   preflightContinue: true,
   strictPreflight: false,
 };
 
-/** Decides which page may read an answer (CORS), and sets `isOtherSite` on each request. */
+/** Adds the CORS headers, and sets `isOtherSite` on requests that need an API token. */
 export async function addCrossOriginRules(
   app: FastifyInstance,
   names: () => OfficeNames,
@@ -62,26 +65,27 @@ function announcesToken({ method, headers }: FastifyRequest): boolean {
   return method === "OPTIONS" && /\bauthorization\b/i.test(announced);
 }
 
-/** Whether the request's origin is a port of a Pi, by its address, its name or the office's. */
+/** Whether the request's origin is one of the Pis, under its address, its name or the office's. */
 function isOfficePage(incoming: IncomingMessage, { facts, hosts, domains }: OfficeNames): boolean {
-  const asking = partsOf(incoming.headers.origin ?? "");
-  if (asking === undefined) return false;
+  const origin = parseOrigin(incoming.headers.origin ?? "");
+  if (origin === undefined) return false;
+
   // Somebody in the network could have changed a page that was loaded over HTTP.
-  if (schemeOf(incoming) === "https" && asking.scheme !== "https") return false;
+  if (schemeOf(incoming) === "https" && origin.scheme !== "https") return false;
 
   // Tailscale Funnel publishes websites under MagicDNS names too, but only over HTTPS.
-  const isInTailnet = asking.scheme === "http" && isOverTailnet(incoming.socket);
+  const isInTailnet = origin.scheme === "http" && isOverTailnet(incoming.socket);
   return facts.pageHosts().some(({ name, api }) =>
-    api.map(partsOf).some((page) => {
-      if (page?.port !== asking.port || page.scheme !== asking.scheme) return false;
-      if (isInTailnet && isTailnetNameOf(asking.host, name)) return true;
-      return isAmong(asking.host, [page.host, `${name}.local`, ...hosts], domains);
+    api.map(parseOrigin).some((page) => {
+      if (page?.port !== origin.port || page.scheme !== origin.scheme) return false;
+      if (isInTailnet && isTailnetNameOf(origin.host, name)) return true;
+      return matchesHostName(origin.host, [page.host, `${name}.local`, ...hosts], domains);
     }),
   );
 }
 
-/** The parts of an origin. Undefined for any other text. */
-function partsOf(origin: string) {
+/** Splits an origin into its scheme, host and port. Returns undefined if it is invalid. */
+function parseOrigin(origin: string) {
   const [, scheme, rest = ""] = /^(https?):\/\/([^/]+)$/.exec(origin) ?? [];
   const host = parseHost(rest);
   const usualPort = scheme === "https" ? "443" : "80";

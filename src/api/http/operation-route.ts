@@ -1,3 +1,6 @@
+// Connects an API operation to Fastify. A request is authorised, waits for its turn in the queue,
+// and is then validated and run by `callOperation`.
+
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
 import type { ServerResponse } from "node:http";
@@ -10,10 +13,10 @@ import { Encoded, encodedJson } from "#feature/operation";
 import type { Authorizer } from "../auth/authorize.ts";
 import { callOperation } from "../call.ts";
 import { chooseLane, type RequestQueue } from "../request-queue.ts";
-import { bodyOf } from "./body.ts";
+import { parseBody } from "./body.ts";
 import { type PathParams, patternOf, queryOf, type Route } from "./router.ts";
 
-/** The fastest level suits a Pi, and gains most on JSON already. The threshold is in bytes. */
+/** The fastest level suits a Pi, and already shrinks JSON well. The threshold is in bytes. */
 const COMPRESSION = { encodings: ["gzip" as const], threshold: 4096, zlibOptions: { level: 1 } };
 
 declare module "fastify" {
@@ -23,7 +26,6 @@ declare module "fastify" {
   }
 }
 
-/** Makes an operation a route of Fastify, with its checks of access and input. */
 export function operationRoute(
   route: Route,
   authorizer: Authorizer,
@@ -37,11 +39,12 @@ export function operationRoute(
     url: patternOf(operation),
     config: { operationPath: path },
     ...(bodyBytesMax !== undefined && { bodyLimit: bodyBytesMax }),
-    // The length of a compressed answer can betray a secret in it, even through HTTPS. The codes
-    // of a reader's own phones stay below the threshold.
+    // Only compress ordinary reads, because the length of a compressed response can reveal a secret
+    // in it, even over HTTPS. The response with the codes of a viewer's own phones is below the
+    // threshold.
     compress: method === "GET" && needs === "view" && COMPRESSION,
 
-    // This runs before the body is read, so that a stranger's takes no memory.
+    // Authorise before the body is read, so that an unauthorised request uses no memory for it.
     onRequest: async (request) => {
       const caller = request.getDecorator<boolean>("isOtherSite")
         ? await authorizer.admitOtherSite(operation, request.raw)
@@ -61,7 +64,7 @@ export function operationRoute(
         const input = {
           params: request.params as PathParams,
           query: queryOf(request.url),
-          body: operation.body && bodyOf(request, operation),
+          body: operation.body && parseBody(request, operation),
           headers: request.headers,
         };
         const result = await callOperation(route, input, caller, context);
@@ -79,6 +82,7 @@ function watchResponse(response: ServerResponse): AbortSignal {
   return ended.signal;
 }
 
+/** Returns the caller that the route's `onRequest` hook has authorised. */
 export function callerOf(request: FastifyRequest): Caller {
   return request.getDecorator<Caller>("caller");
 }

@@ -1,3 +1,6 @@
+// Finds the names under which people can reach this machine. The Host check in
+// `auth/origin-check.ts` accepts them without any configuration.
+
 import { Resolver } from "node:dns/promises";
 import { hostname } from "node:os";
 import { isLinkLocal } from "#base/ip";
@@ -7,9 +10,9 @@ import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** How long to cache the machine's names and addresses, which can change with DHCP. */
 const NAMES_KEPT_MS = 5 * SECOND_MS;
-/** How often to ask the network's DNS server how it calls this machine. */
+/** How often to repeat the reverse DNS lookups of this machine's addresses. */
 const LOOKUP_MS = 5 * MINUTE_MS;
-const ANSWER_MS_MAX = 2 * SECOND_MS;
+const DNS_TIMEOUT_MS = 2 * SECOND_MS;
 /** Enough addresses for a Pi with Ethernet, Wi-Fi and containers. */
 const LOOKUPS_MAX = 8;
 const RESOLVER_SETTINGS = "/etc/resolv.conf";
@@ -18,12 +21,13 @@ const RESOLVER_SETTINGS = "/etc/resolv.conf";
 export interface OwnNames {
   readonly hostName: string;
   readonly addresses: readonly { readonly address: string; readonly internal: boolean }[];
-  /** The domains that DHCP gave, in which other machines look for short names. */
+  /** The search domains from DHCP, which other machines append to short host names. */
   readonly domains: readonly string[];
   /** The names that the network's DNS server has for the addresses. */
   readonly dnsNames: readonly string[];
 }
 
+/** The system calls that `OwnNamesReader` uses, so that tests can replace them. */
 export interface OwnNamesParts {
   read(): Omit<OwnNames, "dnsNames">;
   /** Looks an address up. Rejects if it has no name. */
@@ -31,7 +35,7 @@ export interface OwnNamesParts {
   cancel(): void;
 }
 
-/** Reads this machine's names when they are needed, and looks them up in the background. */
+/** Caches this machine's names. DNS lookups run in the background, so `current` never waits. */
 export class OwnNamesReader {
   private names: OwnNames | undefined;
   private readMs: Millis = 0;
@@ -59,17 +63,19 @@ export class OwnNamesReader {
     this.parts.cancel();
   }
 
-  private lookUp(all: OwnNames["addresses"], nowMs: Millis): void {
-    const addresses = all
+  private lookUp(candidates: OwnNames["addresses"], nowMs: Millis): void {
+    const addresses = candidates
       .filter(({ address, internal }) => !internal && !isLinkLocal(address))
       .slice(0, LOOKUPS_MAX)
       .map(({ address }) => address);
     if (addresses.join() === this.lookedUp && nowMs - this.lookedUpMs < LOOKUP_MS) return;
+
     this.lookedUp = addresses.join();
     this.lookedUpMs = nowMs;
     for (const known of this.dnsNames.keys()) {
       if (!addresses.includes(known)) this.dnsNames.delete(known);
     }
+
     for (const address of addresses) {
       this.parts.reverse(address).then(
         (names) => {
@@ -77,7 +83,7 @@ export class OwnNamesReader {
           this.names = undefined;
         },
         () => {
-          // Many networks have no names for addresses. The names known before stay.
+          // Many networks have no reverse DNS. Keep any names that we found earlier.
         },
       );
     }
@@ -85,7 +91,7 @@ export class OwnNamesReader {
 }
 
 function systemNames(): OwnNamesParts {
-  const resolver = new Resolver({ timeout: ANSWER_MS_MAX, tries: 1 });
+  const resolver = new Resolver({ timeout: DNS_TIMEOUT_MS, tries: 1 });
   return {
     read: () => ({
       hostName: hostname().toLowerCase(),
@@ -97,7 +103,7 @@ function systemNames(): OwnNamesParts {
   };
 }
 
-/** The domains in resolv.conf(5), where the last line of `search` and `domain` counts. */
+/** Returns the domains from the last `search` or `domain` line, as resolv.conf(5) specifies. */
 export function searchDomains(settings: string): readonly string[] {
   const lines = [...settings.matchAll(/^[ \t]*(?:search|domain)[ \t]+(.*)$/gm)];
   const [, domains = ""] = lines.at(-1) ?? [];

@@ -1,3 +1,5 @@
+// Serves the static files of the dashboard and the manual, and sets the browser security headers.
+
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import fastifyHelmet from "@fastify/helmet";
@@ -6,12 +8,13 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { Refused } from "#feature/operation";
 import type { ApiOptions } from "../options.ts";
 
-/** Only these views may be shown in a frame. The page ignores all input there. */
+/** Only these views may be embedded in a frame, which is safe because they ignore all input. */
 const SCREEN_PATHS = ["/wall", "/sign"];
 
 /**
- * The page needs no inline scripts, other sites or frames, so text from elsewhere that gets into it
- * can't run. It may connect to any address, because Pis get new addresses while it is open.
+ * The Content Security Policy. It forbids inline scripts, scripts from other sites and framing, so
+ * injected text can't run. Connections may go to any address, because Pis can get new addresses
+ * while the dashboard is open.
  */
 const CONTENT_POLICY = {
   defaultSrc: ["'self'"],
@@ -27,7 +30,7 @@ export async function addSecurityHeaders(app: FastifyInstance): Promise<void> {
   await app.register(fastifyHelmet, {
     contentSecurityPolicy: { useDefaults: false, directives: CONTENT_POLICY },
     xFrameOptions: { action: "deny" },
-    // A Pi answers over HTTP too, under the same name.
+    // HSTS would block plain HTTP, which a Pi serves under the same name.
     strictTransportSecurity: false,
     // Browsers complain about these two over HTTP.
     crossOriginOpenerPolicy: false,
@@ -35,7 +38,7 @@ export async function addSecurityHeaders(app: FastifyInstance): Promise<void> {
   });
 }
 
-/** Serves the built dashboard and manual. Without its folder, `/` says how to build it. */
+/** Serves the dashboard and the manual. If they haven't been built, `/` explains how to do that. */
 export async function servePage(app: FastifyInstance, options: ApiOptions): Promise<void> {
   // This is HAProxy's default health check.
   app.options("/", (_request, reply) => reply.header("Allow", "GET, HEAD, OPTIONS").send());
@@ -53,8 +56,8 @@ export async function servePage(app: FastifyInstance, options: ApiOptions): Prom
     root,
     index: false,
     preCompressed: true,
-    // Both come from a file's time, which two builds of the package can share. A browser would keep
-    // the old page after an update.
+    // These headers are derived from a file's modification time, which two builds of the package
+    // can share. A browser would then keep the old dashboard after an update.
     etag: false,
     lastModified: false,
     setHeaders: (reply, path) => {
@@ -62,8 +65,9 @@ export async function servePage(app: FastifyInstance, options: ApiOptions): Prom
       const cache = hasHashInName ? "public, max-age=31536000, immutable" : "no-cache";
       reply.header("Cache-Control", cache);
 
-      // The page fetches its scripts in advance without an Origin, and imports them with one. With
-      // "Vary: Origin" the import would miss the cache, and ask a Pi that may be dead by then.
+      // The dashboard prefetches its scripts without an Origin header, but imports them with one.
+      // With "Vary: Origin", the import would miss the cache and go to a Pi that may be offline by
+      // then.
       reply.removeHeader("Vary");
     },
   });

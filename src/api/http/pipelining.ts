@@ -1,8 +1,11 @@
+// Limits HTTP pipelining, in which a client sends many requests on one connection without waiting
+// for the responses.
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { oncePer } from "#base/once-per";
 
-/** Requests that may wait behind the current one on a connection. Browsers send none ahead. */
+/** How many requests may wait behind the current one on a connection. Browsers don't pipeline. */
 const PIPELINED_MAX = 32;
 
 const queueOf = oncePer((_socket: Socket) => ({ length: 0 }));

@@ -1,10 +1,12 @@
-// Every error is a document of RFC 9457, whose `detail` tells a person what to do next.
+// Sends the API's error responses. Each is a "problem details" document (RFC 9457), whose `detail`
+// tells the user what to do next. They are unrelated to the office's problems and alerts.
+
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
 import { visibleJson } from "#base/text/visible-text";
 import { Refused } from "#feature/operation";
-import type { ProblemDocument } from "../schemas.ts";
+import type { ErrorResponse } from "../schemas.ts";
 import { SEND_JSON } from "./body.ts";
 
 const PROBLEM_HEADERS = {
@@ -23,31 +25,33 @@ const HEADERS_BY_STATUS: Readonly<Record<number, Record<string, string>>> = {
 export const UNKNOWN_PATH =
   "This path doesn't exist. See GET /openapi.json for a list of all paths.";
 
-/** Answers with an error. Headers that the reply already has win over those of the status. */
+/** Sends an error. Headers that are already set take priority over the defaults for its status. */
 export function sendProblem(reply: FastifyReply, refused: Refused): void {
   for (const [name, value] of Object.entries(HEADERS_BY_STATUS[refused.status] ?? {})) {
     if (!reply.hasHeader(name)) reply.header(name, value);
   }
   reply.headers({ ...PROBLEM_HEADERS, ...refused.headers });
-  reply.code(refused.status).send(bodyOf(refused));
+  reply.code(refused.status).send(encodeError(refused));
 }
 
-/** Answers on a connection that has no valid request, and closes it. */
+/** Writes an error directly to a connection that has no valid request, and closes it. */
 export function closeWithProblem(socket: Duplex, status: number, detail: string): void {
   if (!socket.writable) {
     socket.destroy();
     return;
   }
 
-  const body = bodyOf(new Refused(status, detail));
+  const body = encodeError(new Refused(status, detail));
   const headers = { ...PROBLEM_HEADERS, "Content-Length": body.length, Connection: "close" };
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
   socket.write([`HTTP/1.1 ${status} ${STATUS_CODES[status]}`, ...lines, "", ""].join("\r\n"));
   socket.end(body, () => socket.destroy());
 }
 
-/** Explains an error that the client caused. Undefined for a fault of the Pi. */
-export function refusalOf(error: unknown, request: FastifyRequest): Refused | undefined {
+/**
+ * Converts an error that the client caused to a `Refused`. Returns undefined for an internal one.
+ */
+export function toClientError(error: unknown, request: FastifyRequest): Refused | undefined {
   if (error instanceof Refused) return error;
 
   const { statusCode = 500, code, message }: FastifyError = Object(error);
@@ -62,13 +66,13 @@ export function refusalOf(error: unknown, request: FastifyRequest): Refused | un
     );
   }
   if (statusCode === 415) return new Refused(415, SEND_JSON);
-  // The plugin for files answers so to a path that leaves its folder.
+  // The static file plugin uses 403 for a path that points outside its folder.
   if (statusCode === 403) return new Refused(404, UNKNOWN_PATH);
   return statusCode < 500 ? new Refused(statusCode, message) : undefined;
 }
 
-function bodyOf({ status, message, errors }: Refused): Buffer {
-  const document: ProblemDocument = {
+function encodeError({ status, message, errors }: Refused): Buffer {
+  const document: ErrorResponse = {
     type: "about:blank",
     status,
     title: STATUS_CODES[status] ?? "Error",

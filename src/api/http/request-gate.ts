@@ -1,3 +1,5 @@
+// Delays API requests while the node is starting, and rejects them while it is stopping.
+
 import type { Service } from "#base/service";
 import { Refused } from "#feature/operation";
 

@@ -1,9 +1,12 @@
+// Collects the operations of all features as API routes. Fastify routes the requests that arrive
+// over HTTP, and `findOperation` does the same for calls from within this process.
+
 import FindMyWay, { type HTTPMethod } from "find-my-way";
 import { oncePer } from "#base/once-per";
 import type { FeatureContext } from "#feature/feature";
 import { type Operation, Refused } from "#feature/operation";
 
-/** An operation with its running feature. */
+/** An operation, together with the running feature that it belongs to. */
 export interface Route {
   readonly operation: Operation;
   readonly feature: unknown;
@@ -11,20 +14,23 @@ export interface Route {
 
 export type PathParams = Readonly<Record<string, string>>;
 
-/** The operation's schema judges a parameter's length, and says what is wrong. */
+/**
+ * Turns off the router's length limit for path parameters. The operation's schema checks the length
+ * instead, because it can explain what is wrong.
+ */
 export const ROUTER_OPTIONS = { maxParamLength: Number.MAX_SAFE_INTEGER };
 
-/** The routes of all features. A later feature can replace an operation of an earlier one. */
+/** Returns the routes of all features. If two features define the same route, the later wins. */
 export function routesOf(features: FeatureContext["features"]): readonly Route[] {
   const routes = new Map<string, Route>();
   for (const [{ operations = [] }, feature] of features) {
-    for (const one of operations)
-      routes.set(`${one.method} ${one.path}`, { operation: one, feature });
+    for (const operation of operations)
+      routes.set(`${operation.method} ${operation.path}`, { operation, feature });
   }
   return [...routes.values()];
 }
 
-/** The path as Fastify writes it: `/v1/rooms/:room`. */
+/** Returns the path in Fastify's syntax: `/v1/rooms/{room}` becomes `/v1/rooms/:room`. */
 export function patternOf({ path }: Operation): string {
   return path.replaceAll(/\{(\w+)\}/g, ":$1");
 }

@@ -1,3 +1,11 @@
+// Tracks changes to the features' live lists, and builds the messages for the live socket (see
+// `live.ts`). A "reader" is a client of that socket, usually a dashboard.
+//
+// The board has a version number, which increases whenever a list is read again and has changed.
+// Each item records the version at which it last changed. For each reader, it is therefore enough
+// to store the last version that it was sent. When the reader is ready again, it gets everything
+// newer, so a slow reader never builds up a queue.
+
 import type { Audience } from "#base/problems/audience";
 import type { Millis } from "#base/time/time";
 import { SECOND_MS } from "#base/time/time";
@@ -5,13 +13,18 @@ import { type FeatureContext, redactFor } from "#feature/feature";
 import type { LiveList } from "#feature/live-list";
 import type { ItemChange, LiveInterest } from "./live-interest.ts";
 
-/** A smaller drop of an age comes from rounding. */
-const AGE_NEWS_MS = 1_000;
+/** If an item's age drops by no more than this, the cause is rounding, not a new confirmation. */
+const AGE_TOLERANCE_MS = 1_000;
 
-/** How to compare lists. `"ages"` also sends items whose value was only confirmed. */
+/** The parameters for comparing a list with its previous contents. */
 export interface Comparison {
+  /** The version that changed items are given. */
   readonly version: number;
   readonly nowMs: Millis;
+  /**
+   * With "essence", an item only counts as changed if its content differs. With "ages", it also
+   * counts as changed if the same value has been confirmed again.
+   */
   readonly also: "essence" | "ages";
 }
 
@@ -19,11 +32,12 @@ export interface Comparison {
 type Message = Record<string, unknown>;
 
 interface Item {
+  /** The item as its feature returned it, before it is converted into a document. */
   source: object;
   readonly version: number;
-  /** The last version with a change that could not wait. */
+  /** The version of the last change that must also be sent to readers that don't show the item. */
   readonly urgentVersion: number;
-  /** When it was last confirmed, as sent to readers. NaN if it has no age. */
+  /** When the item was last confirmed, as far as readers have been told. NaN if it has no age. */
   readonly heardMs: Millis;
 }
 
@@ -54,24 +68,31 @@ class DocumentList {
   update({ version, nowMs, also }: Comparison): boolean {
     const { keyOf = () => "", ageS, canWait } = this.list;
     const sources = this.read();
+
     let changed = false;
     for (const source of sources) {
       const key = keyOf(source);
       const known = this.items.get(key);
       if (known?.source === source) continue;
+
       const heardMs = nowMs - (ageS?.(source) ?? Number.NaN) * SECOND_MS;
-      const isConfirmed = also === "ages" && heardMs - (known?.heardMs ?? 0) > AGE_NEWS_MS;
-      if (known !== undefined && !isConfirmed && this.isSame(known.source, source)) {
+      const isNewlyConfirmed =
+        also === "ages" && heardMs - (known?.heardMs ?? 0) > AGE_TOLERANCE_MS;
+      if (known !== undefined && !isNewlyConfirmed && this.isSame(known.source, source)) {
         known.source = source;
         continue;
       }
+
       const isSlow = known !== undefined && canWait?.(known.source, source, this.isSame) === true;
       const urgentVersion = isSlow ? known.urgentVersion : version;
       this.items.set(key, { source, heardMs, version, urgentVersion });
       this.gone.delete(key);
       changed = true;
     }
+
+    // Every current item is now stored, so equal sizes mean that nothing was removed.
     if (this.items.size === sources.length) return changed;
+
     const present = new Set(sources.map(keyOf));
     for (const [key, { source }] of this.items) {
       if (present.has(key)) continue;
@@ -86,40 +107,41 @@ class DocumentList {
     return this.read().filter((source) => this.isFor(audience, source));
   }
 
-  /** The items as the field of a message. */
-  field(sources: readonly object[], audience: Audience): unknown {
+  /** Converts items into the value of this list's field in a message, redacted for the audience. */
+  toMessageField(sources: readonly object[], audience: Audience): unknown {
     const { keyOf, documentOf } = this.list;
     const documents =
-      documentOf === undefined ? sources : sources.map((one) => documentOf(one, audience));
+      documentOf === undefined ? sources : sources.map((source) => documentOf(source, audience));
     return redactFor(audience, keyOf === undefined ? documents[0] : documents, this.context);
   }
 
-  since(version: number, isSent: Filter, audience: Audience): readonly object[] {
+  /** Returns the items that `shouldSend` selects, given how each has changed after `version`. */
+  since(version: number, shouldSend: Filter, audience: Audience): readonly object[] {
     const sources: object[] = [];
     for (const [key, item] of this.items) {
       if (!this.isFor(audience, item.source)) continue;
       const change = item.urgentVersion > version ? "other" : "slow";
-      if (isSent(key, item.version > version ? change : "none")) sources.push(item.source);
+      if (shouldSend(key, item.version > version ? change : "none")) sources.push(item.source);
     }
     return sources;
   }
 
   goneSince(version: number, audience: Audience): readonly string[] {
     return [...this.gone]
-      .filter(([, went]) => went.version > version && this.isFor(audience, went.source))
+      .filter(([, removal]) => removal.version > version && this.isFor(audience, removal.source))
       .map(([key]) => key);
   }
 
   /** Deletes removed keys that all readers know about. */
   prune(oldest: number): void {
-    for (const [key, went] of this.gone) if (went.version <= oldest) this.gone.delete(key);
+    for (const [key, removal] of this.gone) if (removal.version <= oldest) this.gone.delete(key);
   }
 
   private isFor(audience: Audience, source: object): boolean {
     return this.list.isFor?.(audience, source) ?? true;
   }
 
-  /** Compares plain objects and arrays deeply, without fields that change all the time. */
+  /** Compares plain objects and arrays deeply, ignoring the fields that change constantly. */
   private readonly isSame = (left: unknown, right: unknown): boolean => {
     if (Object.is(left, right)) return true;
     if (!isObject(left) || !isObject(right)) return false;
@@ -135,17 +157,14 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 
-/**
- * Holds the newest documents of all live lists, each with the version at which it last changed.
- *
- * For a reader it is enough to store the last version it was sent. When it is ready again, it gets
- * everything newer, so a slow reader never builds up a queue.
- */
+/** Holds the newest items of all live lists, each with the version at which it last changed. */
 export class LiveBoard {
   version = 0;
+  /** All the names under which features announce changes that affect a live list. */
   readonly names: ReadonlySet<string>;
+  /** The names of the lists that are expensive to read. */
   readonly costly: readonly string[];
-  /** The list of which a reader can show only some items. */
+  /** The list whose items a reader can choose to show or not. In practice, these are the rooms. */
   readonly shown: DocumentList | undefined;
   private readonly lists: readonly DocumentList[];
 
@@ -153,7 +172,7 @@ export class LiveBoard {
     this.lists = [...context.features].flatMap(([{ live = [] }, feature]) =>
       live.map((list) => new DocumentList(list, () => list.read(feature, context), context)),
     );
-    this.names = new Set(this.lists.flatMap(({ list }) => sourcesOf(list)));
+    this.names = new Set(this.lists.flatMap(({ list }) => triggersOf(list)));
     this.costly = this.lists.flatMap(({ list }) => (list.isCostly ? [list.name] : []));
     this.shown = this.lists.find(({ list }) => list.canWait !== undefined);
   }
@@ -165,16 +184,16 @@ export class LiveBoard {
     also: Comparison["also"] = "essence",
   ): boolean {
     const comparison: Comparison = { version: this.version + 1, nowMs, also };
-    const due = this.lists.filter(({ list }) => sourcesOf(list).some((name) => names.has(name)));
-    const changed = due.map((one) => one.update(comparison)).some(Boolean);
+    const due = this.lists.filter(({ list }) => triggersOf(list).some((name) => names.has(name)));
+    const changed = due.map((documents) => documents.update(comparison)).some(Boolean);
     if (changed) this.version = comparison.version;
     return changed;
   }
 
   snapshot(audience: Audience): Message {
     const message: Message = { type: "snapshot" };
-    for (const one of this.lists) {
-      message[one.list.name] = one.field(one.allFor(audience), audience);
+    for (const documents of this.lists) {
+      message[documents.list.name] = documents.toMessageField(documents.allFor(audience), audience);
     }
     return message;
   }
@@ -199,29 +218,33 @@ export class LiveBoard {
   }
 
   /**
-   * The changes after `version`, with only the affected lists. `shownItems` is the result of
-   * `takeShownItems`. Without it, every changed item is included.
+   * Returns a message with the changes after `version`, leaving out unchanged lists. `shownItems`
+   * is the result of `takeShownItems`. Without it, every changed item is included.
    */
   changesSince(version: number, audience: Audience, shownItems?: ReadonlySet<string>): Message {
     const message: Message = { type: "change" };
     const gone: Record<string, readonly string[]> = {};
-    for (const one of this.lists) {
-      const isSent: Filter =
-        one === this.shown && shownItems ? (key) => shownItems.has(key) : isChanged;
-      const sources = one.since(version, isSent, audience);
-      if (sources.length > 0) message[one.list.name] = one.field(sources, audience);
-      const keys = one.goneSince(version, audience);
-      if (keys.length > 0) gone[one.list.name] = keys;
+    for (const documents of this.lists) {
+      const shouldSend: Filter =
+        documents === this.shown && shownItems ? (key) => shownItems.has(key) : isChanged;
+      const sources = documents.since(version, shouldSend, audience);
+      if (sources.length > 0)
+        message[documents.list.name] = documents.toMessageField(sources, audience);
+
+      const keys = documents.goneSince(version, audience);
+      if (keys.length > 0) gone[documents.list.name] = keys;
     }
+
     return Object.keys(gone).length > 0 ? { ...message, gone } : message;
   }
 
   /** Deletes data that no reader needs, because all have at least this version. */
   prune(oldest: number): void {
-    for (const one of this.lists) one.prune(oldest);
+    for (const documents of this.lists) documents.prune(oldest);
   }
 }
 
-function sourcesOf({ name, changesWith }: LiveList): readonly string[] {
+/** Returns the names of the changes after which a list must be read again. */
+function triggersOf({ name, changesWith }: LiveList): readonly string[] {
   return changesWith ?? [name];
 }

@@ -1,43 +1,49 @@
+// Reduces the traffic on the live socket. A client ("reader") can send a message that lists the
+// rooms it is showing. Slowly changing values of all other rooms are then sent only once a minute.
+
 import * as v from "valibot";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 
-/** Slow values of items that a reader does not show wait this long. */
+/** How long slow changes are held back for an item that the reader isn't showing. */
 export const UNSHOWN_MS = MINUTE_MS;
 
 const showMessage = v.pipe(v.string(), v.parseJson(), v.looseObject({ type: v.literal("show") }));
 const shownKeys = v.optional(v.array(v.string()));
 
-/** How an item has changed since a reader's last message. "slow": only values such as CO2. */
+/**
+ * How an item has changed since the reader was last updated. "slow" means that only slowly changing
+ * values, such as CO₂, are different.
+ */
 export type ItemChange = "none" | "slow" | "other";
 
-/** The items that one reader shows, and the changes of other items that wait for it. */
+/** Tracks which items one reader is showing, and which changes are being held back from it. */
 export class LiveInterest {
-  /** Undefined: everything. */
+  /** The keys of the items that the reader is showing, or undefined if it shows all of them. */
   private shown: ReadonlySet<string> | undefined;
   /** The items with unsent changes, and when to send each. */
   private readonly held = new Map<string, Millis>();
 
-  /** `list`: the name of the list whose items a reader can choose. */
+  /** `list` is the name of the live list whose items the reader can choose from. */
   constructor(private readonly list: string) {}
 
   get showsAll(): boolean {
     return this.shown === undefined;
   }
 
-  /** Reads a message of the reader. Ignores unknown messages, which a newer page may send. */
+  /** Handles a message from the reader. Ignores unknown messages, which a newer page may send. */
   receive(text: string): void {
     const { success, output } = v.safeParse(showMessage, text);
     const keys = success ? output[this.list] : null;
     if (v.is(shownKeys, keys)) this.shown = keys && new Set(keys);
   }
 
-  /** Whether an item has waited long enough, or is shown now. */
+  /** Whether any held change is due, because it has waited long enough or its item is now shown. */
   hasDue(nowMs: Millis): boolean {
     for (const item of this.held.keys()) if (this.isDue(item, nowMs)) return true;
     return false;
   }
 
-  /** Whether to send an item now. Remembers a change that has to wait. */
+  /** Decides whether to send an item now. If the change has to wait, it is remembered for later. */
   take(item: string, change: ItemChange, nowMs: Millis): boolean {
     if (change === "slow" && !this.held.has(item)) this.held.set(item, nowMs + UNSHOWN_MS);
     if (change !== "other" && !this.isDue(item, nowMs)) return false;
@@ -45,7 +51,7 @@ export class LiveInterest {
     return true;
   }
 
-  /** For items that no longer exist. */
+  /** Discards the held changes of items that no longer exist. */
   forget(items: readonly string[]): void {
     for (const item of items) this.held.delete(item);
   }

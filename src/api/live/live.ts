@@ -1,3 +1,10 @@
+// The live WebSocket, which keeps dashboards and other clients ("readers") up to date. A new reader
+// gets a snapshot of all live lists, and after that only the changes.
+//
+// `LiveBoard` works out what has changed, and this file decides when to send it. A feature's change
+// marks a list as dirty. A "flush" then reads the dirty lists again, and sends the changes to every
+// reader that is keeping up. Flushes are spaced out, so that they can't overload a Pi.
+
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
 import type { Audience } from "#base/problems/audience";
@@ -11,15 +18,17 @@ import { Quotas } from "../auth/quotas.ts";
 import { type Comparison, LiveBoard } from "./live-board.ts";
 import { LiveInterest, UNSHOWN_MS } from "./live-interest.ts";
 
-/** The subprotocol of the live socket. A second one can carry a bearer. */
+/** The socket's subprotocol. A client can offer a second subprotocol that carries its token. */
 const LIVE_PROTOCOL = "watercooler.v1";
 /**
- * The number of readers on the network. Programs on this Pi can open as many again. Every browser
- * that opens the office's shared name may reach the same Pi.
+ * The maximum number of readers from the network. Programs on this Pi have a separate quota of the
+ * same size. It is generous, because all browsers that open the office's shared host name may end
+ * up on the same Pi.
  */
 export const LIVE_SOCKETS_MAX = 250;
 /**
- * After a Pi has failed, its dashboards all arrive at once. They share a snapshot for this long.
+ * New readers share a snapshot for this long, because when another Pi fails, all its dashboards
+ * reconnect at the same moment.
  */
 const SNAPSHOT_SHARED_MS = SECOND_MS;
 /**
@@ -28,25 +37,28 @@ const SNAPSHOT_SHARED_MS = SECOND_MS;
  */
 export const COALESCE_MS = 300;
 /**
- * Routine changes wait longer in a large office, where they never stop: this long for each room,
- * but at most `ROUTINE_MS_MAX`. Most sensors measure every ten seconds.
+ * In a large office, routine changes never stop, so they are collected for longer: this long per
+ * room, up to `ROUTINE_MS_MAX`. For comparison, most sensors measure every ten seconds.
  */
 const ROUTINE_MS_PER_ITEM = 10;
 const ROUTINE_MS_MAX = 2_000;
 /**
- * After an update, the next one waits this many times as long as it took. So open pages use at most
- * a tenth of a small Pi's time, however many readings there are.
+ * After a flush, the next one waits this many times as long as the flush took. Open dashboards
+ * therefore use at most a tenth of a small Pi's time, however many readings there are.
  */
 const REST_FACTOR = 9;
 /** A reader with this much unsent data gets nothing more until it has caught up. */
 const UNSENT_BYTES_MAX = 64 * 1024;
-/** How often to check for changes without an event: values become old. */
+/** How often to check for changes that have no event, such as a reading becoming stale. */
 const POLL_MS = 5_000;
-/** A reader that did not answer a ping for this long has gone, or does not read. */
+/** A reader that doesn't answer a ping within this time has disconnected or stopped reading. */
 const SILENT_MS_MAX = 10_000;
-/** The slowest reader, in bytes a second. Its pings wait behind what it has not read. */
+/**
+ * The lowest supported download speed, in bytes per second. A ping is queued behind unsent data, so
+ * the reader gets extra time to receive that data at this speed.
+ */
 const READER_RATE_MIN = 64 * 1024;
-/** Pages can't see pings. After this long without news, they get an empty message. */
+/** Browsers hide pings from a page, so an idle reader gets an empty message after this time. */
 const IDLE_MESSAGE_MS = 3_000;
 /** Readers only send the rooms that they show. */
 const INBOUND_BYTES_MAX = 1_024;
@@ -59,20 +71,22 @@ export const LIVE_SOCKET_OPTIONS = {
   maxPayload: INBOUND_BYTES_MAX,
   autoPong: false,
   clientTracking: false,
-  // Never the bearer, which the client offers as a second subprotocol.
+  // Never echo the token, which the client offers as a second subprotocol.
   handleProtocols: (offered: Set<string>) => offered.has(LIVE_PROTOCOL) && LIVE_PROTOCOL,
 };
 
 interface Reader {
   readonly socket: WebSocket;
   readonly audience: Audience;
+  /** Whether the reader still has the access that it connected with. */
   readonly isStillValid: () => boolean;
   readonly interest: LiveInterest;
-  /** Its newest message. Only that one is parsed, so a flood of messages costs little. */
+  /** The reader's newest message. Earlier ones are never parsed, so a flood costs little. */
   unread: Buffer | undefined;
+  /** The last version of the board that the reader was sent. */
   version: number;
   sentMs: Millis;
-  /** When the ping was sent that was not answered yet. */
+  /** When the unanswered ping was sent, or undefined if every ping has been answered. */
   askedMs: Millis | undefined;
 }
 
@@ -83,29 +97,30 @@ interface Snapshot {
   readonly takenMs: Millis;
 }
 
-/** The live WebSocket. Sends each reader the newest state, as fast as it can receive it. */
+/** Sends each reader the newest state, as fast as that reader can receive it. */
 export class Live {
   private readonly readers = new Set<Reader>();
   private readonly board: LiveBoard;
-  /** The lists that changed, and how to look at them. */
+  /** The lists that may have changed, and how to compare each with its previous contents. */
   private readonly dirty = new Map<string, Comparison["also"]>();
-  /** Those of them to look at before the next message. */
+  /** The lists that the current flush still has to read before it sends the changes. */
   private due: readonly (readonly [string, Comparison["also"]])[] = [];
   private readonly snapshots = new Map<Audience, Snapshot>();
-  private readonly network = new Quotas(LIVE_SOCKETS_MAX);
-  private readonly machine = new Quotas(LIVE_SOCKETS_MAX);
-  /** They run only while there are readers. */
+  private readonly networkQuotas = new Quotas(LIVE_SOCKETS_MAX);
+  private readonly localQuotas = new Quotas(LIVE_SOCKETS_MAX);
+  /** The polling and heartbeat timers, which only run while there are readers. */
   private intervals: readonly NodeJS.Timeout[] = [];
   private readonly unsubscribe: () => void;
   private flushTimer: NodeJS.Timeout | undefined;
   /** The highest urgency of the changes in `dirty`. */
   private urgency: Urgency = "routine";
   private flushedMs: Millis = Number.NEGATIVE_INFINITY;
-  /** Changes of costly lists that wait, and when they were last looked at. */
+  /** The costly lists that are dirty, but whose reading has been postponed. */
   private readonly held = new Map<string, Comparison["also"]>();
-  private costlyMs: Millis = Number.NEGATIVE_INFINITY;
-  /** The next flush begins no earlier. */
-  private restedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** When the postponed lists were last released for reading. */
+  private costlyReleasedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The earliest time at which flushing may continue. */
+  private restUntilMs: Millis = Number.NEGATIVE_INFINITY;
 
   private readonly clock: Clock;
 
@@ -115,6 +130,7 @@ export class Live {
     this.unsubscribe = context.subscribe((lists, urgency) => {
       if (urgency === "urgent") this.snapshots.clear();
       if (lists.size === 0 || this.readers.size === 0) return;
+
       if (lists.has("access")) this.closeInvalid();
       for (const list of lists) this.dirty.set(list, this.dirty.get(list) ?? "essence");
       if (urgency === "urgent") this.hurry();
@@ -126,24 +142,24 @@ export class Live {
     return this.readers.size;
   }
 
-  /** Keeps a place for a connection until it closes. Throws `Refused` if none is left. */
+  /** Reserves a slot for a connection until it closes. Throws `Refused` if none is free. */
   reserve(socket: Socket, client: Client): void {
     if (socket.destroyed) return;
 
-    const quotas = client.isLocal ? this.machine : this.network;
-    const place = { client, end: () => socket.destroy() };
+    const quotas = client.isLocal ? this.localQuotas : this.networkQuotas;
+    const slot = { client, end: () => socket.destroy() };
     if (quotas.isFull)
       this.context.counters.reached(fault("too-many-dashboards", { most: LIVE_SOCKETS_MAX }));
-    if (!quotas.take(place)) {
+    if (!quotas.take(slot)) {
       throw new Refused(
         503,
         "Too many WebSocket connections are open. Close one, or try again later.",
       );
     }
-    socket.once("close", () => quotas.leave(place));
+    socket.once("close", () => quotas.leave(slot));
   }
 
-  /** Closes all sockets. The server's `stop` ends those that do not answer. */
+  /** Closes all sockets. The server's `stop` then destroys those whose clients don't respond. */
   stop(): void {
     this.unsubscribe();
     clearTimeout(this.flushTimer);
@@ -152,7 +168,7 @@ export class Live {
   }
 
   /** Sends a new reader the snapshot, and from then on the changes. */
-  welcome(socket: WebSocket, audience: Audience, isStillValid: () => boolean): void {
+  addReader(socket: WebSocket, audience: Audience, isStillValid: () => boolean): void {
     const nowMs = this.clock.monotonicMs();
     const { bytes, version } = this.takeSnapshot(audience, nowMs);
     const reader: Reader = {
@@ -165,13 +181,15 @@ export class Live {
       interest: new LiveInterest(this.board.shown?.list.name ?? ""),
       unread: undefined,
     };
+
     this.readers.add(reader);
     if (this.readers.size === 1) {
       this.intervals = [
-        setInterval(() => this.checkAgain(), POLL_MS),
-        setInterval(() => this.sendSignsOfLife(), SECOND_MS),
+        setInterval(() => this.poll(), POLL_MS),
+        setInterval(() => this.sendHeartbeats(), SECOND_MS),
       ];
     }
+
     socket.on("close", () => {
       this.readers.delete(reader);
       if (this.readers.size === 0) this.intervals.forEach(clearInterval);
@@ -188,6 +206,7 @@ export class Live {
       // A client that sends pings but reads nothing must not fill the memory with pongs.
       if (socket.bufferedAmount < UNSENT_BYTES_MAX) socket.pong(data);
     });
+
     socket.send(bytes, { binary: false });
   }
 
@@ -214,7 +233,7 @@ export class Live {
     }
   }
 
-  /** Ends the longer wait for routine changes. */
+  /** Cancels the longer wait for routine changes, so that `flushSoon` can flush earlier. */
   private hurry(): void {
     if (this.urgency === "urgent") return;
     this.urgency = "urgent";
@@ -224,15 +243,19 @@ export class Live {
 
   private flushSoon(): void {
     if (this.flushTimer !== undefined || this.readers.size === 0) return;
+
     const isRoutine = this.urgency === "routine" && this.due.length === 0;
     const routineMs = Math.min(ROUTINE_MS_MAX, (this.board.shown?.size ?? 0) * ROUTINE_MS_PER_ITEM);
-    const atMs = Math.max(this.restedMs, this.flushedMs + (isRoutine ? routineMs : 0));
+    const atMs = Math.max(this.restUntilMs, this.flushedMs + (isRoutine ? routineMs : 0));
     const waitMs = atMs - this.clock.monotonicMs();
     const delayMs = Math.min(POLL_MS, Math.max(0, waitMs));
     this.flushTimer = setTimeout(() => this.flush(), delayMs);
   }
 
-  /** Looks at one list at a time, so that other work never waits long. Then sends all changes. */
+  /**
+   * Reads one dirty list per call, so that other work never has to wait long. After the last list,
+   * it sends all the changes.
+   */
   private flush(): void {
     this.flushTimer = undefined;
     if (this.due.length === 0) {
@@ -242,16 +265,20 @@ export class Live {
       this.dirty.clear();
       this.urgency = "routine";
     }
+
     if (this.readers.size === 0) return;
+
     const startedMs = this.clock.monotonicMs();
     const [next, ...later] = this.due;
     if (next !== undefined) this.board.refresh(new Set([next[0]]), startedMs, next[1]);
     this.due = later;
     this.flushedMs = startedMs;
+
     const tookMs = this.clock.monotonicMs() - startedMs;
     const isLast = later.length === 0;
     const pauseMs = isLast ? COALESCE_MS : 0;
-    this.restedMs = startedMs + Math.max(pauseMs, (1 + REST_FACTOR) * tookMs);
+    this.restUntilMs = startedMs + Math.max(pauseMs, (1 + REST_FACTOR) * tookMs);
+
     if (isLast) this.sendChanges();
     if (!isLast || this.dirty.size > 0) this.flushSoon();
   }
@@ -263,7 +290,7 @@ export class Live {
     }
   }
 
-  /** Costly lists wait while all readers show only some items. */
+  /** Postpones costly lists for up to `UNSHOWN_MS`, unless some reader is showing everything. */
   private holdCostly(): void {
     const nowMs = this.clock.monotonicMs();
     for (const list of this.board.costly) {
@@ -271,14 +298,16 @@ export class Live {
       if (also !== undefined) this.held.set(list, also);
       this.dirty.delete(list);
     }
+
     const isShown = [...this.readers].some(({ interest }) => interest.showsAll);
-    if (this.held.size === 0 || (!isShown && nowMs - this.costlyMs < UNSHOWN_MS)) return;
+    if (this.held.size === 0 || (!isShown && nowMs - this.costlyReleasedMs < UNSHOWN_MS)) return;
+
     for (const [list, also] of this.held) this.dirty.set(list, also);
     this.held.clear();
-    this.costlyMs = nowMs;
+    this.costlyReleasedMs = nowMs;
   }
 
-  private checkAgain(): void {
+  private poll(): void {
     const nowMs = this.clock.monotonicMs();
     for (const reader of this.readers) ping(reader, nowMs);
     this.closeInvalid();
@@ -286,7 +315,7 @@ export class Live {
     this.flushSoon();
   }
 
-  private sendSignsOfLife(): void {
+  private sendHeartbeats(): void {
     const nowMs = this.clock.monotonicMs();
     for (const reader of this.readers) {
       if (nowMs - reader.sentMs >= IDLE_MESSAGE_MS) this.send(reader, NO_CHANGE);
@@ -294,9 +323,10 @@ export class Live {
   }
 
   private sendChanges(): void {
-    // A setting can close the office, or take a network away.
+    // A changed setting may have ended the access of all visitors, or of those on one network.
     this.closeInvalid();
     this.readMessages();
+
     const messages = new Map<string, Buffer>();
     const nowMs = this.clock.monotonicMs();
     let oldest = this.board.version;
@@ -314,6 +344,7 @@ export class Live {
       }
       oldest = Math.min(oldest, reader.version);
     }
+
     this.board.prune(oldest);
     if (oldest < this.board.version) this.flushSoon();
   }
@@ -337,6 +368,7 @@ function ping(reader: Reader, nowMs: Millis): void {
     socket.ping();
     return;
   }
+
   const readingMs = (socket.bufferedAmount / READER_RATE_MIN) * SECOND_MS;
   if (nowMs - askedMs >= SILENT_MS_MAX + readingMs) socket.terminate();
 }

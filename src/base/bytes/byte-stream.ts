@@ -1,11 +1,15 @@
+// The low-level writer and reader behind our binary record format (see `tlv.ts`).
+//
+// They handle two building blocks. A "varint" is an unsigned integer that is stored in groups of
+// seven bits, as in Protocol Buffers. A "block" is a varint length followed by that many bytes.
+
 import { err, ok, type Result } from "../result.ts";
 import { fromUtf8, utf8 } from "./bytes.ts";
 
-// Writes and reads varints, and blocks of bytes with their length in front.
-
 /**
- * Thrown by readers. `attempt` converts it to a result. It does not extend Error, because the stack
- * trace makes rejecting an invalid frame 3.5 times slower. Measured.
+ * Thrown by a `ByteReader` for invalid input, and converted into a result by `attempt`. It doesn't
+ * extend `Error`, because we measured that capturing a stack trace makes rejecting an invalid frame
+ * 3.5 times slower.
  */
 export class Malformed {
   constructor(readonly message: string) {}
@@ -17,13 +21,13 @@ const VARINT_BYTES_MAX = 8;
 const BUFFER_BYTES = 1_024;
 const FREE_BUFFERS_MAX = 8;
 
-/** Up to this length a loop is faster than a call of the built-in function. Measured. */
+/** Up to this length, a loop was measured to be faster than calling the built-in function. */
 const LOOP_BYTES_MAX = 64;
 
 const SHORT_ASCII = /^[ -~]{0,64}$/;
 const NOTHING = new Uint8Array();
 
-/** Buffers for reuse. Allocating one takes longer than filling it. Measured. */
+/** A pool of reusable buffers. Allocating a buffer was measured to take longer than filling it. */
 const freeBuffers: Uint8Array[] = [];
 
 /** A growing buffer. Do not use it after `finish`. */
@@ -54,7 +58,8 @@ export class ByteWriter {
 
     this.varint(value.length);
     this.reserve(value.length);
-    for (let at = 0; at < value.length; at++) this.bytes[this.length++] = value.charCodeAt(at);
+    for (let index = 0; index < value.length; index++)
+      this.bytes[this.length++] = value.charCodeAt(index);
   }
 
   byte(value: number): void {
@@ -68,19 +73,22 @@ export class ByteWriter {
     const start = this.length;
     put(this);
     const size = this.length - start;
-    // Most records are shorter than 128 bytes, and their length fits into the one byte.
-    let more = 0;
-    for (let rest = size; rest >= 0x80; rest = Math.floor(rest / 0x80)) more += 1;
-    if (more > 0) {
-      this.reserve(more);
-      this.bytes.copyWithin(start + more, start, this.length);
+
+    // One byte was reserved for the length, which is enough for the usual record of under 128
+    // bytes. A longer record has to be moved to make room.
+    let extraBytes = 0;
+    for (let rest = size; rest >= 0x80; rest = Math.floor(rest / 0x80)) extraBytes += 1;
+    if (extraBytes > 0) {
+      this.reserve(extraBytes);
+      this.bytes.copyWithin(start + extraBytes, start, this.length);
     }
+
     this.length = start - 1;
     this.varint(size);
     this.length += size;
   }
 
-  /** Reads what was written so far. */
+  /** Returns a reader for the bytes that have been written so far. */
   reader(): ByteReader {
     return new ByteReader(this.bytes.subarray(0, this.length));
   }
@@ -98,17 +106,19 @@ export class ByteWriter {
     this.length = 0;
   }
 
-  private reserve(more: number): void {
-    if (this.length + more <= this.bytes.length) return;
-    const size = Math.max(this.bytes.length * 2, this.length + more, BUFFER_BYTES);
+  private reserve(extraBytes: number): void {
+    if (this.length + extraBytes <= this.bytes.length) return;
+
+    const size = Math.max(this.bytes.length * 2, this.length + extraBytes, BUFFER_BYTES);
     const grown = new Uint8Array(size);
     grown.set(this.bytes.subarray(0, this.length));
     this.bytes = grown;
   }
 }
 
+/** Reads untrusted bytes. Its methods throw `Malformed` if the input is invalid. */
 export class ByteReader {
-  private at = 0;
+  private offset = 0;
   /** The end of the current record. */
   private end: number;
 
@@ -117,16 +127,16 @@ export class ByteReader {
   }
 
   get done(): boolean {
-    return this.at >= this.end;
+    return this.offset >= this.end;
   }
 
-  /** A whole number in [0, max]. */
+  /** Reads a whole number in [0, max]. */
   varint(max = Number.MAX_SAFE_INTEGER): number {
     let value = 0;
     let scale = 1;
     for (let count = 0; count < VARINT_BYTES_MAX; count++) {
-      if (this.at >= this.end) throw new Malformed("ends inside a number");
-      const byte = this.bytes[this.at++] as number;
+      if (this.offset >= this.end) throw new Malformed("ends inside a number");
+      const byte = this.bytes[this.offset++] as number;
       if (byte < 0x80) {
         value += byte * scale;
         if (value > max) throw new Malformed(`a number over ${max}`);
@@ -140,42 +150,47 @@ export class ByteReader {
 
   block(): Uint8Array {
     const from = this.skipBlock();
-    return this.bytes.subarray(from, this.at);
+    return this.bytes.subarray(from, this.offset);
   }
 
   /**
-   * A copy, so that a small value does not keep the whole frame in memory. slice() would be a view,
-   * if the input is a Buffer.
+   * Reads a block of `min` to `max` bytes as a copy, so that a small value doesn't keep the whole
+   * frame in memory. We can't use `slice()`, because it returns a view if the input is a `Buffer`.
    */
   copy(min: number, max: number): Uint8Array {
     const from = this.skipBlock();
-    const length = this.at - from;
+    const length = this.offset - from;
     if (length < min || length > max) throw new Malformed("the length of a field");
+
     const copy = new Uint8Array(length);
-    if (length > LOOP_BYTES_MAX) copy.set(this.bytes.subarray(from, this.at));
-    else for (let at = 0; at < length; at++) copy[at] = this.bytes[from + at] as number;
+    if (length > LOOP_BYTES_MAX) copy.set(this.bytes.subarray(from, this.offset));
+    else
+      for (let index = 0; index < length; index++) copy[index] = this.bytes[from + index] as number;
     return copy;
   }
 
   /** Copies a block into `target`, which must have exactly its length. */
   fill(target: Uint8Array): void {
     const from = this.skipBlock();
-    if (this.at - from !== target.length) throw new Malformed("the length of a field");
-    for (let at = 0; at < target.length; at++) target[at] = this.bytes[from + at] as number;
+    if (this.offset - from !== target.length) throw new Malformed("the length of a field");
+    for (let index = 0; index < target.length; index++)
+      target[index] = this.bytes[from + index] as number;
   }
 
-  /** A block that shares its memory with the whole, for a caller who keeps both. */
+  /** Reads a block without copying it. Use this if you are keeping the whole input anyway. */
   view(max: number): Uint8Array {
     const from = this.skipBlock();
-    if (this.at - from > max) throw new Malformed("the length of a field");
-    return this.bytes.subarray(from, this.at);
+    if (this.offset - from > max) throw new Malformed("the length of a field");
+    return this.bytes.subarray(from, this.offset);
   }
 
   text(max: number): string {
     const from = this.skipBlock();
-    if (this.at - from > max) throw new Malformed(`a text over ${max} bytes`);
+    if (this.offset - from > max) throw new Malformed(`a text over ${max} bytes`);
+
     const text =
-      shortAscii(this.bytes, from, this.at) ?? fromUtf8(this.bytes.subarray(from, this.at));
+      decodeShortAscii(this.bytes, from, this.offset) ??
+      fromUtf8(this.bytes.subarray(from, this.offset));
     if (text === undefined) throw new Malformed("a text that is not UTF-8");
     return text;
   }
@@ -184,37 +199,39 @@ export class ByteReader {
   nested<T>(get: (reader: ByteReader) => T): T {
     const outerEnd = this.end;
     const from = this.skipBlock();
-    this.end = this.at;
-    this.at = from;
+    this.end = this.offset;
+    this.offset = from;
     const value = get(this);
-    this.at = this.end;
+    this.offset = this.end;
     this.end = outerEnd;
     return value;
   }
 
+  /** Skips a field's value, given its wire type: 0 for a varint, or 2 for a block. */
   skip(wire: number): void {
     if (wire === 0) this.varint();
     else if (wire === 2) this.skipBlock();
     else throw new Malformed(`wire type ${wire}`);
   }
 
+  /** Moves past a block, and returns the offset at which its content starts. */
   private skipBlock(): number {
     const length = this.varint();
-    if (length > this.end - this.at) throw new Malformed("a length beyond the end");
-    const from = this.at;
-    this.at += length;
+    if (length > this.end - this.offset) throw new Malformed("a length beyond the end");
+    const from = this.offset;
+    this.offset += length;
     return from;
   }
 }
 
-/** Decodes names faster than a TextDecoder. Undefined for a long text, or one that is not ASCII. */
-function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
+/** Decodes short ASCII text faster than a `TextDecoder`. Returns undefined for any other text. */
+function decodeShortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
   if (to - from > LOOP_BYTES_MAX) return undefined;
   const codes = new Array<number>(to - from);
-  for (let at = from; at < to; at++) {
-    const code = bytes[at] as number;
+  for (let index = from; index < to; index++) {
+    const code = bytes[index] as number;
     if (code >= 0x80) return undefined;
-    codes[at - from] = code;
+    codes[index - from] = code;
   }
   return String.fromCharCode(...codes);
 }

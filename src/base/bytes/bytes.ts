@@ -1,3 +1,5 @@
+// Helpers that compare and join byte arrays, and convert them to and from text.
+
 import { type BytesCoder, base64urlnopad, hex } from "@scure/base";
 
 const encoder = new TextEncoder();
@@ -16,17 +18,17 @@ export function fromUtf8(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** The beginning of a text that fits into so many bytes of UTF-8. It splits no character. */
+/** Truncates a text to at most `bytesMax` bytes of UTF-8, without splitting a character. */
 export function cutToBytes(text: string, bytesMax: number): string {
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax));
   return text.slice(0, read);
 }
 
-/** Compares byte by byte. A prefix comes first. */
+/** Compares byte by byte, for sorting. If one array is a prefix of the other, it sorts first. */
 export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   const shared = Math.min(left.length, right.length);
-  for (let at = 0; at < shared; at++) {
-    const difference = (left[at] as number) - (right[at] as number);
+  for (let index = 0; index < shared; index++) {
+    const difference = (left[index] as number) - (right[index] as number);
     if (difference !== 0) return difference;
   }
   return left.length - right.length;
@@ -38,30 +40,33 @@ export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
 
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const joined = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
+  let offset = 0;
   for (const part of parts) {
-    joined.set(part, at);
-    at += part.length;
+    joined.set(part, offset);
+    offset += part.length;
   }
   return joined;
 }
 
-/** Lower-case hexadecimal. */
+/** Encodes bytes as lower-case hexadecimal. */
 export function toHex(bytes: Uint8Array): string {
   return hex.encode(bytes);
 }
 
-/** Decodes lower-case hexadecimal. Upper case is invalid, so that each key has one form. */
+/**
+ * Decodes lower-case hexadecimal, or returns undefined if the text is invalid. Upper case is
+ * rejected, so that each key has only one spelling.
+ */
 export function fromHex(text: string): Uint8Array | undefined {
   return /[A-F]/.test(text) ? undefined : tryDecode(hex, text);
 }
 
-/** Decodes base64url without padding. Undefined unless the text is the canonical encoding. */
+/** Decodes base64url without padding. Returns undefined unless the encoding is canonical. */
 export function fromBase64url(text: string): Uint8Array | undefined {
   return tryDecode(base64urlnopad, text);
 }
 
-/** Decodes a text from outside. Undefined if it is invalid. */
+/** Decodes an untrusted text. Returns undefined if it is invalid. */
 export function tryDecode(coder: BytesCoder, text: string): Uint8Array | undefined {
   try {
     return coder.decode(text);

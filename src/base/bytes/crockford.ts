@@ -1,9 +1,9 @@
+// Crockford's base 32 (crockford.com/base32), for codes that people read aloud or write down. Its
+// alphabet leaves out the letters I, L, O and U.
+
 import { base32crockford } from "@scure/base";
 import { err, ok, type Result } from "../result.ts";
 import { tryDecode } from "./bytes.ts";
-
-// Crockford's base 32 (crockford.com/base32) is for codes that people read out or write down. It
-// does not use I, L, O and U.
 
 const DIGIT_BITS = 5;
 const BYTE_BITS = 8;
@@ -14,8 +14,8 @@ export function crockford(bytes: Uint8Array): string {
 }
 
 /**
- * Decodes `length` bytes. Ignores case, dashes and spaces, and reads O as 0, and I and L as 1. The
- * error is the end of a sentence about the code.
+ * Decodes `length` bytes. Ignores case, dashes and spaces, and reads O as 0, and I and L as 1. An
+ * error is a clause for the end of the caller's message, such as "its last character is wrong".
  */
 export function fromCrockford(text: string, length: number): Result<Uint8Array> {
   const digits = text.toUpperCase().replace(/[\s\u2010-\u2015-]/g, "");
@@ -30,16 +30,19 @@ export function fromCrockford(text: string, length: number): Result<Uint8Array> 
   return bytes === undefined ? err("its last character is wrong") : ok(bytes);
 }
 
-/** A cyclic redundancy check. Detects every single wrong digit. */
+/** Computes a cyclic redundancy check (CRC) of `width` bits. It detects any single wrong digit. */
 export function checksum(bytes: Uint8Array, width: 8 | 16): Uint8Array {
   const polynomial = width === 8 ? 0x07 : 0x1021;
-  const top = 1 << (width - 1);
-  let rest = 0;
+  const topBit = 1 << (width - 1);
+  let remainder = 0;
   for (const byte of bytes) {
-    rest ^= byte << (width - BYTE_BITS);
+    remainder ^= byte << (width - BYTE_BITS);
     for (let bit = 0; bit < BYTE_BITS; bit++) {
-      rest = ((rest << 1) ^ ((rest & top) === 0 ? 0 : polynomial)) & (2 * top - 1);
+      remainder =
+        ((remainder << 1) ^ ((remainder & topBit) === 0 ? 0 : polynomial)) & (2 * topBit - 1);
     }
   }
-  return width === 8 ? Uint8Array.of(rest) : Uint8Array.of(rest >>> BYTE_BITS, rest & 0xff);
+  return width === 8
+    ? Uint8Array.of(remainder)
+    : Uint8Array.of(remainder >>> BYTE_BITS, remainder & 0xff);
 }

@@ -1,14 +1,19 @@
+// Encodes and decodes binary records in a tag-length-value (TLV) format. To define a record, pass
+// its fields to `record`, as in `record({ name: text(1, 64), port: optional(uint(2)) })`.
+//
+// This is the wire format of Protocol Buffers, restricted to the varint and length-delimited types.
+// Readers skip unknown fields, so that different versions can share a mesh. Every length has a
+// limit, and a record that exceeds a limit is rejected.
+
 import type { Result } from "../result.ts";
 import { attempt, ByteReader, ByteWriter, Malformed } from "./byte-stream.ts";
-
-// Records of numbered fields in the wire format of Protocol Buffers (only the types varint and
-// length-delimited). Readers skip unknown fields, so that different versions can share a mesh. Each
-// length has a limit, and a record that exceeds one is rejected.
 
 type Arity = "one" | "optional" | "many";
 
 export interface Field<T, A extends Arity> {
+  /** The field number, which identifies the field in the encoding. */
   readonly id: number;
+  /** The wire type: 0 for a varint, or 2 for length-delimited bytes. */
   readonly wire: 0 | 2;
   readonly arity: A;
   readonly countMax: number;
@@ -42,7 +47,10 @@ export interface RecordCodec<T> {
   get(reader: ByteReader): T;
 }
 
-/** Converts all floating point numbers. A buffer for each would be allocated outside the heap. */
+/**
+ * A scratch buffer that is shared by all floating-point conversions. A new buffer for each number
+ * would need an allocation outside the heap.
+ */
 const REAL_BYTES = new Uint8Array(8);
 const REAL = new DataView(REAL_BYTES.buffer);
 
@@ -55,7 +63,7 @@ function field<T>(
   return { id, wire, arity: "one", countMax: 1, put, get };
 }
 
-/** A whole number in [0, max]. */
+/** Defines a field that holds a whole number in [0, max]. */
 export function uint(id: number, max = Number.MAX_SAFE_INTEGER): Field<number, "one"> {
   return field(
     id,
@@ -65,7 +73,7 @@ export function uint(id: number, max = Number.MAX_SAFE_INTEGER): Field<number, "
   );
 }
 
-/** Bytes, `min` to `max` long. */
+/** Defines a field that holds `min` to `max` bytes. */
 export function bytes(id: number, max: number, min = 0): Field<Uint8Array, "one"> {
   return field(
     id,
@@ -75,7 +83,7 @@ export function bytes(id: number, max: number, min = 0): Field<Uint8Array, "one"
   );
 }
 
-/** A finite 64-bit floating point number, little-endian. */
+/** Defines a field that holds a finite 64-bit floating-point number, in little-endian order. */
 export function real(id: number): Field<number, "one"> {
   return field(
     id,
@@ -93,7 +101,7 @@ export function real(id: number): Field<number, "one"> {
   );
 }
 
-/** UTF-8 text of at most `max` bytes. */
+/** Defines a field that holds at most `max` bytes of UTF-8 text. */
 export function text(id: number, max: number): Field<string, "one"> {
   return field(
     id,
@@ -112,7 +120,7 @@ export function nested<T>(id: number, codec: RecordCodec<T>): Field<T, "one"> {
   );
 }
 
-/** A field converted to another type. `from` returns undefined for an invalid value. */
+/** Converts a field to another type. `from` must return undefined for an invalid value. */
 export function mapped<Raw, T>(
   raw: Field<Raw, "one">,
   to: (value: T) => Raw,
@@ -142,19 +150,20 @@ type NamedField = Field<unknown, Arity> & { readonly name: string };
 
 /** The fields of a record, prepared for reading. */
 interface Layout {
+  /** The fields by their tag, which is the field number times 8, plus the wire type. */
   readonly byTag: ReadonlyMap<number, NamedField>;
   /** The fields that always have a value, which may be an empty list. */
   readonly mandatory: readonly NamedField[];
   readonly empty: Readonly<Record<string, undefined>>;
 }
 
-/** A record of named fields. The encoding only contains their numbers. */
+/** Creates the codec for a record. Only the fields' numbers are encoded, not their names. */
 export function record<S extends Readonly<Record<string, AnyField>>>(
   shape: S,
 ): RecordCodec<RecordOf<S>> {
   const fields = Object.entries(shape).map(([name, spec]) => ({ ...spec, name }) as NamedField);
   const layout: Layout = {
-    byTag: new Map(fields.map((one) => [one.id * 8 + one.wire, one])),
+    byTag: new Map(fields.map((spec) => [spec.id * 8 + spec.wire, spec])),
     mandatory: fields.filter(({ arity }) => arity !== "optional"),
     empty: Object.fromEntries(fields.map(({ name }) => [name, undefined])),
   };
@@ -186,7 +195,10 @@ function putField(writer: ByteWriter, spec: NamedField, content: unknown): void 
   spec.put(writer, content);
 }
 
-/** Most fields of a reading are absent, so this starts from a copy and sets only the others. */
+/**
+ * Decodes a record. It starts from a copy of an empty record and only sets the fields that are
+ * present, because most fields of a reading are absent.
+ */
 function readFields(reader: ByteReader, { byTag, mandatory, empty }: Layout): unknown {
   const value: Record<string, unknown> = { ...empty };
   for (const { name, arity } of mandatory) if (arity === "many") value[name] = [];
@@ -209,7 +221,7 @@ function readFields(reader: ByteReader, { byTag, mandatory, empty }: Layout): un
   return value;
 }
 
-/** One of a few words, stored as its index in the list. */
+/** Defines a field that holds one of the given words, encoded as its index in the list. */
 export function oneOf<T extends string>(id: number, words: readonly T[]) {
   const indexOf = (word: T) => words.indexOf(word);
   return mapped(uint(id, words.length - 1), indexOf, (index) => words[index]);

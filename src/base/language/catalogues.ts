@@ -1,3 +1,5 @@
+// Lists the translation catalogues. A catalogue is a JSON file of texts in `src/locales`.
+
 /** The English catalogues. The compiler checks each key in the code against them. */
 export interface Catalogues {
   // Only the Pi uses these.

@@ -1,4 +1,5 @@
-// Numbers, times and dates as a reader writes them, for the page, commands, answers and alerts.
+// Formats numbers, times and dates for the reader's language and locale. The dashboard, commands,
+// chat answers and alerts all use it.
 
 import { HOUR_MS, MINUTE_MS, type Millis } from "../time/time.ts";
 import { LANGUAGE_CODES, LANGUAGE_TAGS, type LanguageCode } from "./languages.ts";
@@ -19,17 +20,22 @@ const TIME_STYLES = {
   second: { length: 8, parts: { minute: "2-digit", second: "2-digit" } },
 } as const;
 
-/** Requests name locales, so the number of kept formatters needs a limit. */
-const KEPT_MAX = 100;
-const kept = new Map<string, unknown>();
+/** The cache of formatters needs a limit, because API requests can ask for any locale. */
+const CACHE_SIZE_MAX = 100;
+const cache = new Map<string, unknown>();
 
 /**
- * Words are in the language of the text. The locale decides on separators, the order of a date, and
- * 12 or 24 hours. Each `local` is a time whose UTC fields show the reader's clock, as `localDate`
- * and `onThisClock` give it.
+ * The formats for one reader. The language determines words, such as the names of months. The
+ * locale determines separators, the order of a date's parts, and whether the clock has 12 hours.
+ *
+ * A parameter called `local` is a shifted time whose UTC fields show the reader's local time, as
+ * returned by `localDate` and `onThisClock`.
  */
 export class Formats {
-  /** Undefined if the reader has none that fits. The language then decides, with 24 hours. */
+  /**
+   * Undefined if the reader has no suitable locale. The language's usual formats then apply, with a
+   * 24-hour clock.
+   */
   readonly locale: string | undefined;
   /** The locale for anything with words, such as the name of a month. */
   readonly wordsLocale: string;
@@ -38,52 +44,55 @@ export class Formats {
     readonly language: LanguageCode,
     locale?: string,
   ) {
-    const spoken = locale?.split("-")[0];
-    // "21.5" would be wrong in a Portuguese sentence, also if the browser is English.
-    const isOtherLanguage = LANGUAGE_CODES.some((code) => code === spoken && code !== language);
-    this.locale = locale && !isOtherLanguage ? supported(locale) : undefined;
+    const localeLanguage = locale?.split("-")[0];
+    // Ignore a locale that belongs to another of our languages. "21.5" would be wrong in a
+    // Portuguese sentence, even if the browser is set to English.
+    const isOtherLanguage = LANGUAGE_CODES.some(
+      (code) => code === localeLanguage && code !== language,
+    );
+    this.locale = locale && !isOtherLanguage ? findSupportedLocale(locale) : undefined;
 
     const usual = language === "en" ? "en-GB" : LANGUAGE_TAGS[language];
-    this.wordsLocale = (spoken === language && this.locale) || usual;
+    this.wordsLocale = (localeLanguage === language && this.locale) || usual;
   }
 
-  /** "1,350.0": with exactly these decimals, for figures that stand alone. */
+  /** Formats a stand-alone number with exactly this many decimals, such as "1,350.0". */
   fixed(value: number, decimals: number): string {
-    return this.written(value, decimals, { minimumFractionDigits: decimals });
+    return this.formatNumber(value, decimals, { minimumFractionDigits: decimals });
   }
 
-  /** "1350" or "21.5": with at most these decimals, as people would type it. */
+  /** Formats a number as people type it, with at most this many decimals: "1350" or "21.5". */
   number(value: number, decimals: number): string {
-    return this.written(value, decimals, { useGrouping: false });
+    return this.formatNumber(value, decimals, { useGrouping: false });
   }
 
   get has12Hours(): boolean {
     const { locale } = this;
     if (locale === undefined) return false;
 
-    return once(`hours ${locale}`, () => {
+    return cached(`hours ${locale}`, () => {
       const { hour12 } = new Intl.DateTimeFormat(locale, { hour: "numeric" }).resolvedOptions();
       return hour12 === true;
     });
   }
 
-  /** "09:41" or "9:41 AM" */
+  /** Formats a time of day as "09:41" or "9:41 AM". */
   time(local: Date | Millis, style: keyof typeof TIME_STYLES = "minute"): string {
     const { parts, length } = TIME_STYLES[style];
     if (this.has12Hours) {
-      return dateText(local, this.wordsLocale, { hour: "numeric", hourCycle: "h12", ...parts });
+      return formatDate(local, this.wordsLocale, { hour: "numeric", hourCycle: "h12", ...parts });
     }
 
-    // The first date from Intl costs a Pi several MB, and these are only digits.
+    // Avoid `Intl` for plain digits, because formatting the first date costs several MB of memory.
     return new Date(local).toJSON()?.split("T")[1]?.slice(0, length) ?? "?";
   }
 
-  /** An hour from 0 to 24 on an axis: "18" or "6 PM". */
+  /** Formats an hour from 0 to 24 for a chart's axis, as "18" or "6 PM". */
   hour(hour: number): string {
     return this.has12Hours ? this.time(hour * HOUR_MS, "hour") : String(hour);
   }
 
-  /** Rewrites the times in a setting such as "08:00-18:00". */
+  /** Converts a setting such as "08:00-18:00" to the 12-hour clock, if the reader uses that. */
   hours(setting: string): string {
     if (!this.has12Hours) return setting;
 
@@ -93,47 +102,54 @@ export class Formats {
     });
   }
 
-  /** "21 Dec" or "Dec 21". Without a locale, the style `digits` is "2026-12-21". */
+  /** Formats a date as "21 Dec" or "Dec 21". Without a locale, `digits` gives "2026-12-21". */
   date(local: Date | Millis, style: keyof typeof DATE_STYLES = "day"): string {
     const locale = style === "digits" ? this.locale : this.wordsLocale;
     if (locale === undefined) return new Date(local).toJSON()?.slice(0, 10) ?? "?";
-    return dateText(local, locale, DATE_STYLES[style]);
+    return formatDate(local, locale, DATE_STYLES[style]);
   }
 
-  /** The name of a day of the week. Monday is 0. */
+  /** Returns the name of a day of the week. Monday is 0. */
   weekday(day: number, weekday: "short" | "long"): string {
     // The year 2024 began on a Monday.
-    return dateText(Date.UTC(2024, 0, 1 + day), this.language, { weekday });
+    return formatDate(Date.UTC(2024, 0, 1 + day), this.language, { weekday });
   }
 
-  private written(value: number, decimals: number, style: Intl.NumberFormatOptions): string {
+  private formatNumber(value: number, decimals: number, style: Intl.NumberFormatOptions): string {
     const locale = this.locale ?? this.wordsLocale;
     const options = { ...style, maximumFractionDigits: decimals, numberingSystem: "latn" };
     const key = locale + JSON.stringify(options);
-    const formatter = once(key, () => new Intl.NumberFormat(locale, options));
+    const formatter = cached(key, () => new Intl.NumberFormat(locale, options));
 
     // Intl would keep the sign of a value that rounds to 0.
     return formatter.format(Math.abs(value) < 0.5 / 10 ** decimals ? 0 : value);
   }
 }
 
-/** A time as the clock of this computer shows it, for `Formats`. */
+/** Shifts a time so that its UTC fields show this computer's local time, as `Formats` expects. */
 export function onThisClock(at: Date | Millis | string): Date {
   const date = new Date(at);
   return new Date(date.getTime() - date.getTimezoneOffset() * MINUTE_MS);
 }
 
-function dateText(local: Date | Millis, locale: string, style: Intl.DateTimeFormatOptions): string {
+function formatDate(
+  local: Date | Millis,
+  locale: string,
+  style: Intl.DateTimeFormatOptions,
+): string {
   if (Number.isNaN(new Date(local).getTime())) return "?";
 
   const make = () => new Intl.DateTimeFormat(locale, { ...style, timeZone: "UTC" });
-  const text = once(locale + JSON.stringify(style), make).format(local);
+  const text = cached(locale + JSON.stringify(style), make).format(local);
   // Versions of Intl differ in the space before "PM".
   return text.replace(/\s/g, " ");
 }
 
-/** For an unknown locale, Intl would use that of the machine. For a malformed one, it throws. */
-function supported(locale: string): string | undefined {
+/**
+ * Returns the locale if `Intl` supports it. Without this check, `Intl` would replace an unknown
+ * locale with the machine's own, and throw for a malformed one.
+ */
+function findSupportedLocale(locale: string): string | undefined {
   try {
     return Intl.NumberFormat.supportedLocalesOf(locale)[0];
   } catch {
@@ -141,9 +157,9 @@ function supported(locale: string): string | undefined {
   }
 }
 
-/** Making a formatter takes far longer than using it. */
-function once<Made>(key: string, make: () => Made): Made {
-  if (kept.size > KEPT_MAX) kept.clear();
-  if (!kept.has(key)) kept.set(key, make());
-  return kept.get(key) as Made;
+/** Caches the result of `make`, because creating a formatter takes far longer than using it. */
+function cached<Made>(key: string, make: () => Made): Made {
+  if (cache.size > CACHE_SIZE_MAX) cache.clear();
+  if (!cache.has(key)) cache.set(key, make());
+  return cache.get(key) as Made;
 }

@@ -1,4 +1,6 @@
-/** Each language by its code in settings and URLs, with its folder in `src/locales`. */
+// The languages into which Watercooler is translated.
+
+/** Maps each language's code, as used in settings and URLs, to its folder in `src/locales`. */
 export const LANGUAGE_TAGS = {
   en: "en",
   pt: "pt-PT",
@@ -8,7 +10,10 @@ export type LanguageCode = keyof typeof LANGUAGE_TAGS;
 
 export const LANGUAGE_CODES = Object.keys(LANGUAGE_TAGS) as [LanguageCode, ...LanguageCode[]];
 
-/** The language for a browser's tags, such as "pt-BR". Another region is better than English. */
+/**
+ * Chooses a language for a browser's preferred tags, such as "pt-BR". It prefers another region's
+ * variant of a language to falling back to English.
+ */
 export function closestLanguage(wanted: readonly string[]): LanguageCode {
   const tagOf = (code: LanguageCode) => LANGUAGE_TAGS[code].toLowerCase();
   const matches = (tag: string) => [

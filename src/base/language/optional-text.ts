@@ -1,12 +1,15 @@
+// Looks up translations whose keys are only known at run time, for example because they come from
+// another Pi or from a schema. The compiler can't check that such a key exists.
+
 import type { TFunction } from "i18next";
 import type { Catalogues } from "./catalogues.ts";
 
-/** i18next takes an empty default for none, and then returns the key. */
+/** Marks a missing text. If the default were empty, i18next would ignore it and return the key. */
 const MISSING = "\0";
 
 /**
- * The text for a `name` that comes from a Pi or a schema, so that the compiler can't check it.
- * Undefined if `group` has none, or an empty one. A catalogue writes the dots of a name as "/".
+ * Returns the text for `name` in a group of a catalogue, or undefined if it is missing or empty. In
+ * the catalogue, any dots in the name are written as "/".
  */
 export function optionalText<Name extends keyof Catalogues>(
   t: TFunction<Name>,
@@ -14,7 +17,7 @@ export function optionalText<Name extends keyof Catalogues>(
   name: string,
   values: Readonly<Record<string, unknown>> = {},
 ): string | undefined {
-  // Another Pi can send the name "constructor".
+  // Another Pi could send a name such as "constructor", which every object inherits.
   if (name in Object.prototype) return undefined;
 
   const unchecked = t as unknown as (key: string, options: object) => string;

@@ -1,3 +1,5 @@
+// Sets up i18next with our translation catalogues, both on the Pi and in the browser.
+
 import { createInstance, type TFunction } from "i18next";
 import { catalogueFiles } from "#catalogue-files";
 import type { Catalogues } from "./catalogues.ts";
@@ -17,12 +19,12 @@ void i18next.init({
   initAsync: false,
   // Translation tools write an empty text for one that is not translated yet.
   returnEmptyString: false,
-  // Preact and each chat escape a text when they show it.
+  // Texts are escaped where they are displayed, by Preact or by the chat integration.
   interpolation: { escapeValue: false },
 });
 addCatalogues(catalogueFiles());
 
-/** Adds catalogues, each by a path that ends like "en/problems.json". */
+/** Adds catalogues, keyed by paths that end in a language and a file: "en/problems.json". */
 export function addCatalogues(files: Readonly<Record<string, object>>): void {
   for (const [path, texts] of Object.entries(files)) {
     const [tag = "", file = ""] = path.split("/").slice(-2);
@@ -30,7 +32,7 @@ export function addCatalogues(files: Readonly<Record<string, object>>): void {
   }
 }
 
-/** The function `t` of i18next for one catalogue. A missing text falls back to English. */
+/** Returns i18next's `t` function for one catalogue. Missing texts fall back to English. */
 export function textsIn<Name extends keyof Catalogues>(
   language: LanguageCode,
   catalogue: Name,
@@ -38,7 +40,7 @@ export function textsIn<Name extends keyof Catalogues>(
   return i18next.getFixedT(LANGUAGE_TAGS[language], catalogue);
 }
 
-/** The English texts of a catalogue, with their placeholders. Undefined if it isn't loaded. */
+/** Returns a catalogue's raw English texts, or undefined if the catalogue isn't loaded. */
 export function englishCatalogue<Name extends keyof Catalogues>(
   catalogue: Name,
 ): Catalogues[Name] | undefined {

@@ -1,3 +1,6 @@
+// Makes outgoing TLS connections trust the operating system's certificate authorities, as curl
+// does. Node.js 20 only offers this as a start-up option, which would cost memory on every Pi.
+
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 import { textOrEmpty } from "../optional-file.ts";
 
@@ -11,11 +14,9 @@ const SYSTEM_FILES = [
 let trusted: SecureContext | undefined;
 
 /**
- * A TLS context that trusts the system's certificate authorities, as curl does, and those in
- * `NODE_EXTRA_CA_CERTS`. `SSL_CERT_FILE` names another file for the system's. Without any such
- * file, the list of Node.js counts. The files are read once, at the first call.
- *
- * Node.js 20 can only be told so by an option at its start, which would cost every Pi memory.
+ * Returns a TLS context that trusts the system's authorities and those in `NODE_EXTRA_CA_CERTS`.
+ * `SSL_CERT_FILE` overrides the location of the system's file. If there is no such file, Node.js's
+ * built-in list is used. The files are only read on the first call.
  */
 export function systemAuthorities(): SecureContext {
   if (trusted !== undefined) return trusted;

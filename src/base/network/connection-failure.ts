@@ -23,7 +23,7 @@ const USUAL_PORTS = {
   mesh: "Pis usually connect to each other on port 7946, not on the dashboard's port.",
 };
 
-/** The code of a socket's error: that of the system or of Node.js, or one of the above. */
+/** Returns the code for a socket error: a system or Node.js code, or one of the constants above. */
 export function failureCode({
   code,
   message,
@@ -35,7 +35,7 @@ export function failureCode({
   return code ?? message;
 }
 
-/** Full sentences that say what a result of `failureCode` means, and what to do about it. */
+/** Explains in full sentences what a result of `failureCode` means, and what to do about it. */
 export function explainFailure(code: string, destination: Destination): string {
   const { host, port, service } = destination;
   switch (code) {
@@ -46,10 +46,10 @@ export function explainFailure(code: string, destination: Destination): string {
         "running and that no firewall is blocking the port."
       );
     case "ETIMEDOUT":
-      return `The connection timed out. ${silenceAdvice(destination)}`;
+      return `The connection timed out. ${unreachableAdvice(destination)}`;
     case "EHOSTUNREACH":
     case "EHOSTDOWN":
-      return `That address is unreachable. ${silenceAdvice(destination)}`;
+      return `That address is unreachable. ${unreachableAdvice(destination)}`;
     case "ENETUNREACH":
     case "EADDRNOTAVAIL":
       return "This computer has no route to that network. Connect to the office network or VPN.";
@@ -80,7 +80,7 @@ export function explainFailure(code: string, destination: Destination): string {
   }
 }
 
-function silenceAdvice({ host, port }: Destination): string {
+function unreachableAdvice({ host, port }: Destination): string {
   const doctor = 'Run "sudo watercooler doctor" on the Pi';
   const firewall = `${doctor} to see whether its firewall is blocking port ${port}.`;
   if (isTailnetHost(host)) {

@@ -1,3 +1,6 @@
+// Configures the HTTP client undici for outgoing connections, with support for company proxies and
+// certificate authorities.
+
 import { isIP } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { Agent, type Dispatcher, Pool, ProxyAgent } from "undici";
@@ -10,17 +13,20 @@ import { ProxyFailure, proxyUrlFor } from "./proxy.ts";
 setFlagsFromString("--no-wasm-dynamic-tiering");
 setFlagsFromString("--no-wasm-tier-up");
 
-/** Shorter than the limit of a request, so that the error names the proxy. */
+/** The time limit for a proxy. It is shorter than a request's, so the error can name the proxy. */
 const TUNNEL_MS_MAX = 8 * SECOND_MS;
 
 interface DispatcherOptions {
-  /** Ends all connections. The signal of a request ends none that is being opened or upgraded. */
+  /**
+   * Aborts all connections. A request's own signal doesn't abort a connection that is being opened
+   * or upgraded.
+   */
   readonly signal?: AbortSignal;
   /** "direct" never uses the proxy. */
   readonly route?: "direct" | undefined;
 }
 
-/** A dispatcher whose HTTPS trusts the system's authorities, and follows `https_proxy`. */
+/** Creates a dispatcher that, for HTTPS, trusts the system's authorities and uses `https_proxy`. */
 export function createDispatcher({ signal, route }: DispatcherOptions = {}): Agent {
   return new Agent({
     factory: (origin) => {
@@ -42,10 +48,13 @@ export function createDispatcher({ signal, route }: DispatcherOptions = {}): Age
   });
 }
 
-/** Names the proxy in its errors. Otherwise undici redials for ever if a proxy hangs up. */
+/**
+ * Reports failures as a `ProxyFailure`, which names the proxy as the cause. With its own errors,
+ * undici would reconnect forever to a proxy that hangs up.
+ */
 class ProxyClient extends Pool {
   override async connect(options: Dispatcher.ConnectOptions & { servername?: string }) {
-    // TLS allows no IP address as the name of a server.
+    // TLS doesn't allow an IP address as the server name (SNI).
     const named = isIP(options.servername ?? "") === 0 ? options : { ...options, servername: "" };
     const tunnel = await super.connect(named).catch(({ code }: NodeJS.ErrnoException) => {
       const reason = code === undefined || /^UND_/.test(code) ? "no answer" : code;

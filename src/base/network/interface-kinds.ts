@@ -1,8 +1,8 @@
-// Tells the interfaces of a real local network from those of containers and VPNs.
+// Distinguishes the interfaces of a real local network from those of containers and VPNs.
 
 import { parseMac } from "../mac.ts";
 
-/** As Docker, Home Assistant, Podman, Kubernetes, LXD, libvirt and other hypervisors name them. */
+/** The names used by Docker, Home Assistant, Podman, Kubernetes, LXD, libvirt and hypervisors. */
 const CONTAINER_INTERFACES: readonly RegExp[] = [
   /^(?:docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|veth|hassio$)/,
   /^(?:podman\d|cni|flannel|cali|lxc|lxd|virbr\d|vnet\d)/,
@@ -17,7 +17,7 @@ export function isContainerInterface(name: string): boolean {
   return CONTAINER_INTERFACES.some((pattern) => pattern.test(name));
 }
 
-/** The MAC address of an interface. Undefined for a VPN, even if the VPN has made one up. */
+/** Returns an interface's MAC address, or undefined for a VPN, even if the VPN has invented one. */
 export function lanMac(name: string, mac: string): string | undefined {
   return ETHERNET_VPN.test(name) ? undefined : parseMac(mac);
 }

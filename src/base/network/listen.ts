@@ -1,3 +1,6 @@
+// Opens the ports of our servers with helpful error messages, and works out the addresses at which
+// other machines can reach them.
+
 import { channel } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
@@ -6,7 +9,7 @@ import { type Address, addressOf, splitListen } from "../id.ts";
 import { isInSubnet } from "../ip.ts";
 import { lanMac } from "./interface-kinds.ts";
 
-/** Gets each server just before it listens, so that one filter can protect all ports. */
+/** Every server is published here just before it listens, so one filter can protect all ports. */
 export const OPENING_SERVERS = channel("watercooler.opening-servers");
 
 /**
@@ -17,11 +20,11 @@ export const OPENING_SERVERS = channel("watercooler.opening-servers");
  */
 export async function listenAt(server: Server, listen: string, setting: string): Promise<Address> {
   const { host, port } = splitListen(listen);
-  // Only without a host does Node.js fall back to IPv4.
+  // Node.js only falls back to IPv4 if no host is given.
   const options = host === "::" ? { port } : { host, port };
   OPENING_SERVERS.publish(server);
   await once(server.listen(options), "listening").catch((cause: NodeJS.ErrnoException) => {
-    throw new ListenError(...whyNot(cause.code, listen, setting), { cause });
+    throw new ListenError(...explainListenError(cause.code, listen, setting), { cause });
   });
 
   const bound = server.address() as AddressInfo;
@@ -38,7 +41,7 @@ class ListenError extends Error {
   }
 }
 
-/** The error of `listenAt`. Undefined if the address is free. */
+/** Tests whether an address is free. Returns the error from `listenAt`, or undefined if it is. */
 export function listenError(listen: string, setting: string): Promise<ListenError | undefined> {
   const server = createServer();
   return listenAt(server, listen, setting).then(
@@ -47,7 +50,7 @@ export function listenError(listen: string, setting: string): Promise<ListenErro
   );
 }
 
-function whyNot(
+function explainListenError(
   code: string | undefined,
   listen: string,
   setting: string,
@@ -76,7 +79,7 @@ function whyNot(
   }
 }
 
-/** The addresses of all network interfaces that are up. */
+/** Returns the addresses of all network interfaces that are up. */
 export function machineAddresses() {
   return Object.values(networkInterfaces()).flatMap((infos) => infos ?? []);
 }
@@ -94,16 +97,17 @@ export function isOnOwnLan(ip: string): boolean {
 }
 
 /**
- * Where other machines can reach a server. For a wildcard these are the machine's addresses, those
- * of IPv4 first.
+ * Returns the addresses at which other machines can reach a server. If it listens on a wildcard
+ * address, these are the machine's own addresses, with IPv4 first.
  */
 export function reachableAt(
   listen: string,
-  own: readonly { readonly address: string; readonly internal: boolean }[],
+  ownAddresses: readonly { readonly address: string; readonly internal: boolean }[],
 ): readonly Address[] {
   const { host, port } = splitListen(listen);
   if (host !== "0.0.0.0" && host !== "::") return [addressOf(host, port)];
-  return own
+
+  return ownAddresses
     .filter(({ address, internal }) => !internal && !address.startsWith("fe80:"))
     .filter(({ address }) => host === "::" || !address.includes(":"))
     .sort((left, right) => Number(left.address.includes(":")) - Number(right.address.includes(":")))

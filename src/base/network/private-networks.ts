@@ -1,4 +1,4 @@
-// Tells the addresses and names of a local network from those of the Internet.
+// Distinguishes the addresses and host names of a local network from those of the Internet.
 
 import { addressRange, isInSubnet } from "../ip.ts";
 
@@ -9,7 +9,7 @@ import { addressRange, isInSubnet } from "../ip.ts";
 const PRIVATE_RANGES = ["loopback", "linkLocal", "private", "uniqueLocal", "carrierGradeNat"];
 
 const TAILNET_SUBNETS = ["100.64.0.0/10", "fd7a:115c:a1e0::/48"];
-/** A name of Tailscale's MagicDNS: that of a machine, and then that of its tailnet. */
+/** A Tailscale MagicDNS name, which has the form `MACHINE.TAILNET.ts.net`. */
 const TAILNET_NAME = /^([a-z0-9-]+)\.[a-z0-9-]+\.ts\.net\.?$/;
 
 /**
@@ -21,23 +21,25 @@ export const PRIVATE_DOMAIN =
 
 /** No other machine connects from these: unspecified, loopback, IPv4-mapped and multicast. */
 const WITHOUT_HOSTS = ["0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/8", "ff00::/8"];
-/** Each of these can be one office as a whole. Some VPNs use 100.64.0.0/10 (RFC 6598). */
+/** Ranges that can belong entirely to one office. Some VPNs use 100.64.0.0/10 (RFC 6598). */
 const LARGE_PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "100.64.0.0/10", "fe80::/10", "fc00::/7"];
-/** The prefixes that a university has. A shorter one includes strangers. */
+/** The prefix lengths of a university's network. A larger public subnet would include strangers. */
 const PUBLIC_PREFIX_MIN = { ipv4: 16, ipv6: 32 };
 
-/** Whether the Internet can't reach an address. False if it is invalid. */
+/** Whether an address is unreachable from the Internet. Returns false if it is invalid. */
 export function isPrivateAddress(ip: string): boolean {
   return PRIVATE_RANGES.includes(addressRange(ip) ?? "");
 }
 
-/** Whether an IP address (without brackets) or a host name is of the kind that Tailscale gives. */
+/** Whether an IP address (without brackets) or a host name looks like one assigned by Tailscale. */
 export function isTailnetHost(host: string): boolean {
   const isAddress = TAILNET_SUBNETS.some((subnet) => isInSubnet(host, subnet));
   return isAddress || tailnetMachine(host) !== undefined;
 }
 
-/** The machine in a MagicDNS name: `lab-pi` for `lab-pi.tail1234.ts.net`. Otherwise undefined. */
+/**
+ * Returns `lab-pi` for the MagicDNS name `lab-pi.tail1234.ts.net`, or undefined for other names.
+ */
 export function tailnetMachine(name: string): string | undefined {
   return TAILNET_NAME.exec(name.toLowerCase())?.[1];
 }

@@ -1,5 +1,5 @@
-// Chooses the connections that use `https_proxy`. The `EnvHttpProxyAgent` of undici knows no
-// subnets, and would send local addresses to the proxy.
+// Decides which connections go through `https_proxy`. We don't use undici's `EnvHttpProxyAgent`,
+// because it doesn't support subnets, and would send requests for local addresses to the proxy.
 
 import { isIP } from "node:net";
 import { addressOf } from "../id.ts";
@@ -15,8 +15,8 @@ type Variables = Readonly<Record<string, string | undefined>>;
 export class ProxyFailure extends Error {}
 
 /**
- * The value of `https_proxy`, if a connection to this host (without brackets) must use it.
- * Undefined for hosts in the local network, and for those in `no_proxy`.
+ * Returns the value of `https_proxy` if a connection to this host (without brackets) must use it.
+ * Returns undefined for hosts on the local network, and for those in `no_proxy`.
  */
 export function proxyFor(host: string, port: number, env: Variables): string | undefined {
   const proxy = env.https_proxy || env.HTTPS_PROXY;
@@ -24,7 +24,7 @@ export function proxyFor(host: string, port: number, env: Variables): string | u
 
   const name = canonicalAddress(host).replace(/\.$/, "");
   const exceptions = (env.no_proxy || env.NO_PROXY || "").toLowerCase().split(/[\s,]+/);
-  const isDirect = isLocal(name) || exceptions.some((one) => isException(one, name, port));
+  const isDirect = isLocal(name) || exceptions.some((entry) => isException(entry, name, port));
   return isDirect ? undefined : proxy;
 }
 
@@ -34,7 +34,10 @@ function isLocal(host: string): boolean {
   return isPrivateAddress(host) || isOnOwnNetwork(host);
 }
 
-/** An entry is `*`, a subnet, an address, or a domain with all its names. It can have a port. */
+/**
+ * Whether an entry of `no_proxy` matches a host. An entry is `*`, a subnet, an address, or a domain
+ * including its subdomains. Addresses and domains can have a port.
+ */
 function isException(entry: string, host: string, port: number): boolean {
   if (entry === "*" || isInSubnet(host, entry) || entry === addressOf(host, port)) return true;
   if (isIP(host) !== 0) return canonicalAddress(entry.replace(/^\[(.*)\]$/, "$1")) === host;
@@ -43,7 +46,7 @@ function isException(entry: string, host: string, port: number): boolean {
   return [`.${host}`, `.${host}:${port}`].some((name) => name.endsWith(`.${domain}`));
 }
 
-/** The proxy for a URL with TLS, if it needs one. Throws a `ProxyFailure` for an invalid proxy. */
+/** Returns the proxy for a TLS URL, if it needs one. Throws `ProxyFailure` for an invalid proxy. */
 export function proxyUrlFor({ hostname, port }: URL): URL | undefined {
   const proxy = proxyFor(hostname.replace(/^\[|\]$/g, ""), Number(port || HTTPS_PORT), process.env);
   if (proxy === undefined) return undefined;

@@ -1,3 +1,5 @@
+// The privacy levels that determine what API responses and live updates may reveal.
+
 /**
  * How much a reader may learn about the office. `audienceOf` works this out for a caller.
  *

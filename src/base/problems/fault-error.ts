@@ -1,10 +1,10 @@
-// How a driver's fault travels through `throw`.
+// Lets a driver throw a `Fault`, and turns any caught error back into one.
 
 import { messageOf } from "../time/deadline.ts";
 import { type Fault, fault } from "./fault.ts";
 import { problemSentence } from "./sentence.ts";
 
-/** An error with a type of problem. Its message is the English sentence, for logs. */
+/** An error that carries a fault. Its message is the fault's English sentence, for logs. */
 export class FaultError extends Error {
   constructor(
     readonly fault: Fault,
@@ -14,12 +14,12 @@ export class FaultError extends Error {
   }
 }
 
-/** A rare fault of a device, which has no type of its own. `detail` comes from `diagnose`. */
+/** Creates a device fault that is too rare to have its own type. `detail` comes from `diagnose`. */
 export function diagnosis(detail: string): Fault {
   return fault("device-failing", { detail });
 }
 
-/** The fault of a device whose driver has thrown. */
+/** Returns the fault to report for a device whose driver has thrown this error. */
 export function faultOfError(error: unknown): Fault {
   return error instanceof FaultError ? error.fault : diagnosis(messageOf(error));
 }

@@ -1,3 +1,6 @@
+// Faults describe what is wrong as a type and some values ("figures") instead of as a sentence, so
+// that they can be shown in any language. `problem-types.ts` lists the types.
+
 import type { Figures, FiguresOf, ProblemType } from "./problem-types.ts";
 
 /** Something that a driver or a service finds wrong. With its subject, it becomes a `Problem`. */
@@ -5,10 +8,13 @@ export interface Fault {
   /** A `ProblemType`, or a type that only a newer Pi knows. */
   readonly type: string;
   readonly figures: Figures;
-  /** For a type that this Pi does not know: the English sentence of the Pi that found it. */
+  /**
+   * The English sentence from the reporting Pi, which is shown if this Pi doesn't know the type.
+   */
   readonly text?: string;
 }
 
+/** Creates a fault. The compiler checks that it has the figures that its type needs. */
 export function fault<Type extends ProblemType>(
   type: Type,
   ...[figures]: keyof FiguresOf<Type> extends never ? [] : [FiguresOf<Type>]
@@ -16,12 +22,12 @@ export function fault<Type extends ProblemType>(
   return { type, figures: figures ?? {} };
 }
 
-/** The same fault of an actuator whose relay may be on. Its sentence then says so. */
-export function whileMaybeOn(found: Fault): Fault {
-  return { ...found, figures: { ...found.figures, may_be_on: 1 } };
+/** Marks an actuator's fault, so that its sentence warns that the relay may still be on. */
+export function whileMaybeOn(original: Fault): Fault {
+  return { ...original, figures: { ...original.figures, may_be_on: 1 } };
 }
 
-/** Compares with a type that the compiler checks. */
+/** Whether a fault has one of these types. Unlike `===`, this lets the compiler catch a typo. */
 export function isOfType({ type }: Pick<Fault, "type">, ...types: readonly ProblemType[]): boolean {
-  return types.some((one) => one === type);
+  return types.some((candidate) => candidate === type);
 }

@@ -1,14 +1,17 @@
-// The order of problems.
+// Defines the severities and audiences of problems, and the order in which problems are listed.
 
 /** The worst comes first. "info" means that nothing is broken, as with a stuffy room. */
 export const SEVERITIES = ["critical", "warning", "info"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** The widest comes first. "everybody" reads the wall, and "users" have opened the page. */
+/**
+ * The widest audience comes first. "everybody" includes people who only see a wall screen, and
+ * "users" are those who have opened the dashboard.
+ */
 export const PROBLEM_AUDIENCES = ["everybody", "users", "administrators"] as const;
 export type ProblemAudience = (typeof PROBLEM_AUDIENCES)[number];
 
-/** Whether a problem is meant for a reader. A narrower audience also reads those of wider ones. */
+/** Whether a problem is meant for a reader. Readers also see the problems of wider audiences. */
 export function isFor(reader: ProblemAudience, problem: { audience: ProblemAudience }): boolean {
   return PROBLEM_AUDIENCES.indexOf(problem.audience) <= PROBLEM_AUDIENCES.indexOf(reader);
 }
@@ -25,7 +28,7 @@ interface Ranked {
  * affect the most people. The order is the same on all Pis.
  */
 export function inOrder<T extends Ranked>(problems: readonly T[]): readonly T[] {
-  const byId = new Map(problems.toReversed().map((one) => [one.id, one]));
+  const byId = new Map(problems.toReversed().map((problem) => [problem.id, problem]));
   const isEffect = ({ id, cause }: Ranked) => cause !== id;
   return [...byId.values()].sort(
     (left, right) =>

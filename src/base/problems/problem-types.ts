@@ -1,76 +1,79 @@
-// All types of problem: how bad each is, who is told, and after how long. The texts are beside
-// this file, and the compiler asks for them in each language.
+// Lists every type of problem, with its severity, its audience and its notification delay. The
+// texts are in `problems.json` and `problem-titles.json`, under `src/locales`.
+//
+// A problem is "listed" when it appears on the dashboard and in the API, and "announced" when a
+// notification is sent. Most types are built from shared presets, such as `OUTAGE` and `CHORE`.
 
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import type { ProblemAudience, Severity } from "./order.ts";
 
-/** The pages of Settings, to which a problem can lead. */
+/** The pages under Settings that a problem can link to. */
 export type SettingsPage = "hours" | "rules" | "alerts" | "integrations" | "access";
 
 export const SUBJECT_KINDS = ["office", "pi", "device", "room", "calendar", "host"] as const;
 export type SubjectKind = (typeof SUBJECT_KINDS)[number];
 
-/** The values of a problem. A name that ends in `_c` is in °C, and one in `_s` is in seconds. */
+/** The values in a problem's sentence. Names that end in `_c` are in °C, and in `_s` in seconds. */
 export type Figures = Readonly<Record<string, string | number>>;
 
 export interface ProblemRules {
   readonly subject: SubjectKind;
   readonly severity: Severity;
   readonly audience: ProblemAudience;
-  /** How long it is listed before destinations such as Slack are told. "never": they are not. */
+  /** How long the problem must be listed before destinations such as Slack are notified. */
   readonly announceAfterMs: Millis | "never";
-  /** Poor Wi-Fi causes it for a moment, so it is listed only after `TRANSIENT_MS`. */
+  /** Set if poor Wi-Fi can cause the problem briefly. It is then listed after `TRANSIENT_MS`. */
   readonly mayBeTransient?: true;
-  /** Its figures, for the compiler and the tests. */
+  /** Example figures. They define the figures' types for the compiler, and are used in tests. */
   readonly example: Figures;
-  /** The figure that tells several problems of this type and subject apart. */
+  /** The name of the figure that distinguishes problems with the same type and subject. */
   readonly key?: string;
-  /** The Pi that has it does not work, so its `/v1/health` fails. */
+  /** Set if a Pi with this problem isn't working, so that its health endpoint must fail. */
   readonly stopsPi?: true;
-  /** The device that has it still measures, so its values and its charts go on. */
+  /** Set if a device with this problem still measures, so that its readings and charts continue. */
   readonly keepsValues?: true;
-  /** It is about one value of a device. The device's other values stay valid. */
+  /** Set if the problem affects only one of a device's values. Its other values stay valid. */
   readonly ofOneValue?: true;
-  /** The page of Settings on which an administrator can deal with it. */
+  /** The page under Settings on which an administrator can fix the problem. */
   readonly settingsPage?: SettingsPage;
 }
 
-/** Longer than a Pi takes to restart. */
+/** The usual delay before a problem is announced. It is longer than a Pi takes to restart. */
 export const LASTING_MS = 3 * MINUTE_MS;
-/** Longer than a dropout of 30 s and the new connection after it. */
+/** The delay that hides transient faults. It covers a 30-second dropout and the reconnection. */
 export const TRANSIENT_MS = 45 * SECOND_MS;
 
-/** Something is not reached. The time before it is listed counts towards its announcement. */
-const UNREACHED = { mayBeTransient: true, announceAfterMs: LASTING_MS - TRANSIENT_MS } as const;
+/** The timing for connection problems. The wait before listing counts towards `LASTING_MS`. */
+const UNREACHABLE = { mayBeTransient: true, announceAfterMs: LASTING_MS - TRANSIENT_MS } as const;
 
-/** Something that people in the office feel, or soon will. */
+/** A problem that affects people in the office, or soon will. */
 const OUTAGE = {
   severity: "warning",
   audience: "everybody",
   announceAfterMs: LASTING_MS,
   example: {},
 } as const;
-/** Something that nobody feels yet. The wall leaves it out. */
+/** A problem that doesn't affect anyone yet. Wall screens don't show it. */
 const WEAKNESS = { ...OUTAGE, audience: "users" } as const;
-/** Something that only an administrator understands and can repair. */
+/** A problem that only an administrator can understand and fix. */
 const CHORE = { ...WEAKNESS, audience: "administrators" } as const;
 
 const BROKEN_PI = { ...OUTAGE, subject: "pi", audience: "users", stopsPi: true } as const;
 const PI_CHORE = { ...CHORE, subject: "pi" } as const;
 const OFFICE_CHORE = { ...CHORE, subject: "office" } as const;
 const choreIn = (settingsPage: SettingsPage) => ({ ...OFFICE_CHORE, settingsPage });
-const ACCESS_NEWS = choreIn("access");
+const ACCESS_NOTICE = choreIn("access");
 const TOKEN_EXPIRY = {
   ...choreIn("access"),
   key: "token",
   example: { token: "Wall screen", day: "2027-01-04" },
 } as const;
 const BROKEN_DEVICE = { ...OUTAGE, subject: "device" } as const;
-const UNREACHED_DEVICE = { ...BROKEN_DEVICE, ...UNREACHED } as const;
-/** It answers, but does not do its job. */
-const USELESS_DEVICE = { ...BROKEN_DEVICE, keepsValues: true } as const;
+const UNREACHABLE_DEVICE = { ...BROKEN_DEVICE, ...UNREACHABLE } as const;
+/** A device that responds, but doesn't do its job. */
+const INEFFECTIVE_DEVICE = { ...BROKEN_DEVICE, keepsValues: true } as const;
 const WEAK_DEVICE = { ...WEAKNESS, subject: "device", keepsValues: true } as const;
-const MISTAKEN_DEVICE = { ...CHORE, subject: "device", keepsValues: true } as const;
+const MISCONFIGURED_DEVICE = { ...CHORE, subject: "device", keepsValues: true } as const;
 const MISSING_READINGS = {
   ...OUTAGE,
   subject: "room",
@@ -95,12 +98,12 @@ export const PROBLEM_TYPES = {
     example: { rule: "stuffy", say: "Open a window." },
   },
 
-  "pi-offline": { ...OUTAGE, ...UNREACHED, subject: "pi" },
-  "pi-without-broker": { ...OUTAGE, ...UNREACHED, subject: "pi", example: REASON },
+  "pi-offline": { ...OUTAGE, ...UNREACHABLE, subject: "pi" },
+  "pi-without-broker": { ...OUTAGE, ...UNREACHABLE, subject: "pi", example: REASON },
   "pi-stopped": { ...OUTAGE, subject: "pi" },
-  // After five minutes it becomes "pi-stopped".
+  // If the Pi isn't back after five minutes, this becomes "pi-stopped".
   "pi-restarting": { ...OUTAGE, subject: "pi", severity: "info", announceAfterMs: "never" },
-  // The Pis that it has lost are announced.
+  // This isn't announced, because the Pis that it can't reach are already announced as offline.
   "pi-isolated": {
     ...OUTAGE,
     subject: "pi",
@@ -108,7 +111,7 @@ export const PROBLEM_TYPES = {
     mayBeTransient: true,
     example: { reached: 0, others: 2 },
   },
-  // Pis are updated one by one.
+  // Wait a day, because versions normally differ while the Pis are being updated in turn.
   "pi-outdated": {
     ...PI_CHORE,
     announceAfterMs: DAY_MS,
@@ -126,11 +129,11 @@ export const PROBLEM_TYPES = {
   "store-failing": { ...BROKEN_PI, example: REASON },
   "store-full": { ...BROKEN_PI, example: { entries: 4_096 } },
   "history-failing": { ...BROKEN_PI, example: REASON },
-  "discovery-failing": { ...BROKEN_PI, ...UNREACHED, example: DETAIL },
+  "discovery-failing": { ...BROKEN_PI, ...UNREACHABLE, example: DETAIL },
   "machine-failing": { ...BROKEN_PI, example: DETAIL },
   "sd-card-cloned": BROKEN_PI,
 
-  // The next restart may come soon.
+  // Announce this quickly, because the Pi may soon run out of memory and restart again.
   "memory-exceeded": { ...PI_CHORE, announceAfterMs: MINUTE_MS },
   "disk-low": { ...PI_CHORE, example: { free_mb: 120 } },
   "history-full": PI_CHORE,
@@ -176,7 +179,7 @@ export const PROBLEM_TYPES = {
   "history-flooded": { ...PI_CHORE, example: { device: "Climate" } },
   "settings-lost": { ...PI_CHORE, example: { count: 3 } },
 
-  // It has already lasted for four minutes when it is listed.
+  // The delay is short, because the problem has already lasted four minutes when it is listed.
   "sync-stalled": {
     ...OUTAGE,
     subject: "office",
@@ -188,14 +191,14 @@ export const PROBLEM_TYPES = {
   "identity-shared": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
   "pi-flooding": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
   "pi-blocked": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
-  // The other machine can ask for passwords.
+  // Users must be warned too, because the other machine could ask them for passwords.
   "office-name-taken": {
     ...OUTAGE,
     subject: "office",
     audience: "users",
     example: { address: "192.0.2.7", host: "watercooler.local" },
   },
-  // It may be the office of a neighbour, and any device can announce one.
+  // This is only informational: the office may be a neighbour's, and any host can advertise one.
   "other-office": {
     ...OFFICE_CHORE,
     severity: "info",
@@ -204,20 +207,20 @@ export const PROBLEM_TYPES = {
   },
   "dashboard-blocked": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi", ports: "8080" } },
   "pi-in-other-subnet": {
-    ...ACCESS_NEWS,
+    ...ACCESS_NOTICE,
     severity: "info",
     announceAfterMs: "never",
     example: { pi: "hall-pi", subnets: "10.0.1.0/24, 10.0.2.0/24" },
   },
-  "administrator-added": { ...ACCESS_NEWS, key: "who", example: { who: "Bea", by: "Nora" } },
-  "password-reset": { ...ACCESS_NEWS, key: "who", example: { who: "Bea", by: "Nora" } },
-  "admin-token-created": { ...ACCESS_NEWS, key: "token", example: { token: "CI", by: "Nora" } },
-  "join-code-created": { ...ACCESS_NEWS, key: "by", example: { by: "Nora" } },
+  "administrator-added": { ...ACCESS_NOTICE, key: "who", example: { who: "Bea", by: "Nora" } },
+  "password-reset": { ...ACCESS_NOTICE, key: "who", example: { who: "Bea", by: "Nora" } },
+  "admin-token-created": { ...ACCESS_NOTICE, key: "token", example: { token: "CI", by: "Nora" } },
+  "join-code-created": { ...ACCESS_NOTICE, key: "by", example: { by: "Nora" } },
   "token-expiring": TOKEN_EXPIRY,
   "token-expired": TOKEN_EXPIRY,
   "reporter-silent": {
     ...OFFICE_CHORE,
-    ...UNREACHED,
+    ...UNREACHABLE,
     key: "reporter",
     example: { reporter: "Router" },
   },
@@ -231,39 +234,39 @@ export const PROBLEM_TYPES = {
   "integrations-failing": { ...choreIn("integrations"), example: DETAIL },
   "influx-failing": {
     ...choreIn("integrations"),
-    ...UNREACHED,
+    ...UNREACHABLE,
     example: { host: "influx.example", ...REASON },
   },
   "heartbeat-failing": {
     ...choreIn("alerts"),
-    ...UNREACHED,
+    ...UNREACHABLE,
     example: { host: "hc-ping.com", ...REASON },
   },
   "chat-failing": {
     ...choreIn("integrations"),
-    ...UNREACHED,
+    ...UNREACHABLE,
     key: "service",
     example: { service: "slack", ...REASON },
   },
   "destination-failing": {
     ...choreIn("alerts"),
-    ...UNREACHED,
+    ...UNREACHABLE,
     key: "destination",
     example: { destination: "webhook example.com", ...REASON },
   },
-  "broker-unreachable": { ...choreIn("integrations"), ...OUTAGE, ...UNREACHED, example: REASON },
+  "broker-unreachable": { ...choreIn("integrations"), ...OUTAGE, ...UNREACHABLE, example: REASON },
 
-  // For rare diagnoses, such as those of I2C, GPIO and serial ports.
+  // This type covers rare faults, such as those of I2C, GPIO and serial ports.
   "device-failing": { ...BROKEN_DEVICE, example: DETAIL },
-  "device-without-broker": { ...UNREACHED_DEVICE, example: REASON },
+  "device-without-broker": { ...UNREACHABLE_DEVICE, example: REASON },
   "device-needs-broker": BROKEN_DEVICE,
-  "device-offline": UNREACHED_DEVICE,
-  "device-unannounced": UNREACHED_DEVICE,
+  "device-offline": UNREACHABLE_DEVICE,
+  "device-unannounced": UNREACHABLE_DEVICE,
   "device-unreachable": {
-    ...UNREACHED_DEVICE,
+    ...UNREACHABLE_DEVICE,
     example: { address: "192.0.2.50", reason: "timeout" },
   },
-  "device-hanging": UNREACHED_DEVICE,
+  "device-hanging": UNREACHABLE_DEVICE,
   "device-address-taken": { ...BROKEN_DEVICE, example: { address: "192.0.2.50" } },
   "device-password-wrong": BROKEN_DEVICE,
   "board-key-missing": BROKEN_DEVICE,
@@ -275,45 +278,46 @@ export const PROBLEM_TYPES = {
   "bluetooth-values-off": BROKEN_DEVICE,
   "sensor-silent": { ...BROKEN_DEVICE, example: { silent_s: 900 } },
   "sensor-without-values": { ...BROKEN_DEVICE, example: { silent_s: 180 } },
-  "sensor-awaited": UNREACHED_DEVICE,
+  "sensor-awaited": UNREACHABLE_DEVICE,
   "sensor-value-failing": { ...BROKEN_DEVICE, ofOneValue: true, example: DETAIL },
   "sensor-stuck": {
     ...BROKEN_DEVICE,
     ofOneValue: true,
     example: { kind: "temperature", value: 21.5, stuck_s: 86_400 },
   },
-  // Its last value is of a channel that no longer counts.
+  // `keepsValues` isn't set, because the last reading is from a channel that is no longer used.
   "sensor-channel-unchosen": { ...WEAKNESS, subject: "device", example: { names: "out, room" } },
-  "thermometer-unconfirmed": MISTAKEN_DEVICE,
+  "thermometer-unconfirmed": MISCONFIGURED_DEVICE,
   "sensor-flooding": WEAK_DEVICE,
-  "plug-tripped": { ...USELESS_DEVICE, example: { protection: "overload" } },
-  "plug-not-switching": USELESS_DEVICE,
+  "plug-tripped": { ...INEFFECTIVE_DEVICE, example: { protection: "overload" } },
+  "plug-not-switching": INEFFECTIVE_DEVICE,
   "plug-silent": BROKEN_DEVICE,
   "plug-setting-wrong": { ...BROKEN_DEVICE, example: { command: "WebLog 2" } },
-  "plug-unsafe-at-start": { ...MISTAKEN_DEVICE, example: { state: "off" } },
-  "relay-stuck": USELESS_DEVICE,
+  "plug-unsafe-at-start": { ...MISCONFIGURED_DEVICE, example: { state: "off" } },
+  "relay-stuck": INEFFECTIVE_DEVICE,
   "unit-unconfirmed": BROKEN_DEVICE,
   "valve-unconfirmed": BROKEN_DEVICE,
-  "valve-off": USELESS_DEVICE,
+  "valve-off": INEFFECTIVE_DEVICE,
   "valve-mode-unknown": WEAK_DEVICE,
   "valve-mode-auto": WEAK_DEVICE,
   "valve-preset": { ...WEAK_DEVICE, example: { preset: "schedule" } },
-  "valve-room-cold": USELESS_DEVICE,
+  "valve-room-cold": INEFFECTIVE_DEVICE,
   "valve-room-warm": WEAK_DEVICE,
-  "heating-without-effect": { ...USELESS_DEVICE, example: { room: "Lab", run_s: 7_200 } },
-  "heating-limited": USELESS_DEVICE,
-  "cooling-without-effect": { ...USELESS_DEVICE, example: { room: "Lab", run_s: 7_200 } },
-  "sharing-impossible": MISTAKEN_DEVICE,
-  "shared-room-unknown": { ...MISTAKEN_DEVICE, example: { room: "lab" } },
+  "heating-without-effect": { ...INEFFECTIVE_DEVICE, example: { room: "Lab", run_s: 7_200 } },
+  "heating-limited": INEFFECTIVE_DEVICE,
+  "cooling-without-effect": { ...INEFFECTIVE_DEVICE, example: { room: "Lab", run_s: 7_200 } },
+  "sharing-impossible": MISCONFIGURED_DEVICE,
+  "shared-room-unknown": { ...MISCONFIGURED_DEVICE, example: { room: "lab" } },
   "device-without-pi": { ...BROKEN_DEVICE, audience: "users" },
   "device-without-room": WEAK_DEVICE,
-  "device-left-on": UNREACHED_DEVICE,
+  "device-left-on": UNREACHABLE_DEVICE,
   "battery-low": { ...WEAK_DEVICE, example: { percent: 3 } },
-  // Only the person who switched it waits for these.
+  // These aren't announced, because they only matter to the person who switched the actuator.
   "request-lost": { ...WEAK_DEVICE, announceAfterMs: "never" },
   "request-waiting": { ...WEAK_DEVICE, mayBeTransient: true, announceAfterMs: "never" },
 
-  // One failed fetch stands until the next one, five minutes later.
+  // The delay is long, because even one failed fetch stays listed until the next attempt, five
+  // minutes later.
   "calendar-failing": {
     ...WEAKNESS,
     subject: "calendar",
@@ -321,7 +325,7 @@ export const PROBLEM_TYPES = {
     example: REASON,
   },
   "host-missing": { ...OUTAGE, subject: "host", audience: "users" },
-  "host-unwatched": { ...CHORE, ...UNREACHED, subject: "host" },
+  "host-unwatched": { ...CHORE, ...UNREACHABLE, subject: "host" },
 
   "thermostat-paused": { ...OUTAGE, subject: "room", mayBeTransient: true },
   // Airing a room can cool one of its thermometers for a few minutes.
@@ -331,7 +335,7 @@ export const PROBLEM_TYPES = {
     announceAfterMs: 15 * MINUTE_MS,
     example: { colder: "Probe", colder_c: 4, warmer: "Climate", warmer_c: 22 },
   },
-  // Its cause is announced: a Pi, a device or the broker.
+  // These aren't announced, because their cause is: a problem with a Pi, a device or the broker.
   "room-silent": MISSING_READINGS,
   "reading-stale": {
     ...MISSING_READINGS,
@@ -353,7 +357,7 @@ export function isProblemType(type: string): type is ProblemType {
   return Object.hasOwn(PROBLEM_TYPES, type);
 }
 
-/** The rules of a type. One from a newer Pi counts as a chore on that Pi. */
+/** Returns a type's rules. An unknown type, which comes from a newer Pi, counts as `PI_CHORE`. */
 export function rulesOf(type: string): ProblemRules {
   return isProblemType(type) ? PROBLEM_TYPES[type] : PI_CHORE;
 }

@@ -1,3 +1,6 @@
+// Defines a problem, which is a fault together with its subject: the Pi, device, room or other
+// thing that has the fault.
+
 import type { Fault } from "./fault.ts";
 import type { ProblemAudience, Severity } from "./order.ts";
 import { rulesOf, type SubjectKind } from "./problem-types.ts";
@@ -14,18 +17,18 @@ export const THE_OFFICE: ProblemSubject = { kind: "office", id: "", name: "The o
 
 /** Something that needs attention. All views show the same list of these. */
 export interface Problem extends Fault {
-  /** The same on all Pis, for as long as it lasts. */
+  /** The ID is the same on all Pis, and doesn't change while the problem lasts. */
   readonly id: string;
   readonly subject: ProblemSubject;
-  /** The key of its room. Empty if it has none. */
+  /** The key of the affected room, or an empty string if there is none. */
   readonly room: string;
   readonly severity: Severity;
   readonly audience: ProblemAudience;
-  /** The id of the problem that leads to this one, or else its own. */
+  /** The ID of the problem that caused this one. If there is none, it is this problem's own ID. */
   readonly cause: string;
-  /** Its sentence in English. */
+  /** The description of the problem, in English. */
   readonly text: string;
-  /** For a problem of the office: the names of the Pis that have found it. */
+  /** The names of the Pis that detected the problem, if its subject is the whole office. */
   readonly reported_by?: readonly string[];
 }
 
@@ -37,6 +40,7 @@ interface ProblemPlace {
   readonly severity?: Severity;
 }
 
+/** Creates the problem for a fault of a particular subject. */
 export function problemOf(fault: Fault, place: ProblemPlace): Problem {
   const { type, figures } = fault;
   const { audience } = rulesOf(type);
@@ -46,14 +50,14 @@ export function problemOf(fault: Fault, place: ProblemPlace): Problem {
   return { id, type, subject, room, severity, audience, figures, cause: cause ?? id, text };
 }
 
-/** The reverse of `problemId`, for a problem of which only the id was kept. */
+/** Splits a result of `problemId` into its parts. Use it when only a problem's ID was stored. */
 export function partsOfProblemId(problem: string) {
   const [kind = "", ...rest] = problem.split("/");
   const [id = "", type = ""] = kind === "office" ? ["", ...rest] : rest;
   return { kind, id, type };
 }
 
-/** `KIND/ID/TYPE`, or `office/TYPE`. Some types add one of their figures. */
+/** Returns `KIND/ID/TYPE` or `office/TYPE`, followed by the type's `key` figure if it has one. */
 export function problemId({ type, figures }: Fault, { kind, id }: ProblemSubject): string {
   const { key } = rulesOf(type);
   const subject = kind === "office" ? [kind] : [kind, id];

@@ -1,3 +1,5 @@
+// Turns a fault or a problem into text, in the reader's language, units and date format.
+
 import type { Formats } from "../language/formats.ts";
 import type { LanguageCode } from "../language/languages.ts";
 import { textsIn } from "../language/translate.ts";
@@ -11,7 +13,7 @@ import type { Severity } from "./order.ts";
 import { type Figures, isProblemType } from "./problem-types.ts";
 import { messageIn } from "./rule-message.ts";
 
-/** Pis tell each other days and times like "2027-01-04" and "2027-01-04 09:00 UTC". */
+/** The figures that hold dates. Pis send them as "2027-01-04" or "2027-01-04 09:00 UTC". */
 const DATE_FIGURES = ["day", "time", "office_time"];
 const DATE = /^(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d) UTC)?$/;
 
@@ -22,7 +24,7 @@ interface ProblemReader {
 }
 
 /** A fault, or a problem. Only a problem knows the name of its subject. */
-type Described = Fault & {
+type FaultOrProblem = Fault & {
   readonly subject?: { readonly name: string } | undefined;
   readonly severity?: Severity;
 };
@@ -34,7 +36,7 @@ const celsius = (degC: number) => `${Number(degC.toFixed(1))} °C`;
  * dates, as the API does. Without a `subject`, an offline Pi is called "The Pi".
  */
 export function problemSentence(
-  { type, figures, text, subject, severity }: Described,
+  { type, figures, text, subject, severity }: FaultOrProblem,
   language: LanguageCode,
   reader?: ProblemReader,
 ): string {
@@ -42,31 +44,34 @@ export function problemSentence(
   if (type === "rule") return ruleSentence(figures, severity, language, reader);
 
   const degrees = (degC: number) => reader?.degrees(degC) ?? celsius(degC);
-  const written = (name: string, figure: string | number) => {
-    if (reader && DATE_FIGURES.includes(name)) return dateText(String(figure), reader.formats);
+  const formatFigure = (name: string, figure: string | number) => {
+    if (reader && DATE_FIGURES.includes(name))
+      return formatDateFigure(String(figure), reader.formats);
     if (name === "kind" && Object.hasOwn(KINDS, figure)) return kindName(figure as Kind, language);
     if (name === "detail" || name === "reason") return diagnosisIn(language, String(figure));
     if (typeof figure === "string") return figure;
     if (name.endsWith("_c")) return degrees(figure);
     return name.endsWith("_s") ? ageText(figure * SECOND_MS) : String(figure);
   };
-  // Another Pi names the figures. Outside of `replace`, one called "lng" would be an option.
+
+  // The figures' names can come from another Pi. Pass them in `replace`, or i18next would treat a
+  // figure called "lng" as an option.
   const replace = Object.fromEntries(
-    Object.entries(figures).map(([name, figure]) => [name, written(name, figure)]),
+    Object.entries(figures).map(([name, figure]) => [name, formatFigure(name, figure)]),
   );
 
   const t = textsIn(language, "problems");
   const count = figures.count ?? figures.others;
   const sentence = t(`sentences.${type}`, {
     replace: { ...replace, name: subject?.name ?? t("unnamedPi") },
-    // Without a count, i18next finds no form of a plural.
+    // Always pass a count, because i18next can't find a text with plural forms without one.
     count: typeof count === "number" ? count : Number.NaN,
     missingInterpolationHandler: () => "?",
   });
   return figures.may_be_on === 1 ? t("mayBeOn", { sentence: withoutFullStop(sentence) }) : sentence;
 }
 
-/** A warning or a critical alert adds the reading to its rule's message. */
+/** Returns a rule's message. For a warning or a critical alert, it adds the reading. */
 function ruleSentence(
   { say, kind, value, sensor_name: sensor, stale }: Figures,
   severity: Severity | undefined,
@@ -97,16 +102,19 @@ function writeReading(kind: Kind, value: number, reader: ProblemReader | undefin
   return unit === "percent" ? `${number}%` : `${number} ${UNITS[unit].symbol}`.trim();
 }
 
-/** For texts that add their own full stop, because a driver's error message may not have one. */
+/**
+ * Removes a final full stop. Use it for templates that add their own, which they do because a
+ * driver's error message may not have one.
+ */
 export function withoutFullStop(sentence: string): string {
   return sentence.replace(/\.$/, "");
 }
 
-function dateText(figure: string, formats: Formats): string {
+function formatDateFigure(figure: string, formats: Formats): string {
   const [, day, time] = DATE.exec(figure) ?? [];
-  const at = new Date(`${day}T${time ?? "00:00"}Z`);
-  if (day === undefined || Number.isNaN(at.getTime())) return figure;
+  const instant = new Date(`${day}T${time ?? "00:00"}Z`);
+  if (day === undefined || Number.isNaN(instant.getTime())) return figure;
 
-  const date = formats.date(at, "dayAndYear");
-  return time === undefined ? date : `${date} ${formats.time(at)} UTC`;
+  const date = formats.date(instant, "dayAndYear");
+  return time === undefined ? date : `${date} ${formats.time(instant)} UTC`;
 }

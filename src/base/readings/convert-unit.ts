@@ -1,3 +1,6 @@
+// Converts readings from the units that devices and files use into the standard unit of each kind
+// of reading, such as °C for temperatures.
+
 import type { Kind } from "./kind.ts";
 
 type Conversion = (value: number) => number;
@@ -8,12 +11,12 @@ const times =
   (value) =>
     value * factor;
 
-/** Digits after the point that a conversion keeps. No sensor here is more exact. */
+/** Converted values are rounded to four decimals. No supported sensor is more precise. */
 const PRECISION = 1e4;
 
 /**
- * Names of units, in lower case and without "°", "deg" and spaces, with the way to ours.
- * Undefined: no unit could change a value of this kind.
+ * For each kind, maps the name of a unit to its conversion. Names are in lower case, without "°",
+ * "deg" or spaces. Undefined means that the kind's values are never converted.
  */
 const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | undefined>> = {
   temperature: {
@@ -44,7 +47,7 @@ const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | 
   co2: { ppm: same, "%": times(1e4), percent: times(1e4) },
   // Normalizing turns the micro sign into this Greek letter, and "³" into "3".
   pm25: { "\u03bcg/m3": same, "ug/m3": same, "mg/m3": times(1_000) },
-  // Only the index: ppb and µg/m³ can't be converted to it.
+  // Only the VOC index is supported, because ppb and µg/m³ can't be converted to it.
   voc: { index: same },
   sound: { db: same, dba: same, "db(a)": same, dbspl: same },
   light: { lx: same, lux: same, klx: times(1_000), fc: times(10.763_91) },
@@ -63,20 +66,25 @@ const CONVERSIONS: Readonly<Record<Kind, Readonly<Record<string, Conversion>> | 
   setpoint: undefined,
 };
 
-/** Converts a value to the unit of its kind. Undefined if the unit is unknown. */
+/** Converts a value to its kind's standard unit. Returns undefined if `unit` is unknown. */
 export function convertUnit(kind: Kind, value: number, unit: string): number | undefined {
   return conversionOf(kind, unit)?.(value);
 }
 
-/** The same for many values, because reading the unit costs far more than converting. */
+/**
+ * Returns the function that converts from a unit, or undefined if the unit is unknown. Use it for
+ * many values, because parsing the unit costs far more than the conversion.
+ */
 export function conversionOf(kind: Kind, unit: string): Conversion | undefined {
-  const known = CONVERSIONS[kind];
-  if (known === undefined || unit.trim() === "") return same;
+  const conversions = CONVERSIONS[kind];
+  if (conversions === undefined || unit.trim() === "") return same;
+
   // Some boards write "℃", which is a single character, and many write "*C".
   const plain = unit.replaceAll("º", "").normalize("NFKC").toLowerCase();
   const name = plain.replace(/°|deg(?:rees?)?|[\s_*]/g, "");
   if (name === "") return same;
-  const convert = Object.hasOwn(known, name) ? known[name] : undefined;
+
+  const convert = Object.hasOwn(conversions, name) ? conversions[name] : undefined;
   if (convert === undefined || convert === same) return convert;
   return (value) => Math.round(convert(value) * PRECISION) / PRECISION;
 }

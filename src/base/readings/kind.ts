@@ -1,4 +1,7 @@
-/** Units, each with its symbol and the digits after the point in texts. */
+// Defines every kind of reading, such as temperature or motion, with its unit and the limits that
+// are used to validate, filter and display its values.
+
+/** The units, each with its symbol and the number of decimals to show in texts. */
 export const UNITS = {
   degC: { symbol: "°C", decimals: 1 },
   percent: { symbol: "%", decimals: 0 },
@@ -18,31 +21,32 @@ export type Unit = keyof typeof UNITS;
 interface KindProperties {
   readonly unit: Unit;
   /**
-   * The plausible range: what a room, a fridge or the air outside can have. Every reading is
-   * checked against it, on its own Pi and on all others.
+   * The range of values that are plausible in a room, in a fridge or outdoors. Every reading is
+   * checked against it, both on its own Pi and on all others.
    */
   readonly min: number;
   readonly max: number;
-  /** Digits after the point on the page and in Home Assistant. */
+  /** The number of decimals to show on the dashboard and in Home Assistant. */
   readonly decimals: number;
   /**
-   * How the value of a room follows from several sensors. "any" and "all": true if any or all of
-   * them are. "first": one sensor alone, because those of one room may measure different things.
+   * How several sensors are combined into a room's value. With "any" or "all", the value is true if
+   * any or all sensors are. "first" uses only one sensor, for kinds whose sensors may be measuring
+   * different things.
    */
   readonly combine: "median" | "any" | "all" | "first";
   /**
-   * Smaller changes are not reported: an amount, or a share (0.1 is 10 %) of the last value and at
-   * least `min_value`. Close to the noise of common sensors.
+   * The smallest change that is reported, chosen to be close to the noise of common sensors. It is
+   * either an amount, or a fraction of the last value (0.1 is 10%) but at least `min_value`.
    */
   readonly deadband: number | { readonly share: number; readonly min_value: number };
   /**
-   * The largest believable change between two readings. Ten times the change measured
-   * within 10 s after a window was opened. Kinds that can jump have none.
+   * The largest believable change between two readings. It is ten times the change that we measured
+   * within 10 seconds of opening a window. Kinds that can really jump have no limit.
    *
-   * A kind with this limit also never shows exactly the same value for a day.
+   * A kind with this limit is also expected never to stay at exactly the same value for a day.
    */
   readonly jumpMax?: number;
-  /** The largest spread within half a minute that allows a calibration. */
+  /** Calibration is refused if the readings vary by more than this within half a minute. */
   readonly spreadMax?: number;
   /**
    * People call a room cold, dry or quiet below `low`, and hot, humid or noisy above `high`.
@@ -60,10 +64,10 @@ interface KindProperties {
   readonly hwmon?: string;
 }
 
-const ROWS = {
+const PROPERTIES = {
   temperature: {
     unit: "degC",
-    // Chips without a measurement say -40, -45, -50 or 85 °C.
+    // The range excludes -40, -45, -50 and 85 °C, which chips report when they have no measurement.
     min: -35,
     max: 70,
     decimals: 1,
@@ -102,7 +106,7 @@ const ROWS = {
   },
   co2: {
     unit: "ppm",
-    // Fresh air has 420 ppm. An SCD4x that fails gives its limit of 40,000.
+    // Fresh air has 420 ppm. The range excludes the 40,000 ppm that a failing SCD4x reports.
     min: 300,
     max: 20_000,
     decimals: 0,
@@ -114,7 +118,7 @@ const ROWS = {
     target: { min: 400, max: 5_000 },
     iio: { channel: "concentration_co2", factor: 1e4 }, // From percent.
   },
-  // Fine dust. Common sensors end at 1,000.
+  // Fine dust. Common sensors measure up to 1,000 µg/m³.
   pm25: {
     unit: "ug/m3",
     min: 0,
@@ -162,33 +166,34 @@ const ROWS = {
     hwmon: "in",
   },
   count: { unit: "1", min: -1e9, max: 1e9, decimals: 0, combine: "first", deadband: 1 },
-  // Negative: the device feeds power in.
+  // A negative value means that the device is feeding power into the grid.
   power: { unit: "W", min: -1e5, max: 1e5, decimals: 0, combine: "median", deadband: 1 },
   // A running total. It starts at 0 again when the device is reset.
   energy: { unit: "kWh", min: 0, max: 1e6, decimals: 2, combine: "median", deadband: 0.01 },
   relay: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
-  // From a room's calendar, only for the history.
+  // Whether a room is booked in its calendar. This is only recorded in the history.
   booked: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
-  // Only for the history too: a relay by its job, and the start and end of a device's failure.
+  // These are only recorded in the history too: whether a heater or a cooling device was on, and
+  // whether a device was failing.
   heating: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
   cooling: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
   failure: { unit: "boolean", min: 0, max: 1, decimals: 0, combine: "any", deadband: 1 },
-  // Only for the history: the temperature that a room's thermostat aimed at.
+  // The target of a room's thermostat. This is only recorded in the history.
   setpoint: { unit: "degC", min: -35, max: 70, decimals: 1, combine: "median", deadband: 0.1 },
 } as const satisfies Readonly<Record<string, KindProperties>>;
 
-export type Kind = keyof typeof ROWS;
+export type Kind = keyof typeof PROPERTIES;
 
-/** All kinds of readings. A new kind is a row here and wherever the compiler asks for one. */
-export const KINDS: Readonly<Record<Kind, KindProperties>> = ROWS;
+/** All kinds of reading. To add one, extend the table above, and then fix the compiler's errors. */
+export const KINDS: Readonly<Record<Kind, KindProperties>> = PROPERTIES;
 
-export const KIND_NAMES = Object.keys(ROWS) as readonly Kind[];
+export const KIND_NAMES = Object.keys(PROPERTIES) as readonly Kind[];
 
 const HISTORY_KINDS = ["booked", "heating", "cooling", "failure", "setpoint"] as const;
 
 /** Whether a kind is only recorded, and never shown as a present reading. */
 export function isHistoryKind(kind: Kind): boolean {
-  return HISTORY_KINDS.some((one) => one === kind);
+  return HISTORY_KINDS.some((historyKind) => historyKind === kind);
 }
 
 /** The kinds that a room can have. The others belong to their device or calendar alone. */
@@ -199,6 +204,7 @@ export function isRoomKind(text: string): text is RoomKind {
   return isKind(text) && !isHistoryKind(text) && !["power", "energy", "relay"].includes(text);
 }
 
+/** Returns the range within which a target for this kind can be set. */
 export function targetRange(kind: Kind): { readonly min: number; readonly max: number } {
   return KINDS[kind].target ?? KINDS[kind];
 }
@@ -226,6 +232,7 @@ export function isPlausible(kind: Kind, value: number): boolean {
   return Number.isFinite(value) && value >= min && value <= max;
 }
 
+/** Builds an object that has a property for every kind, by calling `value` for each. */
 export function forEachKind<T>(value: (kind: Kind) => T): Readonly<Record<Kind, T>> {
   const entries = KIND_NAMES.map((kind) => [kind, value(kind)]);
   return Object.fromEntries(entries) as Record<Kind, T>;

@@ -1,4 +1,5 @@
-// The fields of a reading that HTTP, the command `send` and a serial line have in common.
+// Validates and converts the readings that scripts and boards send. They have the same fields
+// whether they arrive over HTTP, from the command line or on a serial port.
 
 import * as v from "valibot";
 import { err, ok, type Result } from "../result.ts";
@@ -9,7 +10,10 @@ import { explainLine } from "./lines/line-error.ts";
 
 /** A reading may be delayed by this much. An older one can only go into the history. */
 export const DELAY_MS_MAX = 5 * MINUTE_MS;
-/** A board with an earlier time (September 2001) counts from its start: its clock is not set. */
+/**
+ * Timestamps before September 2001 are ignored. They come from a board whose clock isn't set, and
+ * which is counting from when it started.
+ */
 const UNIX_S_MIN = 1e9;
 export const UNIX_MS_MIN = UNIX_S_MIN * SECOND_MS;
 
@@ -19,8 +23,8 @@ const TIME_RULE =
   "Use a time such as 2026-12-01T09:30:00Z, or a Unix timestamp in seconds or milliseconds.";
 
 const finite = v.pipe(v.number(), v.finite());
-const optional = <const S extends v.GenericSchema>(schema: S, says: string) =>
-  v.exactOptional(v.pipe(schema, v.description(says)));
+const optional = <const S extends v.GenericSchema>(schema: S, description: string) =>
+  v.exactOptional(v.pipe(schema, v.description(description)));
 
 export const measurementSchema = v.object({
   kind: v.picklist(KIND_NAMES, `Use one of these kinds: ${KIND_NAMES.join(", ")}.`),
@@ -52,32 +56,32 @@ export const measurementSchema = v.object({
 });
 export type SentMeasurement = v.InferOutput<typeof measurementSchema>;
 
-/** Sensors also send 0 and 1 for false and true. */
+/** Whether a value has the right type for its kind. Sensors may send 0 and 1 for false and true. */
 export function fitsKind({ kind, value }: SentMeasurement): boolean {
   if (!isBooleanKind(kind)) return typeof value === "number";
   return typeof value === "boolean" || value === 0 || value === 1;
 }
 
 /**
- * The value in the unit of its kind, and its age if it has one. A time in the future counts as now.
- * Fails for an unknown unit or a bad time.
+ * Returns the value in its kind's standard unit, and its age if it has a usable timestamp. A time
+ * in the future counts as now. Fails for an unknown unit or an invalid time.
  */
 export function valueAndAge(
   { kind, value: given, unit, at }: SentMeasurement,
   nowWallMs: Millis,
 ): Result<{ readonly value: number | boolean; readonly ageMs?: Millis }> {
-  const isReady = typeof given === "boolean" || unit === unitOf(kind);
-  const value = isReady ? given : convertUnit(kind, given, unit ?? "");
+  const needsNoConversion = typeof given === "boolean" || unit === unitOf(kind);
+  const value = needsNoConversion ? given : convertUnit(kind, given, unit ?? "");
   if (value === undefined) return err(explainLine("line-bad-unit", unit ?? "", kind));
 
-  const atMs = wallMsOf(at ?? 0);
+  const atMs = parseTimestamp(at ?? 0);
   if (Number.isNaN(atMs)) return err(TIME_RULE);
   if (atMs < UNIX_MS_MIN) return ok({ value });
 
   return ok({ value, ageMs: Math.max(0, Math.round(nowWallMs - atMs)) });
 }
 
-function wallMsOf(at: string | number): Millis {
+function parseTimestamp(at: string | number): Millis {
   if (typeof at === "string") return Date.parse(at);
   return at < UNIX_MS_MIN ? at * SECOND_MS : at;
 }

@@ -1,6 +1,10 @@
-/** People who have just gone through a door. Both counts are 0 when a sensor reports its door. */
+// A passage is a door counter's report that people have entered or left a room.
+
+/**
+ * The people who have just passed a door. Both counts are 0 if a sensor only announces its door.
+ */
 export interface Passage {
-  /** The sensor's name, without that of its node. */
+  /** The sensor's name, without the node's name. */
   readonly sensor: string;
   /** The room behind the door, if it is not the node's own room. */
   readonly room?: string;
@@ -10,10 +14,10 @@ export interface Passage {
 
 export type PassageDirection = "in" | "out";
 
-/** People who go through a door at once. A school class. */
+/** The most people in a single passage. It is large enough for a school class. */
 export const PASSING_COUNT_MAX = 100;
 
-/** Returns undefined if `count` is not between 1 and PASSING_COUNT_MAX. */
+/** Returns a passage's counts, or undefined unless `count` is from 1 to `PASSING_COUNT_MAX`. */
 export function passageCounts(
   direction: PassageDirection,
   count: number,

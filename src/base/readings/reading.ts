@@ -1,10 +1,13 @@
+// The form in which a node's sensors pass their readings to the rest of the program, and the rules
+// for the names of sensors.
+
 import type { Millis } from "../time/time.ts";
 import type { Kind } from "./kind.ts";
 import type { Rhythm } from "./rhythm.ts";
 
 /** A filtered value from a sensor of this node. Booleans are 1 and 0. */
 export interface Reading {
-  /** The sensor's name, without that of its node. */
+  /** The sensor's name, without the node's name. */
   readonly sensor: string;
   readonly kind: Kind;
   readonly value: number;
@@ -13,30 +16,31 @@ export interface Reading {
   /** Whether the value is simulated rather than measured. */
   readonly simulated: boolean;
   /**
-   * Longest normal pause between two readings. After a few of these, a reading is stale. 0: it is
-   * stale now, because its sensor has since been silent, or given only impossible values.
+   * The longest normal interval between two readings. The reading becomes stale after about two
+   * intervals (see `freshMs`). 0 means that it is already stale, because the sensor has since been
+   * silent or has only given impossible values.
    */
   readonly everyMs: Millis;
-  /** Time since the measurement. Missing: 0. */
+  /** The time since the measurement. The default is 0. */
   readonly ageMs?: Millis;
-  /** The sensor hasn't just sent it: a Pi or a broker repeats it. This only matters for leaks. */
+  /** Set if a Pi or a broker is repeating an earlier value. This only matters for leaks. */
   readonly isCached?: true;
-  /** For a count that is sent only when somebody passes a door. */
+  /** Set for a count that is only sent when someone passes through a door. */
   readonly isPassage?: true;
-  /** Only a value from a script or a board has this. */
+  /** Only set for a value that was sent by a script or a board. */
   readonly sending?: Sending | undefined;
 }
 
-/** The known facts about the sender of a value. */
+/** Describes how regularly a script or a board sends a value. */
 export interface Sending extends Rhythm {
-  /** The age of the value from which it is a problem that no newer one came. Missing: never. */
+  /** The age at which the lack of a newer value becomes a problem. If omitted, it never does. */
   readonly overdueMs?: Millis | undefined;
 }
 
 /** The longest name that people can give to a device. */
 export const DEVICE_NAME_LENGTH_MAX = 40;
 export const NAME_LENGTH_MAX = 63;
-/** Names of sensors and nodes, and keys of rooms, for URLs, metric labels and stored data. */
+/** The form of sensor names, node names and room keys, as used in URLs, metrics and storage. */
 export const NAME_PATTERN = /^[a-z0-9](?:[a-z0-9._-]{0,61}[a-z0-9])?$/;
 
 export function isName(text: string): boolean {

@@ -1,8 +1,14 @@
-// Learns how often a script or a board sends one of its values, for `validity.ts`.
+// Learns how often a script or a board sends one of its values, so that `validity.ts` can tell when
+// the value is stale or overdue. It uses these terms:
+// - A "pause" is the time between two readings.
+// - A "burst" is a group of readings in quick succession, which counts as a single reading.
+// - The "beat" is the regular interval of a sender that runs on a timer.
+// - A "gap" is an interruption: a pause of more than twice the usual length.
+// - A "rest" is a gap that is long enough to be a night or a weekend.
 
 import { DAY_MS, HOUR_MS, type Millis, SECOND_MS } from "../time/time.ts";
 
-/** The recent history of one value. It travels with the value, so that every Pi can continue it. */
+/** The recent timing of one value. It is replicated with the value, so any Pi can continue it. */
 export interface Rhythm {
   /** The latest pauses between two readings, oldest first. At most `PAUSES_MAX`. */
   readonly pausesMs: readonly Millis[];
@@ -10,7 +16,10 @@ export interface Rhythm {
   readonly burstMs: Millis;
   /** The number of pauses so far, up to `PAUSES_UNTIL_ESTABLISHED`. */
   readonly count: number;
-  /** 1 once it has sent the same value twice in a row, so it does not only send changes. */
+  /**
+   * 1 once the same value has arrived twice in a row, which shows that the sender doesn't only send
+   * changes. Otherwise 0.
+   */
   readonly repeats: number;
   /** The longest recent interruption, up to `REST_MS`. 0 if there was none. */
   readonly gapMs: Millis;
@@ -28,32 +37,32 @@ export const NO_RHYTHM: Rhythm = {
 };
 
 export const PAUSES_MAX = 8;
-/** Nobody types so many readings by hand. */
+/** After this many pauses, the sender must be a program. Nobody types so many readings by hand. */
 export const PAUSES_UNTIL_ESTABLISHED = 30;
-/** An interruption of this length is taken for a night or a weekend. */
+/** An interruption of this length is assumed to be a night or a weekend. */
 export const REST_MS = 4 * HOUR_MS;
-/** Readings within this time count as one. It is no multiple of a usual interval. */
+/** Readings within this time count as one. It deliberately isn't a multiple of a usual interval. */
 const BURST_MS = 13 * SECOND_MS;
 /** A beat needs this many pauses, of which this share must be close to the median. */
 const BEAT = { pausesMin: 5, shareMin: 0.75 };
 const TOLERANCE = { share: 0.25, extraMs: 2 * SECOND_MS };
 
-/** The rhythm after one more reading, which came `pauseMs` after the one before. */
+/** Returns the rhythm after another reading, which arrived `pauseMs` after the previous one. */
 export function withPause(rhythm: Rhythm, pauseMs: Millis): Rhythm {
-  const wholeMs = rhythm.burstMs + Math.max(0, Math.round(pauseMs));
-  if (wholeMs < BURST_MS) return { ...rhythm, burstMs: wholeMs };
+  const totalMs = rhythm.burstMs + Math.max(0, Math.round(pauseMs));
+  if (totalMs < BURST_MS) return { ...rhythm, burstMs: totalMs };
 
   return {
-    pausesMs: [...rhythm.pausesMs, wholeMs].slice(-PAUSES_MAX),
+    pausesMs: [...rhythm.pausesMs, totalMs].slice(-PAUSES_MAX),
     burstMs: 0,
     count: Math.min(rhythm.count + 1, PAUSES_UNTIL_ESTABLISHED),
     repeats: rhythm.repeats,
-    ...gapAfter(rhythm, wholeMs),
+    ...updateGap(rhythm, totalMs),
   };
 }
 
-/** The interval of a sender that follows a timer. Undefined while its pauses are few or uneven. */
-export function beatOf({ pausesMs }: Rhythm): Millis | undefined {
+/** Returns a regular sender's interval, or undefined if its pauses are too few or too uneven. */
+export function detectBeat({ pausesMs }: Rhythm): Millis | undefined {
   if (pausesMs.length < BEAT.pausesMin) return undefined;
 
   const medianMs = medianOf(pausesMs);
@@ -62,7 +71,8 @@ export function beatOf({ pausesMs }: Rhythm): Millis | undefined {
   return close.length >= BEAT.shareMin * pausesMs.length ? Math.max(...close) : undefined;
 }
 
-function gapAfter(rhythm: Rhythm, pauseMs: Millis): Pick<Rhythm, "gapMs" | "sinceGapMs"> {
+/** Remembers the longest gap for a day. A new gap of at least half its length restarts that day. */
+function updateGap(rhythm: Rhythm, pauseMs: Millis): Pick<Rhythm, "gapMs" | "sinceGapMs"> {
   const isGap = pauseMs > 2 * medianOf(rhythm.pausesMs) + BURST_MS;
   const gapMs = Math.min(pauseMs, REST_MS);
   if (isGap && 2 * gapMs >= rhythm.gapMs) {
@@ -74,7 +84,7 @@ function gapAfter(rhythm: Rhythm, pauseMs: Millis): Pick<Rhythm, "gapMs" | "sinc
   return { gapMs: rhythm.gapMs, sinceGapMs };
 }
 
-/** Infinity for an empty list. */
+/** Returns the median, or Infinity for an empty list. */
 function medianOf(pausesMs: readonly Millis[]): Millis {
   const sorted = [...pausesMs].sort((left, right) => left - right);
   return sorted[Math.floor(sorted.length / 2)] ?? Infinity;

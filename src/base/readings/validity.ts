@@ -1,14 +1,15 @@
 // Decides how long a value stays valid, and when the silence of its sensor becomes a problem.
 //
 // These are separate questions. A stale value is not used, so that no heater follows an old
-// temperature. But only a value that was expected and did not come is a problem. Both answers
-// depend on how the sensor reports: periodically, on change, or per event.
+// temperature. But silence is only a problem if a reading was expected. Both answers depend on how
+// the sensor reports: periodically, on change, or per event. `rhythm.ts` learns this for scripts
+// and boards, and defines the terms "beat", "gap" and "rest".
 
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import { isBooleanKind, isSlowKind, type Kind } from "./kind.ts";
 import type { Reading } from "./reading.ts";
 import {
-  beatOf,
+  detectBeat,
   NO_RHYTHM,
   PAUSES_UNTIL_ESTABLISHED,
   REST_MS,
@@ -16,7 +17,7 @@ import {
   withPause,
 } from "./rhythm.ts";
 
-/** All times count from the last reading. */
+/** The time limits for one value, all counted from its last reading. */
 export interface Validity {
   /** The longest normal pause until the next reading. */
   readonly everyMs: Millis;
@@ -27,7 +28,7 @@ export interface Validity {
 }
 
 /** A reading as its driver gives it. Its `everyMs` is the configured interval, or 0 without one. */
-type Sent = Pick<Reading, "kind" | "value" | "everyMs" | "isPassage">;
+type SentReading = Pick<Reading, "kind" | "value" | "everyMs" | "isPassage">;
 
 /** The reading before the current one. */
 export interface Previous {
@@ -40,83 +41,87 @@ export interface Previous {
 /** A steady value is written again this often, so that it does not look like a dead sensor. */
 export const HEARTBEAT_MS = 5 * MINUTE_MS;
 /**
- * A value may be this late. Actuators are safe within two minutes, and need the rest of that time
- * to hear of it and to switch.
+ * How late a reading may be before the previous one is stale. Actuators must reach a safe state
+ * within two minutes, and need the remaining seconds to be notified and to switch.
  */
 const LATE_MS = 110 * SECOND_MS;
-/** Extra time for a busy node and the way through the mesh. */
+/** An allowance for a busy node and for the reading's journey through the mesh. */
 const TRANSIT_MS = 15 * SECOND_MS;
 /**
- * The longest time for which actuators follow a value without news, unless `update_interval` allows
- * more. Some thermometers report hourly, and lose a report.
+ * The longest time for which actuators rely on a value without a new reading, unless
+ * `update_interval` allows more. Some thermometers report hourly, and a report can get lost.
  */
 const FOLLOWED_MS_MAX = 3 * HOUR_MS;
-/** A door rests for a long weekend. */
+/** How long a door can go unused, so that its sensor has nothing to report. */
 const LONG_WEEKEND_MS = 5 * DAY_MS;
 
-/** The time without a message after which a wireless device is silent. */
+/**
+ * How long a wireless device may send nothing before it is reported as silent. This depends on
+ * whether it reports regularly, or only when something changes.
+ */
 export const SILENCE_MS = {
-  /** Three active scans, or more than the longest usual sleep. */
+  /** The regular limit covers three active scans, and is longer than sensors usually sleep. */
   bluetooth: { regularly: 15 * MINUTE_MS, changes: LONG_WEEKEND_MS },
-  /** Zigbee thermometers report at least hourly. Zigbee2MQTT gives a contact 25 hours. */
+  /** Zigbee thermometers report at least hourly. Zigbee2MQTT allows a contact sensor 25 hours. */
   mqtt: { regularly: FOLLOWED_MS_MAX, changes: 25 * HOUR_MS },
   /** A device that a Pi polls gets this time on top of its interval. */
   polled: 2 * MINUTE_MS,
 };
 
 /**
- * The age at which any Pi takes a reading for stale, given its `everyMs`: one reading may be lost.
- * Usually the reading's own Pi says so sooner, or is silent itself.
+ * Returns the age at which every Pi treats a reading as stale, which allows for one lost reading.
+ * This is a fallback: usually the sensor's own Pi marks the reading as stale sooner, or is seen to
+ * be offline.
  */
 export function freshMs(everyMs: Millis): Millis {
   return 2 * everyMs + TRANSIT_MS;
 }
 
 /**
- * The validity of a value that comes every `everyMs`. `heartbeatMs` is the longest time for which
- * the filters hold back an unchanged value.
+ * Returns the validity of a value that arrives every `everyMs`. `heartbeatMs` is the longest time
+ * for which the filters hold back an unchanged value.
  */
 export function periodicValidity(
-  { kind, everyMs }: Pick<Sent, "kind" | "everyMs">,
+  { kind, everyMs }: Pick<SentReading, "kind" | "everyMs">,
   heartbeatMs: Millis,
 ): Validity {
-  const eventMs = 2 * Math.max(everyMs, heartbeatMs, MINUTE_MS);
-  const validMs = isState(kind) ? eventMs : everyMs + LATE_MS;
+  const stateValidMs = 2 * Math.max(everyMs, heartbeatMs, MINUTE_MS);
+  const validMs = isState(kind) ? stateValidMs : everyMs + LATE_MS;
   return { everyMs, validMs, overdueMs: validMs };
 }
 
-/** The rhythm of a script or a board after it has sent this reading. */
-export function rhythmAfter(sent: Sent, previous: Previous | undefined): Rhythm {
+/** Returns the rhythm of a script or a board, updated with the reading that it has just sent. */
+export function rhythmAfter(sent: SentReading, previous: Previous | undefined): Rhythm {
   if (previous === undefined || sent.isPassage) return NO_RHYTHM;
   const { rhythm, pauseMs } = previous;
   if (pauseMs === undefined) return rhythm;
 
-  // People cause the changes of a state, so only its repeats show a timer.
+  // A state changes when people do something, so only repeated values reveal the sender's timer.
   const isRepeat = sent.value === previous.value;
   if (isState(sent.kind) && !isRepeat) return { ...rhythm, burstMs: 0 };
 
   // Some leak sensors repeat their alarm while they are wet, and sleep while they are dry.
   if (sent.kind === "leak" && sent.value !== 0) return rhythm;
 
-  // Some motion sensors send "motion" for each movement, and never its end.
+  // Some motion sensors report every movement but never its end, so these aren't true repeats.
   const isMovement = sent.kind === "motion" && sent.value !== 0;
   const next = withPause(rhythm, pauseMs);
   return isRepeat && !isMovement ? { ...next, repeats: 1 } : next;
 }
 
 /**
- * The validity of a value from a script or a board. `rhythm` includes this reading, and `before` is
- * the value before it, if there was one.
+ * Returns the validity of a value from a script or a board. `rhythm` must already include this
+ * reading, and `before` is the previous value, if there was one.
  */
 export function sentValidity(
-  sent: Sent,
+  sent: SentReading,
   { rhythm, before }: { readonly rhythm: Rhythm; readonly before: number | undefined },
   heartbeatMs: Millis,
 ): Validity {
-  if (sent.isPassage) return unexpected(LONG_WEEKEND_MS);
+  if (sent.isPassage) return neverOverdue(LONG_WEEKEND_MS);
   if (isState(sent.kind)) {
     const everyMs = intervalOfState(sent, rhythm);
-    if (everyMs === undefined) return unexpected(lastingMs(sent, before));
+    if (everyMs === undefined) return neverOverdue(stateLifetimeMs(sent, before));
 
     const periodic = periodicValidity({ kind: sent.kind, everyMs }, heartbeatMs);
     return sent.everyMs > 0 ? periodic : allowingRests(periodic, rhythm);
@@ -127,69 +132,84 @@ export function sentValidity(
 }
 
 /**
- * How long the value of a living wireless device holds, given the time after which the device is
- * silent. The device may leave out a sensor that has failed.
+ * Returns how long a wireless device's value stays valid while the device keeps sending other data.
+ * A limit is needed because the device may simply omit a sensor that has failed. `silenceMs` is the
+ * device's limit from `SILENCE_MS`.
  */
 export function wirelessHoldMs(kind: Kind, silenceMs: Millis = Infinity): Millis {
   if (isState(kind)) return Infinity;
   return kind === "temperature" ? Math.min(silenceMs, FOLLOWED_MS_MAX) : silenceMs;
 }
 
-/** How often a Pi writes a wireless value again while it holds. Motion fades, like a slow value. */
-export function wirelessRepeatMs({ kind, value }: Pick<Sent, "kind" | "value">): Millis {
+/**
+ * Returns how often a Pi republishes a wireless value that is still valid. Detected motion soon
+ * gets out of date, so it is republished as often as a measurement such as temperature.
+ */
+export function wirelessRepeatMs({ kind, value }: Pick<SentReading, "kind" | "value">): Millis {
   const isSlow = isSlowKind(kind) || (kind === "motion" && value !== 0);
   return isSlow ? MINUTE_MS : HEARTBEAT_MS;
 }
 
-/** Motion, contacts and counts are often sent only when they change. */
+/** Whether a kind is a state, such as motion or a count. These are often only sent on change. */
 function isState(kind: Kind): boolean {
   return isBooleanKind(kind) || kind === "count";
 }
 
-function unexpected(validMs: Millis): Validity {
+/** Returns the validity of a value after which no further reading is expected. */
+function neverOverdue(validMs: Millis): Validity {
   return { everyMs: validMs / 2, validMs, overdueMs: Infinity };
 }
 
-/** How often a state is repeated. Undefined if it seems to be sent only when it changes. */
-function intervalOfState({ everyMs }: Sent, rhythm: Rhythm): Millis | undefined {
-  // The configured interval may be meant for the other values of the device.
+/** Returns how often a state is repeated, or undefined if it seems to be sent only on change. */
+function intervalOfState({ everyMs }: SentReading, rhythm: Rhythm): Millis | undefined {
+  // Look for actual repeats, because the configured interval may be meant for the device's other
+  // values.
   const isRepeated = rhythm.repeats === 1 || (rhythm.count > 0 && rhythm.gapMs === 0);
   if (!isRepeated) return undefined;
-  return everyMs > 0 ? everyMs : beatOf(rhythm);
+  return everyMs > 0 ? everyMs : detectBeat(rhythm);
 }
 
-/** How long a state holds that is sent on change. Motion and open windows steer the heating. */
-function lastingMs({ kind, value }: Sent, before: number | undefined): Millis {
+/**
+ * Returns how long a state stays valid if it is only sent on change. Motion and open windows expire
+ * sooner, because they affect the heating.
+ */
+function stateLifetimeMs({ kind, value }: SentReading, before: number | undefined): Millis {
   const isChange = before !== undefined && before !== value;
   const isActive = (kind === "motion" && value !== 0) || (kind === "contact" && value === 0);
   if (isChange) return isActive ? FOLLOWED_MS_MAX : LONG_WEEKEND_MS;
 
-  // Nothing shows that the sender will report the next change. It may be a person.
+  // There is no evidence that the next change will be reported. Someone may have sent this by hand.
   return isActive || kind === "motion" ? 2 * HEARTBEAT_MS : LONG_WEEKEND_MS;
 }
 
-/** The validity of a measurement without a configured interval. */
+/** Estimates the validity of a measurement that has no configured interval from its rhythm. */
 function learnedValidity(rhythm: Rhythm): Validity {
-  const beatMs = beatOf(rhythm);
+  const beatMs = detectBeat(rhythm);
   if (beatMs !== undefined) {
-    // A sender of changes keeps a beat too, while its value is rising or falling.
+    // A sender that only reports changes also looks regular while its value is rising or falling.
     const mayBeChanges = rhythm.repeats === 0 && rhythm.gapMs < REST_MS;
     const pauseMs = Math.max(beatMs, mayBeChanges ? rhythm.gapMs : 0);
-    return measurement(pauseMs, 2 * pauseMs + LATE_MS);
+    return measurementValidity(pauseMs, 2 * pauseMs + LATE_MS);
   }
 
-  // These are first readings, readings typed by hand, or changes.
+  // Without a beat, the sender is new, is a person typing readings, or only reports changes.
   const longestMs = Math.max(0, ...rhythm.pausesMs.filter((ms) => ms < REST_MS));
   const isEstablished = rhythm.count >= PAUSES_UNTIL_ESTABLISHED;
-  return measurement(Math.max(HEARTBEAT_MS, 3 * longestMs), isEstablished ? DAY_MS : Infinity);
+  return measurementValidity(
+    Math.max(HEARTBEAT_MS, 3 * longestMs),
+    isEstablished ? DAY_MS : Infinity,
+  );
 }
 
-function measurement(pauseMs: Millis, overdueMs: Millis): Validity {
+function measurementValidity(pauseMs: Millis, overdueMs: Millis): Validity {
   const validMs = Math.min(pauseMs + LATE_MS, FOLLOWED_MS_MAX);
   return { everyMs: Math.min(pauseMs, FOLLOWED_MS_MAX), validMs, overdueMs };
 }
 
-/** A sender that was recently away for a night probably runs only in office hours. */
+/**
+ * Allows a long weekend of silence if the sender was recently off for a night, because it probably
+ * only runs during working hours.
+ */
 function allowingRests(validity: Validity, { gapMs }: Rhythm): Validity {
   if (gapMs < REST_MS) return validity;
   return { ...validity, overdueMs: Math.max(validity.overdueMs, LONG_WEEKEND_MS) };

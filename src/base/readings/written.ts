@@ -120,8 +120,9 @@ const CLOSED = /^(closed|close|shut|off|fechad[ao]|geschlossen)$/;
 const WET = /^(wet|on|detected|leak|molhad[ao]|nass)$/;
 const DRY = /^(dry|off|clear|no leak|sec[ao]|trocken)$/;
 
+/** The words that stand for the values 1 and 0, and a hint for the error message. */
 const USUAL_STATES = { one: ACTIVE, zero: INACTIVE, hint: "on or off" };
-const OWN_STATES: { readonly [K in Kind]?: typeof USUAL_STATES } = {
+const STATES_BY_KIND: { readonly [K in Kind]?: typeof USUAL_STATES } = {
   contact: { one: CLOSED, zero: OPEN, hint: "open or closed" },
   leak: { one: WET, zero: DRY, hint: "wet or dry" },
 };
@@ -129,8 +130,9 @@ const OWN_STATES: { readonly [K in Kind]?: typeof USUAL_STATES } = {
 const NUMBER_AND_UNIT = /^([+-]?[.,]?\d(?:[\d.,]*\d)?\.?(?:e[+-]?\d+)?)[\s,;]*([\p{L}%°*].*)?$/iu;
 /** A unit has no digits, except for the exponent in µg/m3. */
 const UNIT = /^\D*(m3)?$/;
+/** A number with both a thousands separator and decimals, such as "1,013.2" or "1.013,2". */
 const GROUPED = /^[+-]?\d{1,3}((,\d{3})+\.|(\.\d{3})+,)\d+$/;
-/** No air has 1.2 ppm of CO₂, so this separator can only mark thousands. */
+/** A CO₂ value such as "1.200". Air never has 1.2 ppm, so the separator must mark thousands. */
 const GROUPED_CO2 = /^[1-9]\d?[.,]\d{3}$/;
 
 export interface WrittenValue {
@@ -140,7 +142,7 @@ export interface WrittenValue {
   readonly unit: string;
 }
 
-/** The kind that a name such as "Temp", "CO₂" or "Relative humidity" stands for. */
+/** Returns the kind for a name such as "Temp", "CO₂" or "Relative humidity", if there is one. */
 export function kindOfName(name: string): Kind | undefined {
   const plain = name
     .normalize("NFKD")
@@ -169,17 +171,17 @@ export function readValue(kind: Kind, text: string): Result<WrittenValue> {
   if (isBooleanKind(kind)) return readState(kind, trimmed.toLowerCase());
 
   const [, digits = "", unit = ""] =
-    NUMBER_AND_UNIT.exec(trimmed.replace(/[℃℉]/, spelledOut)) ?? [];
-  const value = numberOf(kind, digits);
+    NUMBER_AND_UNIT.exec(trimmed.replace(/[℃℉]/, expandDegreeSymbol)) ?? [];
+  const value = parseNumber(kind, digits);
   if (Number.isFinite(value) && UNIT.test(unit)) return ok({ value, unit });
   return err("is not a number. Enter a value such as 21.5");
 }
 
-function spelledOut(symbol: string): string {
+function expandDegreeSymbol(symbol: string): string {
   return symbol.normalize("NFKC");
 }
 
-function numberOf(kind: Kind, digits: string): number {
+function parseNumber(kind: Kind, digits: string): number {
   if (digits === "") return Number.NaN;
   if (kind === "co2" && GROUPED_CO2.test(digits)) return Number(digits.replace(/[.,]/, ""));
 
@@ -188,7 +190,7 @@ function numberOf(kind: Kind, digits: string): number {
 }
 
 function readState(kind: Kind, word: string): Result<WrittenValue> {
-  const { one, zero, hint } = OWN_STATES[kind] ?? USUAL_STATES;
+  const { one, zero, hint } = STATES_BY_KIND[kind] ?? USUAL_STATES;
   if (YES.test(word) || one.test(word)) return ok({ value: 1, unit: "" });
   if (NO.test(word) || zero.test(word)) return ok({ value: 0, unit: "" });
   return err(`is not a valid state. Enter ${hint}`);

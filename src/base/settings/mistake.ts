@@ -1,8 +1,9 @@
-// A mistake in what somebody wants to store, as a value. The page translates it by its type.
+// Describes validation errors ("mistakes") as data. Besides its English message, a mistake can have
+// a type and some values ("figures"), from which the dashboard builds a translated message.
 
 import type { BaseIssue } from "valibot";
 
-/** The names in a comment are the figures of that type. */
+/** The types of mistake. The comment after a type lists its figures. */
 export type MistakeType =
   | "missing"
   | "number"
@@ -44,59 +45,64 @@ export type MistakeType =
 export interface MistakeReason {
   /** A `MistakeType`, or a type that only a newer Pi knows. */
   readonly type?: string;
-  /** The parts of its sentence. `allowed` has the right values in English, also without a type. */
+  /**
+   * The values for the translated message. The figure `allowed` describes the valid values in
+   * English, and can be present even if there is no type.
+   */
   readonly figures?: Readonly<Record<string, string>>;
 }
 
 export interface InputMistake extends MistakeReason {
   /** The keys that lead to the wrong value, such as `device`, `door`, `pin`. */
   readonly place: readonly string[];
-  /** In English, without the place. */
+  /** The explanation in English, which doesn't mention the `place`. */
   readonly detail: string;
 }
 
 type Figures = Readonly<Record<string, string | number>>;
 
+/** Creates a `MistakeReason`, converting its figures to strings. */
 export function reason(type: MistakeType, figures?: Figures): MistakeReason {
   if (figures === undefined) return { type };
   const texts = Object.entries(figures).map(([name, figure]) => [name, String(figure)]);
   return { type, figures: Object.fromEntries(texts) };
 }
 
-/** Valibot's issues have no field for more than a sentence. */
-const knownByIssue = new WeakMap<object, Partial<InputMistake>>();
+/** Extra details about Valibot issues, which only have a field for the message itself. */
+const detailsByIssue = new WeakMap<object, Partial<InputMistake>>();
 
-/** A message for a schema. `mistakeOf` adds `known` to the mistakes that get this message. */
-export function messageWith(text: string, known: Partial<InputMistake>) {
+/** Creates an error message for a Valibot schema, with details that `mistakeOf` can recover. */
+export function messageWith(text: string, details: Partial<InputMistake>) {
   return (issue: object): string => {
-    knownByIssue.set(issue, known);
+    detailsByIssue.set(issue, details);
     return text;
   };
 }
 
-/** A message for a schema, with the type of the mistake. */
+/** Creates an error message for a Valibot schema that also carries the type of the mistake. */
 export function typed(type: MistakeType, text: string, figures?: Figures) {
   return messageWith(text, reason(type, figures));
 }
 
-/** The message "`what` such as `example`", followed by `rest`. */
+/** Creates the error message "`what` such as `example`", followed by `rest`. */
 export function suchAs(what: string, example: string, rest = "") {
   return typed("like-example", `${what} such as ${example}${rest}`, { example });
 }
 
+/** Converts a Valibot issue into a mistake, including any details attached to its message. */
 export function mistakeOf(issue: BaseIssue<unknown>): InputMistake {
   const place = (issue.path ?? []).map(({ key }) => String(key));
-  const known = issue.input === undefined ? reason("missing") : knownByIssue.get(issue);
-  return { place, detail: issue.message, ...known };
+  const details = issue.input === undefined ? reason("missing") : detailsByIssue.get(issue);
+  return { place, detail: issue.message, ...details };
 }
 
-/** The reason of an issue. `allowed` says in English which values are right. */
+/** Returns an issue's type and figures. `allowed` describes the valid values in English. */
 export function reasonOfIssue(issue: BaseIssue<unknown>, allowed?: string): MistakeReason {
   const { place: _place, detail: _detail, ...found } = mistakeOf(issue);
   return allowed === undefined ? found : { ...found, figures: { ...found.figures, allowed } };
 }
 
-/** Such as `offsets.temperature: it must be a number`. */
+/** Formats a mistake as one line, such as `offsets.temperature: it must be a number`. */
 export function mistakeLine({ place, detail }: InputMistake): string {
   return place.length === 0 ? detail : `${place.join(".")}: ${detail}`;
 }

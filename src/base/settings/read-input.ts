@@ -1,3 +1,5 @@
+// Reads an input file that the user has named, with limits on its size and on the time to wait.
+
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 import { type Millis, SECOND_MS } from "../time/time.ts";
 
@@ -7,11 +9,11 @@ const PAUSE_MS: Millis = 10;
 const CHUNK_BYTES = 64 * 1024;
 
 /**
- * Reads a file that somebody named: a regular one, or a pipe such as `<(command)`. Reading a pipe
- * into which nothing is written would never end.
+ * Reads a regular file, or a pipe such as `<(command)`. Unlike `readFileSync`, it doesn't block
+ * forever if nothing is written to the pipe.
  *
- * Throws errors with a `code`: those of the file system, EFBIG for more than `bytesMax`, and
- * ETIMEDOUT for a silent pipe.
+ * Throws an error with a `code`: one from the file system, EFBIG if there are more than `bytesMax`
+ * bytes, or ETIMEDOUT if a pipe stays silent.
  */
 export function readInput(path: string, bytesMax: number): Buffer {
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -20,28 +22,33 @@ export function readInput(path: string, bytesMax: number): Buffer {
     const chunks: Buffer[] = [];
     let length = 0;
     let silentMs = 0;
+
     while (length <= bytesMax) {
       const chunk = readChunk(file);
+      // A pipe also reads as empty before its writer has opened it, which isn't the end.
       const isEnd = chunk?.length === 0 && (length > 0 || !isPipe);
       if (isEnd) return Buffer.concat(chunks);
+
       if (chunk === undefined || chunk.length === 0) {
         if (silentMs >= SILENCE_MS_MAX)
-          throw failure("ETIMEDOUT", "nothing is being written to this pipe");
+          throw errorWithCode("ETIMEDOUT", "nothing is being written to this pipe");
+        // Sleep synchronously before trying again.
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS);
         silentMs += PAUSE_MS;
         continue;
       }
+
       silentMs = 0;
       length += chunk.length;
       chunks.push(chunk);
     }
-    throw failure("EFBIG", `more than ${bytesMax} bytes`);
+    throw errorWithCode("EFBIG", `more than ${bytesMax} bytes`);
   } finally {
     closeSync(file);
   }
 }
 
-/** Undefined while a pipe is open but has no data. */
+/** Returns the next chunk, or undefined if the file is an open pipe that has no data yet. */
 function readChunk(file: number): Buffer | undefined {
   const chunk = Buffer.alloc(CHUNK_BYTES);
   try {
@@ -52,6 +59,6 @@ function readChunk(file: number): Buffer | undefined {
   }
 }
 
-function failure(code: string, message: string): Error {
+function errorWithCode(code: string, message: string): Error {
   return Object.assign(new Error(message), { code });
 }

@@ -1,3 +1,8 @@
+// Valibot building blocks for the schemas of the configuration file, the settings and devices.
+//
+// An error message here only describes the allowed values, such as "a number". `check.ts` turns it
+// into a full message by adding the line, the key and the invalid value.
+
 import * as v from "valibot";
 import { type Address, parseAddress } from "../id.ts";
 import { isSubnet } from "../network/private-networks.ts";
@@ -8,11 +13,9 @@ import { DURATION_PATTERN, parseDuration } from "../time/duration.ts";
 import type { Millis } from "../time/time.ts";
 import { typed } from "./mistake.ts";
 
-// A message says which values are allowed. `check.ts` adds the line, the key and the value.
-
 const NAME_ALLOWED = "up to 63 lower-case letters, digits, dots, dashes and underscores";
-const QUOTES = " (in quotes, so that YAML reads it as text)";
-/** Paths, URLs and the like. */
+const QUOTES_HINT = " (in quotes, so that YAML reads it as text)";
+/** Long enough for paths and URLs. */
 const TEXT_LENGTH_MAX = 4_096;
 const LIST_COUNT_MAX = 256;
 /** Node's timers hold 31 bits of milliseconds, a little over 24 days. */
@@ -43,11 +46,11 @@ export function list<const S extends v.GenericSchema>(item: S, allowed = "a list
   );
 }
 
-/** Text of one line. */
+/** A single line of text with at least `lengthMin` characters. */
 export function text(lengthMin: number) {
   const allowed = lengthMin === 0 ? "text" : "text that is not empty";
   return v.pipe(
-    v.string(allowed + QUOTES),
+    v.string(allowed + QUOTES_HINT),
     v.minLength(lengthMin, typed("missing", allowed)),
     v.maxLength(
       TEXT_LENGTH_MAX,
@@ -71,6 +74,7 @@ export function allowedWords(words: readonly string[], input: unknown): string {
   return `one of ${words.join(", ")}${near === undefined ? "" : `; did you mean ${near}?`}`;
 }
 
+/** A whole number from `min` to `max`. */
 export function whole(min: number, max: number) {
   const allowed = typed("whole-range", `a whole number from ${min} to ${max}`, { min, max });
   return v.pipe(
@@ -81,7 +85,7 @@ export function whole(min: number, max: number) {
   );
 }
 
-/** `allowed` says in words that the number must be from `min` to `max`. */
+/** A number from `min` to `max`. `allowed` describes that range for the error message. */
 export function between(min: number, max: number, allowed: string) {
   return v.pipe(v.number(allowed), v.minValue(min, allowed), v.maxValue(max, allowed));
 }
@@ -90,19 +94,19 @@ const NUMBER_ALLOWED = typed("number", "a number");
 export const number = v.pipe(v.number(NUMBER_ALLOWED), v.finite(NUMBER_ALLOWED));
 
 export const name = v.pipe(
-  v.string(`a name of ${NAME_ALLOWED}${QUOTES}`),
+  v.string(`a name of ${NAME_ALLOWED}${QUOTES_HINT}`),
   v.regex(NAME_PATTERN, `a name of ${NAME_ALLOWED}`),
 );
 
 const ROOM_ALLOWED = `a name of at most ${ROOM_NAME_LENGTH_MAX} characters, with a letter or digit`;
-/** The name of a room, as people write it; in the code, its key. */
+/** Accepts a room's name as people write it, and converts it to the room's key. */
 export const room = v.pipe(
-  v.string(ROOM_ALLOWED + QUOTES),
+  v.string(ROOM_ALLOWED + QUOTES_HINT),
   v.check(isRoomName, typed("text-length", ROOM_ALLOWED, { max: ROOM_NAME_LENGTH_MAX })),
   v.transform(roomKey),
 );
 
-/** YAML 1.2 reads `yes`, `no`, `on` and `off` as text. */
+/** Also accepts `yes`, `no`, `on` and `off`, which YAML 1.2 reads as strings. */
 const yesOrNo = v.union(
   [v.boolean(), v.picklist(["yes", "no", "on", "off"])],
   typed("yes-or-no", "true or false"),
@@ -113,7 +117,7 @@ const isYes = (value: v.InferOutput<typeof yesOrNo>) =>
 
 export const flag = v.pipe(yesOrNo, v.transform(isYes));
 
-/** A flag in the file; in the code, a word for yes and one for no. */
+/** Accepts a boolean, and converts it to one of two strings. */
 export function flagAs<const Y extends string, const N extends string>(yes: Y, no: N) {
   return v.pipe(
     yesOrNo,
@@ -121,12 +125,12 @@ export function flagAs<const Y extends string, const N extends string>(yes: Y, n
   );
 }
 
-/** A time with its unit, such as `10s`; in milliseconds in the code. */
+/** Accepts a duration such as `10s`, and converts it to milliseconds. */
 export function duration(least: string, most: string) {
   return v.pipe(durationText(least, most), toMillis);
 }
 
-/** A duration that a timer of Node can wait. */
+/** A duration that is short enough for a Node.js timer. */
 export function timerDuration(least: string) {
   return duration(least, `${TIMER_DAYS_MAX}d`);
 }
@@ -144,6 +148,7 @@ export function durationText(least: string, most: string) {
       max: most,
     },
   );
+
   const minMs = millisOf(least);
   const maxMs = millisOf(most);
   return v.pipe(
@@ -161,7 +166,7 @@ function millisOf(text: string): Millis {
 
 const PEER_ALLOWED = "host:port, such as 192.168.1.20:7946 or [fd00::20]:7946";
 export const peer = v.pipe(
-  v.string(PEER_ALLOWED + QUOTES),
+  v.string(PEER_ALLOWED + QUOTES_HINT),
   v.regex(/^(?:\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|[\w.-]+):\d{1,5}$/, PEER_ALLOWED),
   v.check((value) => parseAddress(value) !== undefined, PEER_ALLOWED),
   v.transform((value) => value as Address),
@@ -174,16 +179,17 @@ const HTTP_ALLOWED = typed("http-url", "a URL that begins with http:// or https:
 export function httpUrl(example: string) {
   return v.pipe(
     v.string(HTTP_ALLOWED),
-    v.check((value) => hasProtocol(value, ["http:", "https:"]), HTTP_ALLOWED),
+    v.check((value) => isUsableUrl(value, ["http:", "https:"]), HTTP_ALLOWED),
     v.examples([example]),
   );
 }
 
 /**
- * Clients throw if a URL has no host, or a login with a stray percent sign. With a backslash they
- * may read another host than the one to which a secret is bound.
+ * Whether a URL has one of these protocols, and is safe to give to a client library. Clients throw
+ * if it has no host, or credentials with a stray percent sign. With a backslash, they may connect
+ * to a different host from the one that a secret is bound to.
  */
-function hasProtocol(url: string, protocols: readonly string[]): boolean {
+function isUsableUrl(url: string, protocols: readonly string[]): boolean {
   try {
     const { protocol, hostname, username, password } = new URL(url);
     decodeURIComponent(`${username}:${password}`);
@@ -199,7 +205,7 @@ const URL_EXAMPLE = "mqtt://broker.local:1883";
 const BROKER_ALLOWED = typed("url", `a URL such as ${URL_EXAMPLE}`, { example: URL_EXAMPLE });
 export const brokerUrl = v.pipe(
   v.string(BROKER_ALLOWED),
-  v.check((value) => hasProtocol(value, ["mqtt:", "mqtts:", "ws:", "wss:"]), BROKER_ALLOWED),
+  v.check((value) => isUsableUrl(value, ["mqtt:", "mqtts:", "ws:", "wss:"]), BROKER_ALLOWED),
 );
 
 export const mqttTopicName = v.pipe(
@@ -213,7 +219,7 @@ export function listen(example: string, off: "may-be-off" | "always") {
   const allowed = `host:port, such as ${example}${orOff}`;
   const pattern = /^(?:\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}$/;
   return v.pipe(
-    v.string(allowed + QUOTES),
+    v.string(allowed + QUOTES_HINT),
     v.regex(off === "always" ? pattern : new RegExp(`${pattern.source}|^$`), allowed),
     v.check((value) => Number(/:(\d+)$/.exec(value)?.[1] ?? 0) <= 65_535, allowed),
   );
@@ -227,7 +233,7 @@ export function optional<const S extends v.GenericSchema>(schema: S, description
   return v.pipe(v.exactOptional(schema), v.description(description));
 }
 
-/** A key with a default, written as in the file. */
+/** An optional key with a default. Write the default as a user would, such as "10s". */
 export function withDefault<
   const S extends v.GenericSchema,
   const D extends v.Default<S, undefined>,
@@ -235,7 +241,7 @@ export function withDefault<
   return v.pipe(v.optional(schema, fallback), v.description(description));
 }
 
-/** Replaces keys of the file by their names in the code. A key that is absent stays absent. */
+/** Renames keys from their spelling in the file to that in the code. Absent keys stay absent. */
 export function rename<T extends object, const N extends { readonly [K in keyof T]?: string }>(
   names: N,
 ) {

@@ -1,11 +1,15 @@
-// The office settings as JSON. The page, the command and the Pis share these functions.
+// Reads, compares and patches the office's settings as plain JSON. The dashboard, the command line
+// and the Pis share these functions.
 
 export type Values = Readonly<Record<string, unknown>>;
 
 /** The names of settings that always hold a secret. */
 export const SECRET_NAME = /(?:^|_)(?:token|secret|password)$/;
 
-/** The host in `(set HOST)`, or "" for `(set)`: the API shows these in place of a secret. */
+/**
+ * Parses the placeholder that the API shows instead of a secret. Returns the host for `(set HOST)`,
+ * an empty string for `(set)`, and undefined for any other value.
+ */
 export function secretHint(value: unknown): string | undefined {
   return typeof value === "string" ? /^\(set ?([^\s()]*)\)$/.exec(value)?.[1] : undefined;
 }
@@ -25,14 +29,19 @@ export function valueAt(values: unknown, path: readonly string[]): unknown {
 /** Whether two JSON values are equal, whatever the order of their keys. */
 export function isSameJson(left: unknown, right: unknown): boolean {
   if (Array.isArray(left) && Array.isArray(right)) {
-    return left.length === right.length && left.every((item, at) => isSameJson(item, right[at]));
+    return (
+      left.length === right.length && left.every((item, index) => isSameJson(item, right[index]))
+    );
   }
   if (!isMapping(left) || !isMapping(right)) return left === right;
 
   return Object.keys({ ...left, ...right }).every((key) => isSameJson(left[key], right[key]));
 }
 
-/** The same settings with another value. Without one, its key and empty mappings are removed. */
+/**
+ * Returns a copy of the settings with a new value at a path. If the value is undefined, its key is
+ * removed, along with any mappings that become empty.
+ */
 export function withValue(
   values: Values,
   [key = "", ...rest]: readonly string[],
@@ -57,8 +66,9 @@ export function mergePatch(target: unknown, patch: unknown): unknown {
 }
 
 /**
- * The JSON Merge Patch (RFC 7396) that turns settings into others. Undefined if they are equal.
- * It names each key that goes from a section, so that it leaves alone what others have added since.
+ * Returns the JSON Merge Patch (RFC 7396) from `before` to `after`, or undefined if they are equal.
+ * If a top-level section is removed, the patch deletes its keys one by one, so that it keeps any
+ * keys that someone else has added in the meantime.
  */
 export function patchBetween(before: Values, after: Values, depth = 0): Values | undefined {
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];

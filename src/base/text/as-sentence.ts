@@ -1,3 +1,5 @@
+// Tidies up error messages before they are shown to users.
+
 /**
  * Gives a message a capital letter and a full stop, so that it can stand next to other sentences.
  * Messages from the operating system and from libraries often have neither. A first word that

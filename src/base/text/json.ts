@@ -1,4 +1,6 @@
-/** The value of a JSON text; undefined if the text is not JSON. */
+// Helpers for decoding untrusted text.
+
+/** Parses JSON. Returns undefined instead of throwing if the text is invalid. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -7,5 +9,5 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** A text from outside was not decoded, because of its length. */
+/** Thrown when an untrusted text is too long to be decoded. */
 export class TooLong extends Error {}

@@ -1,14 +1,17 @@
+// Makes "Did you mean ...?" suggestions for misspelled names.
+
 import { editDistance } from "./edits.ts";
 
 /** Longer words are not compared. */
 const WORD_LENGTH_MAX = 64;
-/** The most wrong letters in a misspelled word, and at most one of each three. */
+/** A suggestion may differ by up to two edits, but by no more than one for every three letters. */
 const EDITS_MAX = 2;
 const LETTERS_PER_EDIT = 3;
 
-/** The known word that is most similar to a misspelled one. Undefined if none is similar. */
+/** Returns the known word that is closest to a misspelled one, or undefined if none is close. */
 export function nearest(word: string, known: readonly string[]): string | undefined {
   if (word.length > WORD_LENGTH_MAX) return undefined;
+
   let best: string | undefined;
   let bestEdits = Math.min(EDITS_MAX, Math.max(1, Math.floor(word.length / LETTERS_PER_EDIT))) + 1;
   for (const candidate of known) {

@@ -1,8 +1,11 @@
+// Splits text that people have typed into normalised words, so that it can be matched against names
+// and keywords.
+
 import { canonicalMac } from "../mac.ts";
 
 /**
- * A MAC address, an IP address, a time, a number, or letters and digits. A minus needs a
- * space before it, because of names such as "lab-2".
+ * Matches one word: a MAC address, an IP address, a time, a number, or a run of letters and digits.
+ * A dash only counts as a minus after a space, because of names such as "lab-2".
  */
 const WORD = new RegExp(
   [
@@ -18,7 +21,7 @@ const WORD = new RegExp(
     .join("|"),
   "gu",
 );
-/** `0:0:0:0:0:1` */
+/** The length of the shortest spelling of a MAC address, such as `0:0:0:0:0:1`. */
 const MAC_LENGTH_MIN = 11;
 const MAC = /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/;
 const IP = /^(?:\d{1,3}\.){3}\d{1,3}$/;

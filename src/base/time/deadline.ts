@@ -1,15 +1,18 @@
+// Time limits and delays for promises. They take a `Timers`, so that tests can control time.
+
 import type { Millis } from "./time.ts";
 import type { Timers } from "./timers.ts";
 
-/** The last part of a time limit, see `withDeadline`. */
+/** The fraction of a time limit that `withDeadline` keeps for its second timer. */
 const GRACE_SHARE = 0.1;
 
 /**
  * Rejects with `reason` if `promise` takes longer than `limitMs`. The operation itself continues,
  * because a blocked system call can't be cancelled.
  *
- * The time runs in two parts. When a busy process could not do anything for seconds, its timers run
- * before it reads the answers that have arrived. The second part leaves time to read them.
+ * The limit is split into two consecutive timers. After the process has been blocked for seconds,
+ * Node.js runs overdue timers before it reads pending input. The second timer leaves time to read a
+ * response that has already arrived.
  */
 export function withDeadline<T>(
   timers: Timers,
@@ -50,7 +53,7 @@ export function pause(timers: Timers, spanMs: Millis): Promise<void> {
   return new Promise((resolve) => timers.set(spanMs, resolve));
 }
 
-/** The first line of an error's message. */
+/** Returns the first line of an error's message. */
 export function messageOf(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   return text.split("\n", 1)[0] ?? "";

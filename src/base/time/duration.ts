@@ -1,3 +1,5 @@
+// Parses and formats durations such as "5min".
+
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "./time.ts";
 
 const UNITS: Readonly<Record<string, Millis>> = {
@@ -21,7 +23,7 @@ export function parseDuration(text: string): Millis | undefined {
   return unit === undefined ? undefined : Number(match?.[1]) * unit;
 }
 
-/** Writes a duration in the largest unit that keeps its minutes: "40 s", "90 min" or "2 h". */
+/** Formats a duration as "40 s", "90 min" or "2 h". Hours are only used if they are whole. */
 export function spanText(spanMs: Millis): string {
   const seconds = Math.max(0, Math.round(spanMs / SECOND_MS));
   if (seconds < 60) return `${seconds} s`;
@@ -30,7 +32,7 @@ export function spanText(spanMs: Millis): string {
   return minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
 }
 
-/** Like `spanText` for time that has passed, but rounded down to whole hours or days if long. */
+/** Formats an age like `spanText`, but rounds long ages down to whole hours or days. */
 export function ageText(ageMs: Millis): string {
   if (ageMs >= 2 * DAY_MS) return `${Math.floor(ageMs / DAY_MS)} d`;
   return ageMs >= 2 * HOUR_MS ? `${Math.floor(ageMs / HOUR_MS)} h` : spanText(ageMs);

@@ -1,3 +1,6 @@
+// A hybrid logical clock (HLC). Its timestamps stay close to real time, but keep increasing when
+// the wall clock stands still or goes back.
+
 import { CLOCK_SET_S, type Millis, SECOND_MS } from "./time.ts";
 
 /**
@@ -11,7 +14,7 @@ export interface Stamp {
 
 const NO_STAMP: Stamp = { wallMs: 0, counter: 0 };
 
-/** How far the stamps of others can move this clock ahead of the wall clock. */
+/** How far other nodes' stamps can move this clock ahead of the wall clock. */
 export const HLC_DRIFT_MS_MAX = 60_000;
 export const HLC_COUNTER_MAX = 65_535;
 
@@ -20,10 +23,10 @@ export function compareStamps(left: Stamp, right: Stamp): number {
 }
 
 /**
- * The hybrid clock of one node. It does not go back when the wall clock does, with one exception:
- * after a time far in the future it returns to the wall clock. Otherwise one wrong minute would
- * give wrong times for years. No order of writes depends on it: versions decide, stamps only break
- * ties.
+ * The hybrid clock of one node. It only goes back in one case: if it is far ahead of the wall
+ * clock, it is reset. Otherwise, a wall clock that was briefly in the future would cause wrong
+ * stamps for years. The reset is safe, because writes are ordered by their versions, and stamps
+ * only break ties.
  */
 export class HybridClock {
   private last: Stamp = NO_STAMP;
@@ -33,11 +36,12 @@ export class HybridClock {
     return this.last;
   }
 
-  /** Creates a stamp above all earlier ones, unless the clock was wrong before. */
+  /** Returns a stamp that is higher than all earlier ones, unless the clock has to be reset. */
   tick(wallMs: Millis): Stamp {
     const now = { wallMs: Math.max(0, Math.floor(wallMs)), counter: 0 };
-    const isSet = wallMs >= CLOCK_SET_S * SECOND_MS;
-    if (isSet && this.last.wallMs > wallMs + HLC_DRIFT_MS_MAX) this.last = NO_STAMP;
+    const isWallClockSet = wallMs >= CLOCK_SET_S * SECOND_MS;
+    if (isWallClockSet && this.last.wallMs > wallMs + HLC_DRIFT_MS_MAX) this.last = NO_STAMP;
+
     if (now.wallMs > this.last.wallMs) this.last = now;
     else if (this.last.counter < HLC_COUNTER_MAX) {
       this.last = { wallMs: this.last.wallMs, counter: this.last.counter + 1 };

@@ -1,3 +1,5 @@
+// Units of time, and the `Clock` interface through which code reads the current time.
+
 /** A duration or a point in time. The name of a variable says which clock it belongs to. */
 export type Millis = number;
 
@@ -17,7 +19,7 @@ export interface Clock {
   monotonicMs(): Millis;
 }
 
-/** 2025-01-01 in Unix seconds. A Pi has no battery clock: an earlier time was never set. */
+/** 2025-01-01 in Unix seconds. If a Pi's clock shows an earlier time, it hasn't been set yet. */
 export const CLOCK_SET_S = 1_735_689_600;
 /** The last time that a `Date` can show with a year of four digits. */
 export const WALL_MS_MAX = 253_402_300_799_999;

@@ -1,3 +1,5 @@
+// An interface for timers, so that tests and the simulator can replace the real ones.
+
 import type { Millis } from "./time.ts";
 
 export interface Timers {
@@ -8,7 +10,7 @@ export interface Timers {
   set(afterMs: Millis, callback: () => void): () => void;
 }
 
-/** Node.js runs a timer with a longer delay at once. */
+/** The longest delay that Node.js supports. A timer with a longer one would fire immediately. */
 const SPAN_MS_MAX = 2 ** 31 - 1;
 
 export const systemTimers: Timers = {

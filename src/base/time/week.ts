@@ -24,11 +24,14 @@ export const WEEKDAYS = [
 export type Weekday = (typeof WEEKDAYS)[number];
 /** Each day as `08:00-18:00` or `closed`. */
 export type WrittenHours = Readonly<Record<Weekday, string>>;
-/** Seven days, Monday first. Undefined: closed. Hours over midnight belong to their first day. */
+/**
+ * The hours of all seven days, starting with Monday. Undefined means closed. Hours that span
+ * midnight belong to the day on which they start.
+ */
 export type WorkingHours = readonly (DayPart | undefined)[];
 
 export interface Week {
-  /** A name of the IANA database, such as `Europe/Lisbon`. An unknown one counts as UTC. */
+  /** An IANA time zone, such as `Europe/Lisbon`. An unknown zone is treated as UTC. */
   readonly zone: string;
   readonly hours: WorkingHours;
   /** Closed days: `2027-03-26`, `12-25` for each year, or a range such as `12-24..01-01`. */
@@ -40,15 +43,18 @@ const HOUR_MINUTES = 60;
 /** Offsets change only at full quarters of an hour. */
 const QUARTER_MS = HOUR_MS / 4;
 const HALF_YEAR_MS = 182 * DAY_MS;
-/** Cached offsets of one zone. Enough for the days that `workingPeriod` looks at. */
+/** The size of the cache of offsets. It is enough for all the days that `workingPeriod` checks. */
 const OFFSETS_MAX = 1_000;
-/** How far `workingPeriod` looks ahead. Longer than an office closes in summer. */
+/** How far `workingPeriod` looks ahead. This is longer than an office's summer break. */
 const DAYS_AHEAD = 42;
 
-/** The offsets of the last zone, because Temporal is too slow for loops. An office has one zone. */
+/**
+ * Caches UTC offsets, because Temporal is too slow for loops. An office only has one time zone, so
+ * only the most recently used zone is kept.
+ */
 let cached = { zone: "UTC", offsets: new Map<number, Millis>() };
 
-/** Undefined if this machine does not know the zone. */
+/** Returns a zone's UTC offset at a given time, or undefined if the zone is unknown. */
 function lookUpOffsetMs(zone: string, wallMs: Millis): Millis | undefined {
   try {
     // Unlike `toZonedDateTimeISO`, the constructor refuses `2026-01-01[Europe/Lisbon]`.
@@ -59,13 +65,15 @@ function lookUpOffsetMs(zone: string, wallMs: Millis): Millis | undefined {
   }
 }
 
-/** Whether this machine knows the zone. Short names don't count: `BST` would be Bangladesh. */
+/**
+ * Whether this machine knows a zone. Abbreviations are rejected, as `BST` would mean Bangladesh.
+ */
 export function isZone(zone: string): boolean {
   return zone === "UTC" || (zone.includes("/") && lookUpOffsetMs(zone, 0) !== undefined);
 }
 
 function offsetMs(zone: string, wallMs: Millis): Millis {
-  // The first use of Intl takes 2 MB, and maps 6 MB of Node's file.
+  // Avoid `Intl` if possible. Its first use allocates 2 MB, and maps 6 MB of the Node.js binary.
   if (zone === "UTC") return 0;
 
   if (cached.zone !== zone) cached = { zone, offsets: new Map() };
@@ -90,12 +98,12 @@ export function zonesDiffer(zone: string, other: string, wallMs: Millis): boolea
   });
 }
 
-/** A date whose UTC fields show what the clocks in the zone show. */
+/** Returns a shifted date whose UTC fields show the local time in the zone. */
 export function localDate(zone: string, wallMs: Millis): Date {
   return new Date(wallMs + offsetMs(zone, wallMs));
 }
 
-/** The date such as `2026-12-26`, the weekday (Monday is 0) and the minutes after midnight. */
+/** Returns the local date (`2026-12-26`), the weekday (Monday is 0) and minutes after midnight. */
 export function localTime(zone: string, wallMs: Millis) {
   const local = localDate(zone, wallMs);
   return {
@@ -106,42 +114,53 @@ export function localTime(zone: string, wallMs: Millis) {
 }
 
 /**
- * The moment at which the zone's clocks first reach `minute`, `days` after the day of `wallMs`. A
- * time that occurs twice is the first one. A time that is skipped is the moment of the jump.
+ * Returns the moment at which the local time reaches `minute` (counted from midnight), `days` days
+ * after `wallMs`. If that time occurs twice, it returns the first. If the clocks skip it, it
+ * returns the moment of the jump.
  */
 export function timeOnDay(zone: string, wallMs: Millis, days: number, minute = 0): Millis {
   const today = Math.floor(localDate(zone, wallMs).getTime() / DAY_MS);
   const localMs = (today + days) * DAY_MS + minute * MINUTE_MS;
+
+  // The offset may change on that day, so start at the earliest candidate and move forward.
   let atMs = localMs - Math.max(offsetMs(zone, localMs - DAY_MS), offsetMs(zone, localMs + DAY_MS));
   while (atMs + offsetMs(zone, atMs) < localMs) atMs += MINUTE_MS;
   return atMs;
 }
 
-/** The next midnight. */
+/** Returns the next local midnight. */
 export function endOfDay(zone: string, wallMs: Millis): Millis {
   return timeOnDay(zone, wallMs, 1);
 }
 
-/** Whether it is working time, and when that changes. Undefined: not within six weeks. */
+/**
+ * Returns whether `wallMs` is within working hours, and when that next changes. `untilMs` is
+ * undefined if it doesn't change within six weeks.
+ */
 export function workingPeriod(
   { zone, hours, holidays }: Week,
   wallMs: Millis,
 ): { isWorking: boolean; untilMs: Millis | undefined } {
   const localMs = localDate(zone, wallMs).getTime();
+  // The end of the current working period, if any. Periods that touch or overlap are merged.
   let endMs: Millis | undefined;
+
   // Yesterday's hours can reach into today.
   for (let days = -1; days <= DAYS_AHEAD; days++) {
     const { date, weekday } = localTime("UTC", localMs + days * DAY_MS);
     const part = hours[weekday];
     if (part === undefined || holidays.some((holiday) => covers(holiday, date))) continue;
+
     const { fromMinute, toMinute } = part;
     const fromMs = timeOnDay(zone, wallMs, days, fromMinute);
     const toMs = timeOnDay(zone, wallMs, toMinute < fromMinute ? days + 1 : days, toMinute);
     if (toMs <= Math.max(wallMs, fromMs)) continue;
+
     if (fromMs > (endMs ?? wallMs))
       return { isWorking: endMs !== undefined, untilMs: endMs ?? fromMs };
     endMs = Math.max(toMs, endMs ?? toMs);
   }
+
   const isEndless = endMs !== undefined && endMs > timeOnDay(zone, wallMs, DAYS_AHEAD);
   return { isWorking: endMs !== undefined, untilMs: isEndless ? undefined : endMs };
 }
@@ -157,13 +176,13 @@ export function hoursOf(days: WrittenHours): WorkingHours {
   return WEEKDAYS.map((day) => (days[day] === "closed" ? undefined : dayPartOf(days[day])));
 }
 
-/** `22:00-07:00` in minutes after midnight. */
+/** Parses a period such as `22:00-07:00` into minutes after midnight. */
 export function dayPartOf(hours: string): DayPart {
   const [from = "", to = ""] = hours.split("-");
   return { fromMinute: minuteOf(from), toMinute: minuteOf(to) };
 }
 
-/** `04:30` in minutes after midnight. */
+/** Parses a time such as `04:30` into minutes after midnight. */
 export function minuteOf(time: string): number {
   const [hours = 0, minutes = 0] = time.split(":").map(Number);
   return hours * HOUR_MINUTES + minutes;

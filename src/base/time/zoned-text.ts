@@ -1,9 +1,12 @@
+// Formats a time in a given time zone. It avoids `localDate` from `week.ts`, which would add
+// Temporal to the dashboard's bundle.
+
 import type { Millis } from "./time.ts";
 
 /**
- * A time as the clocks of a zone show it, in the form in which people can type it again:
- * "2026-11-21 08:00", with seconds unless they are 0. An unknown zone gives the time in UTC, and
- * says so. It does not use `localDate`, which would add Temporal to the dashboard.
+ * Returns a local time in a form that people can type back in, such as "2026-11-21 08:00". Seconds
+ * are included unless they are 0. For an unknown zone, it returns the time in UTC, followed by
+ * "UTC".
  */
 export function zonedText(zone: string, wallMs: Millis): string {
   try {

@@ -1,3 +1,5 @@
+// Runs the `doctor` command's checks of this machine. They also work while Watercooler is stopped.
+
 import { existsSync } from "node:fs";
 import { asSentence } from "#base/text/as-sentence";
 import { messageOf, withDeadline } from "#base/time/deadline";
@@ -14,17 +16,19 @@ import { PACKAGE_UNIT } from "../client.ts";
 import { checkNeighbours, checkPeers, checkPort } from "./network.ts";
 import { checkService } from "./service.ts";
 
-/** A check that hangs must not stop the others. */
+/** The time limit for each check, so that a check that hangs doesn't block the others. */
 const CHECK_MS_MAX = 20 * SECOND_MS;
 
-/** This machine's node, as far as the command could ask it. */
+/** The information that `doctor` could get from this machine's node through its API. */
 export interface AskedNode {
   readonly state: LocalNodeState;
   /** The platforms of the office's devices. */
   readonly platforms?: readonly string[];
 }
 
-/** Checks this machine. `options` are those that hints repeat, such as " --config a.yaml". */
+/**
+ * Checks this machine. `options`, such as " --config a.yaml", is appended to suggested commands.
+ */
 export async function examine(
   config: Config,
   { state: node, platforms = [] }: AskedNode,
@@ -33,8 +37,10 @@ export async function examine(
   const { mesh, api } = config;
   const { files } = createHardware(systemTimers);
   const radio = platforms.includes("bluetooth") && new BluezRadio(systemTimers, files);
-  // Only the service itself learns from its environment that it is installed.
+  // `config.isInstalled` is only set in the service's own environment, so also look for its unit
+  // file.
   const isInstalled = config.isInstalled || existsSync(PACKAGE_UNIT);
+
   const portChecks: readonly NamedCheck[] = [
     ["ports", () => checkPort("mesh.listen", mesh.listen, node)],
     ["ports", () => checkPort("api.listen", api.listen, node)],
@@ -49,11 +55,12 @@ export async function examine(
     ["network", () => checkNeighbours(config.neighbours, node)],
     ["peers", () => checkPeers(mesh)],
   ];
+
   const findings: Finding[] = [];
   for (const [name, check] of checks) {
-    const late = () => `It timed out after ${CHECK_MS_MAX / SECOND_MS} seconds.`;
+    const timeoutMessage = () => `It timed out after ${CHECK_MS_MAX / SECOND_MS} seconds.`;
     try {
-      findings.push(...(await withDeadline(systemTimers, CHECK_MS_MAX, check(), late)));
+      findings.push(...(await withDeadline(systemTimers, CHECK_MS_MAX, check(), timeoutMessage)));
     } catch (error) {
       findings.push({
         check: name,

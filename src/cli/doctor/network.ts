@@ -1,3 +1,5 @@
+// The `doctor` command's checks of this machine's ports, host scanning and configured peers.
+
 import { once } from "node:events";
 import { connect } from "node:tls";
 import { type Address, splitAddress, splitListen } from "#base/id";
@@ -11,7 +13,7 @@ import { type Finding, failure, fine, type LocalNodeState, warning } from "#doct
 import { createIpNeigh } from "#firmware-bridge/network/ip-neigh";
 import { otherPeers } from "#trust/joining/other-peers";
 
-/** Enough for the handshake of a busy Pi Zero. */
+/** The time limit for reaching a peer, which is enough for a busy Pi Zero's TLS handshake. */
 const PEER_MS_MAX = 3 * SECOND_MS;
 
 /** Checks that the node can listen on an address, or already does. */
@@ -21,11 +23,14 @@ export async function checkPort(
   node: LocalNodeState,
 ): Promise<readonly Finding[]> {
   if (listen === "") return [fine("ports", `${key} is off.`)];
+
   const error = await listenError(listen, key);
   if (error === undefined) return [fine("ports", `${key} ${listen} is available.`)];
+
   const isUsed = (error.cause as NodeJS.ErrnoException).code === "EADDRINUSE";
   if (!isUsed || node === "does not run") return [failure("ports", error.reason, error.fix)];
   if (node === "runs") return [fine("ports", `${key} ${listen} is in use by Watercooler.`)];
+
   const fix = `If another program is using it, set ${key} to a different address.`;
   return [
     warning(
@@ -55,7 +60,7 @@ export async function checkNeighbours(
 export function checkPeers(mesh: Config["mesh"]): Promise<readonly Finding[]> {
   return Promise.all(
     otherPeers(mesh).map(async (peer) => {
-      const code = await greet(peer).catch(failureCode);
+      const code = await probePeer(peer).catch(failureCode);
       if (code === undefined)
         return fine("peers", `The Pi at ${peer} (in mesh.peers) is reachable.`);
 
@@ -65,9 +70,12 @@ export function checkPeers(mesh: Config["mesh"]): Promise<readonly Finding[]> {
   );
 }
 
-/** Returns undefined if a Pi answers. Rejects if nothing does. */
-async function greet(peer: Address): Promise<typeof OTHER_PROGRAM | undefined> {
-  // Nodes have certificates of their own. This one is not trusted with anything.
+/**
+ * Starts a TLS handshake, and recognises a Pi by its Ed25519 certificate. Returns undefined for a
+ * Pi, and `OTHER_PROGRAM` for any other server. Rejects if the handshake fails.
+ */
+async function probePeer(peer: Address): Promise<typeof OTHER_PROGRAM | undefined> {
+  // Nodes use self-signed certificates. Skipping verification is safe, because nothing is sent.
   const socket = connect({ ...splitAddress(peer), rejectUnauthorized: false });
   try {
     await once(socket, "secureConnect", { signal: AbortSignal.timeout(PEER_MS_MAX) });

@@ -1,10 +1,12 @@
+// The `doctor` command's check of Watercooler's systemd service.
+
 import { EXIT } from "#base/exit";
 import { type Finding, failure, fine, warning } from "#doctor/finding";
 import type { RunProgram } from "#doctor/run-program";
 import { SERVICE } from "../systemctl.ts";
 
 const CHECK = "service";
-/** From this many restarts on, something is wrong. */
+/** This many restarts or more cause a warning. */
 const RESTARTS_WARN = 3;
 const LOG = `sudo journalctl -u ${SERVICE} -n 20`;
 const SEE_LOG = `To find out why, run: ${LOG}`;
@@ -20,12 +22,12 @@ const STATE_TEXTS: Readonly<Record<string, string>> = {
 
 type Unit = ReadonlyMap<string, string>;
 
-/** Checks that systemd runs the node. Finds nothing if the service is not installed. */
+/** Checks that systemd runs the node. Returns no findings if the service isn't installed. */
 export async function checkService(run: RunProgram): Promise<readonly Finding[]> {
   const properties = PROPERTIES.map((name) => `--property=${name}`);
   const unit = parseUnit(await run("systemctl", "show", SERVICE, ...properties));
   if (unit.get("LoadState") !== "loaded") return [];
-  return [checkState(unit), ...checkStart(unit)];
+  return [checkState(unit), ...checkEnabled(unit)];
 }
 
 function parseUnit(text: string): Unit {
@@ -41,6 +43,7 @@ function checkState(unit: Unit): Finding {
   const stateText = STATE_TEXTS[state] ?? `is ${state}`;
   const restarted = restarts === 0 ? "" : ` and has restarted ${times}`;
   const message = `The service ${stateText}${restarted}.`;
+
   if (state === "active") {
     if (restarts < RESTARTS_WARN) return fine(CHECK, message);
     return warning(CHECK, message, SEE_LOG);
@@ -48,6 +51,7 @@ function checkState(unit: Unit): Finding {
   if (state === "activating" || state === "reloading") {
     return warning(CHECK, message, `It may be waiting to join an office. To check, run: ${LOG}`);
   }
+
   const exitCode = Number(unit.get("ExecMainStatus"));
   if (exitCode === EXIT.badConfiguration) {
     const fix =
@@ -68,7 +72,7 @@ function checkState(unit: Unit): Finding {
   );
 }
 
-function checkStart(unit: Unit): readonly Finding[] {
+function checkEnabled(unit: Unit): readonly Finding[] {
   if (unit.get("UnitFileState") !== "disabled") return [];
   const fix = `To enable it, run: sudo systemctl enable ${SERVICE}`;
   return [warning(CHECK, "The service won't start when this computer boots.", fix)];

@@ -1,3 +1,5 @@
+// Building blocks that the settings schemas of the integrations share.
+
 import * as v from "valibot";
 import { SEVERITIES } from "#base/problems/order";
 import { ROOM_KINDS } from "#base/readings/kind";
@@ -12,22 +14,24 @@ import {
   withDefault,
 } from "#base/settings/schema-values";
 
-const NEWS = [...SEVERITIES, "report"] as const;
+const EVENTS = [...SEVERITIES, "report"] as const;
 
 /**
- * An item of `notifications`: where to send announcements, and which ones. `usual` is the default.
+ * Builds the schema of one type of destination in the `notifications` setting. `to` names the type,
+ * and `entries` are its specific keys. Every destination also gets filters for events, rooms and
+ * measurements.
  */
-export function announcement<const To extends string, const E extends v.ObjectEntries>(
+export function destination<const To extends string, const E extends v.ObjectEntries>(
   to: To,
   entries: E,
-  usual: (typeof NEWS)[number][] = [...SEVERITIES],
+  defaultEvents: (typeof EVENTS)[number][] = [...SEVERITIES],
 ) {
   return mapping({
     to: v.literal(to),
     ...entries,
     events: withDefault(
-      list(oneOf(NEWS)),
-      usual,
+      list(oneOf(EVENTS)),
+      defaultEvents,
       "The severities of the alerts to send, and whether to send the weekly report on Monday " +
         "morning.",
     ),
@@ -44,13 +48,13 @@ export function announcement<const To extends string, const E extends v.ObjectEn
   });
 }
 
-/** The address of an optional service. An empty text turns the integration off. */
+/** Returns a schema for the URL of an optional service. An empty string turns the service off. */
 export function httpUrlOrNone(example: string) {
   const allowed = typed("url", `a URL such as ${example}, or "" for none`, { example });
   return v.union([v.literal(""), httpUrl(example)], allowed);
 }
 
-/** A token that is sent in an HTTP header, which takes only ASCII. */
+/** Returns a schema for a token. Tokens are sent in HTTP headers, which only allow ASCII. */
 export function token(beginsWith = "") {
   return v.pipe(
     text(1),
@@ -62,7 +66,10 @@ export function token(beginsWith = "") {
   );
 }
 
-/** A rule between the keys of a mapping. Its message is shown as it is. */
+/**
+ * Returns a check that involves several keys of a mapping. Its message is shown unchanged, without
+ * the usual "it must be".
+ */
 export function rule<T extends object>(
   isFulfilled: (settings: T) => boolean,
   message: v.ErrorMessage<v.RawCheckIssue<T>>,

@@ -1,15 +1,20 @@
+// The settings of a destination that sends notifications by email, through an SMTP server.
+
 import * as v from "valibot";
 import { typed } from "#base/settings/mistake";
 import { list, oneOf, optional, text, whole, withDefault } from "#base/settings/schema-values";
-import { announcement, rule } from "./common.ts";
+import { destination, rule } from "./common.ts";
 
 const RECIPIENTS_MAX = 20;
+/** A host name, an IPv4 address or an IPv6 address, without a port. */
 const SERVER = /^(?:[\w.-]{1,253}|[\da-f]*:[\da-f]*:[\da-f:.]+)$/i;
-/** One bare address. Names, commas and brackets could add recipients or headers. */
+/**
+ * A single plain address. Display names, commas and brackets could inject recipients or headers.
+ */
 const ADDRESS = /^[\w.!#$%&'*+/=?^`{|}~-]{1,64}@[\p{L}\d.-]{1,253}$/u;
 
-function textLike(pattern: RegExp, what: string, example: string) {
-  const allowed = typed("like-example", `${what} such as ${example}`, { example });
+function textLike(pattern: RegExp, description: string, example: string) {
+  const allowed = typed("like-example", `${description} such as ${example}`, { example });
   return v.pipe(
     v.string(allowed),
     v.check((given) => pattern.test(given), allowed),
@@ -18,7 +23,7 @@ function textLike(pattern: RegExp, what: string, example: string) {
 }
 
 export const email = v.pipe(
-  announcement(
+  destination(
     "email",
     {
       server: v.pipe(

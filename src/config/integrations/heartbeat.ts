@@ -1,7 +1,9 @@
+// The settings of the heartbeat. The office regularly sends a request to an outside monitoring
+// service, which raises the alarm when the requests stop.
+
 import { mapping, withDefault } from "#base/settings/schema-values";
 import { httpUrlOrNone } from "./common.ts";
 
-/** A monitoring service that raises the alarm when the office's requests stop. */
 export const heartbeat = mapping({
   url: withDefault(
     httpUrlOrNone("https://hc-ping.com/your-uuid"),

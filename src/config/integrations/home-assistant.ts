@@ -1,3 +1,7 @@
+// The `mqtt` section of the settings, which describes the office's MQTT broker. The Pis discover
+// devices on this broker, and publish the office's state there in a form that Home Assistant can
+// discover.
+
 import * as v from "valibot";
 import { typed } from "#base/settings/mistake";
 import {
@@ -11,7 +15,7 @@ import {
 } from "#base/settings/schema-values";
 import { rule } from "./common.ts";
 
-/** Topics are joined with more parts, so they neither begin nor end with a slash. */
+/** These topics are prefixes of longer topics, so they can't begin or end with a slash. */
 const TOPIC_ALLOWED = typed(
   "topic",
   "a topic that has no + or #, and doesn't begin or end with a slash",
@@ -38,7 +42,7 @@ const url = v.pipe(
 
 const PEM = /-----BEGIN CERTIFICATE-----([\s\w+/=]+)-----END CERTIFICATE-----/g;
 const PEM_ALLOWED = "a certificate in PEM format, beginning with -----BEGIN CERTIFICATE-----";
-/** A field of the page drops the line breaks of pasted text. OpenSSL needs them. */
+/** Restores the line breaks that OpenSSL needs, which are lost by pasting into a form field. */
 const certificates = v.pipe(
   v.string(PEM_ALLOWED),
   v.check((given) => given.replace(PEM, "").trim() === "", PEM_ALLOWED),
@@ -50,7 +54,6 @@ const certificates = v.pipe(
   ),
 );
 
-/** A broker that gets the state of the whole mesh, with Home Assistant's discovery. */
 export const mqtt = v.pipe(
   mapping({
     url: withDefault(
@@ -98,7 +101,7 @@ export const mqtt = v.pipe(
   }),
   rule(
     ({ username, url, password }) =>
-      // The URL can contain the user.
+      // The username can also be part of the URL.
       username !== "" || url.includes("@") || password === undefined,
     typed("no-username", "a password needs a username"),
   ),

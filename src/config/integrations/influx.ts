@@ -1,3 +1,5 @@
+// The settings for sending readings to a database that accepts InfluxDB's line protocol over HTTP.
+
 import * as v from "valibot";
 import {
   mapping,
@@ -10,7 +12,6 @@ import {
 } from "#base/settings/schema-values";
 import { httpUrlOrNone, rule, token } from "./common.ts";
 
-/** A database that accepts InfluxDB's line protocol over HTTP. */
 export const influx = v.pipe(
   mapping({
     url: withDefault(

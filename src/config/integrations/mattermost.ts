@@ -1,3 +1,5 @@
+// The settings of the Mattermost bot, and of a destination that posts notifications through it.
+
 import * as v from "valibot";
 import {
   httpUrl,
@@ -7,7 +9,7 @@ import {
   withDefault,
   withoutSlash,
 } from "#base/settings/schema-values";
-import { announcement, token } from "./common.ts";
+import { destination, token } from "./common.ts";
 
 export const mattermost = mapping({
   url: v.pipe(
@@ -25,6 +27,6 @@ export const mattermost = mapping({
 
 export type MattermostSettings = v.InferOutput<typeof mattermost>;
 
-export const mattermostChannel = announcement("mattermost", {
+export const mattermostChannel = destination("mattermost", {
   channel: optional(text(1), "The channel to post in. Defaults to `chat.mattermost.channel`."),
 });

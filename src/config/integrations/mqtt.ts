@@ -1,3 +1,6 @@
+// The settings of a destination that publishes notifications to an MQTT topic. The office's broker,
+// which receives the state of the whole office, is configured in `home-assistant.ts`.
+
 import * as v from "valibot";
 import { typed } from "#base/settings/mistake";
 import {
@@ -7,11 +10,10 @@ import {
   text,
   withDefault,
 } from "#base/settings/schema-values";
-import { announcement, rule } from "./common.ts";
+import { destination, rule } from "./common.ts";
 
-/** Announcements to an MQTT topic. `home-assistant` publishes the state of the mesh. */
 export const mqttTopic = v.pipe(
-  announcement("mqtt", {
+  destination("mqtt", {
     url: optional(
       brokerUrl,
       "The broker's URL. By default, the broker and login from the `mqtt` section are used.",

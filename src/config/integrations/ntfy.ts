@@ -1,8 +1,10 @@
+// The settings of a destination that sends push notifications through ntfy.
+
 import * as v from "valibot";
 import { httpUrl, optional } from "#base/settings/schema-values";
-import { announcement, token } from "./common.ts";
+import { destination, token } from "./common.ts";
 
-export const ntfy = announcement("ntfy", {
+export const ntfy = destination("ntfy", {
   url: v.pipe(
     httpUrl("https://ntfy.sh/my-office"),
     v.description("The address of your ntfy topic."),

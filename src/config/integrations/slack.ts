@@ -1,3 +1,5 @@
+// The settings of the Slack app, and of a destination that posts notifications through it.
+
 import * as v from "valibot";
 import {
   httpUrl,
@@ -7,7 +9,7 @@ import {
   text,
   withDefault,
 } from "#base/settings/schema-values";
-import { announcement, token } from "./common.ts";
+import { destination, token } from "./common.ts";
 
 export const slack = v.pipe(
   mapping({
@@ -31,6 +33,6 @@ export const slack = v.pipe(
 
 export type SlackSettings = v.InferOutput<typeof slack>;
 
-export const slackChannel = announcement("slack", {
+export const slackChannel = destination("slack", {
   channel: optional(text(1), "The channel to post in. Defaults to `chat.slack.channel`."),
 });

@@ -1,8 +1,10 @@
+// The settings of a destination that sends notifications to Microsoft Teams.
+
 import * as v from "valibot";
 import { httpUrl } from "#base/settings/schema-values";
-import { announcement } from "./common.ts";
+import { destination } from "./common.ts";
 
-export const teams = announcement("teams", {
+export const teams = destination("teams", {
   url: v.pipe(
     httpUrl("https://example.api.powerplatform.com/powerautomate/automations/direct/workflows"),
     v.description("The webhook address of your Teams workflow."),

@@ -1,8 +1,10 @@
+// The settings of a destination that posts notifications to any URL.
+
 import * as v from "valibot";
 import { httpUrl, optional, text } from "#base/settings/schema-values";
-import { announcement } from "./common.ts";
+import { destination } from "./common.ts";
 
-export const webhook = announcement("webhook", {
+export const webhook = destination("webhook", {
   url: v.pipe(
     httpUrl("https://example.com/hook"),
     v.description("Each notification is sent to this URL as a POST request."),

@@ -1,9 +1,12 @@
+// The form in which the node and the dashboard work with the office's rules. `ruleSettings` in
+// `office-schema.ts` produces it from the stored settings.
+
 import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
 import type { DayPart } from "#base/time/week";
 
-/** The answer to a rule that would switch heating or cooling. */
+/** The error message for a rule that would switch heating or cooling. */
 export const USE_THERMOSTAT =
   "rules can't control heating or cooling. Use the room's thermostat instead";
 
@@ -11,13 +14,13 @@ export const RULE_DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as co
 
 /**
  * Raises an alert, or switches an actuator on, while a value in a room is above or below a limit.
- * `aboveTarget` and `belowTarget` are differences to the room's target. They have no effect without
- * a target.
+ * `aboveTarget` and `belowTarget` are offsets from the room's target. They have no effect in a room
+ * without a target.
  */
 export interface Rule {
-  /** Its key under `rules` in the settings. A rule that isn't stored there has none. */
+  /** The rule's key under `rules` in the settings. Undefined if the rule isn't stored there. */
   readonly id?: string;
-  /** Undefined for a rule without limits, which depends on the hour and on people alone. */
+  /** The measurement to check. Undefined for a rule without limits, such as a time schedule. */
   readonly kind?: Kind;
   /** The rule applies to all rooms if this is undefined. */
   readonly room?: string;
@@ -37,19 +40,19 @@ export interface Rule {
   readonly while?: "occupied" | "empty";
   /** Applies only during this period, or during or outside the working hours of the room. */
   readonly hours?: DayPart | "working" | "closed";
-  /** Applies only on these days. Hours over midnight belong to the day on which they begin. */
+  /** Applies only on these days. A period that runs past midnight belongs to its first day. */
   readonly days?: readonly (typeof RULE_DAYS)[number][];
-  /** The office's quiet hours, if they hold this rule's alert back. */
+  /** The office's quiet hours, if they suppress this rule's alert. */
   readonly quiet?: DayPart;
-  /** Instead of a kind, for an alert: applies while a window or a door is open. */
+  /** Used instead of `kind`, to raise an alert while a window or a door is open. */
   readonly window?: "open";
   readonly door?: "open";
-  /** For an alert: applies only while a room in use is too warm, and nothing cools it. */
+  /** Raises the alert only while an occupied room is too warm and isn't being cooled. */
   readonly needs?: "cooling";
   /** The message of the alert. A rule without a message raises none. */
   readonly say?: string;
   /** The default is "info". */
   readonly severity?: Severity;
-  /** The actuators to switch on: a kind such as `light`, or the id of one. */
+  /** The actuators to switch on: a kind such as `light`, or the ID of one device. */
   readonly switch?: string;
 }

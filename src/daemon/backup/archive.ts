@@ -1,3 +1,8 @@
+// Writes and reads backup files.
+//
+// A backup is a tar archive that contains a manifest, the configuration file, the node's data files
+// and their checksums. It isn't compressed, so it can never unpack to more than its own size.
+
 import { createHash } from "node:crypto";
 import {
   createReadStream,
@@ -20,16 +25,15 @@ import { parseJson } from "#base/text/json";
 import { syncToDisk } from "#trust/keys/identity";
 import { isBackedUp } from "./data-files.ts";
 
-// A backup is a tar file without compression, so it never unpacks to more than its own size.
-
-/** The first file of a backup: describes it for people and for `restore`. */
+/** The first file in a backup. It describes the backup, both for people and for a restore. */
 export const MANIFEST_FILE = "watercooler-backup.json";
-/** The last file: checksums of all others, in the format of `sha256sum`. */
+/** The last file in a backup. It lists the checksums of all others, in `sha256sum` format. */
 const SUMS_FILE = "SHA256SUMS";
 export const CONFIG_FILE = "watercooler.yaml";
+/** The version of the backup format. Backups with any other version are refused. */
 export const FORMAT = 2;
 const TEXT_FILES = [MANIFEST_FILE, SUMS_FILE, CONFIG_FILE];
-/** The limit for files that are read into memory. A configuration has at most 64 KiB. */
+/** The size limit for files that are read into memory. A configuration file is at most 64 KiB. */
 const TEXT_BYTES_MAX = 1024 * 1024;
 const CHUNK_BYTES = 1024 * 1024;
 export const OWNER_ONLY = 0o600;
@@ -40,19 +44,19 @@ const OLDER_BACKUP =
   '"watercooler settings export > office.yaml". Then run ' +
   '"watercooler settings import office.yaml" with this version.';
 
-const schema = v.object({
+const manifestSchema = v.object({
   format: v.number(),
   made_at: v.string(),
   version: v.string(),
   node: v.object({ id: v.string(), name: v.string() }),
 });
 
-type BackupManifest = v.InferOutput<typeof schema>;
+type BackupManifest = v.InferOutput<typeof manifestSchema>;
 
 export interface PackOptions {
   readonly signal: AbortSignal;
   /** Called repeatedly while the file is written. */
-  progress(doneBytes: number, allBytes: number): void;
+  progress(doneBytes: number, totalBytes: number): void;
 }
 
 /** The numeric IDs of a user and their group. */
@@ -62,30 +66,32 @@ export interface FileOwner {
 }
 
 /**
- * Writes a file that gets its name only if `write` succeeds. Only its owner can read it, who is the
- * current user by default. Rejects with system errors.
+ * Writes a temporary file, and renames it to `path` only if `write` succeeds. Only the file's owner
+ * can read it, and that is the current user by default. Rejects on file system errors.
  */
-export async function writeWhole<T>(
+export async function writeAtomically<T>(
   path: string,
   write: (file: WriteStream) => Promise<Result<T>>,
   owner?: FileOwner,
 ): Promise<Result<T>> {
-  const part = `${path}.part`;
-  // An existing file could have another mode, or be a link to another place.
-  rmSync(part, { force: true });
-  const fd = openSync(part, "wx", OWNER_ONLY);
-  const file = createWriteStream(part, { fd });
+  const tempPath = `${path}.part`;
+  // Never reuse an existing file, which could have other permissions or be a symbolic link.
+  rmSync(tempPath, { force: true });
+  const fd = openSync(tempPath, "wx", OWNER_ONLY);
+  const file = createWriteStream(tempPath, { fd });
+
   try {
     if (owner !== undefined) changeOwner(fd, owner);
     const written = await write(file);
     if (!written.ok) return written;
-    syncToDisk(part);
-    renameSync(part, path);
+
+    syncToDisk(tempPath);
+    renameSync(tempPath, path);
     syncToDisk(dirname(path));
     return written;
   } finally {
     file.destroy();
-    rmSync(part, { force: true });
+    rmSync(tempPath, { force: true });
   }
 }
 
@@ -97,7 +103,10 @@ function changeOwner(fd: number, { uid, gid }: FileOwner): void {
   }
 }
 
-/** Packs files of a folder, and adds their checksums. Follows links. Rejects with system errors. */
+/**
+ * Writes the named files from a folder into an archive, followed by their checksums. Follows
+ * symbolic links. Rejects on file system errors.
+ */
 export async function pack(
   folder: string,
   names: readonly string[],
@@ -105,19 +114,21 @@ export async function pack(
   { signal, progress }: PackOptions,
 ): Promise<void> {
   let sums = "";
-  let allBytes = 0;
+  let totalBytes = 0;
   for (const name of names) {
     const hash = createHash("sha256");
     await pipeline(createReadStream(join(folder, name)), hash, { signal });
     sums += `${hash.digest("hex")}  ${name}\n`;
-    allBytes += statSync(join(folder, name)).size;
+    totalBytes += statSync(join(folder, name)).size;
   }
   writeFileSync(join(folder, SUMS_FILE), sums, { flag: "wx" });
+
   const onWriteEntry = ({ stat }: { readonly stat?: { mode: number } }) => {
     if (stat !== undefined) stat.mode = (stat.mode & ~0o777) | OWNER_ONLY;
   };
   const options = { cwd: folder, follow: true, strict: true, portable: true, jobs: 1 };
-  file.on("drain", () => progress(file.bytesWritten, allBytes));
+
+  file.on("drain", () => progress(file.bytesWritten, totalBytes));
   const tar = create({ ...options, maxReadSize: CHUNK_BYTES, onWriteEntry }, [...names, SUMS_FILE]);
   await pipeline(tar, file, { signal });
 }
@@ -125,13 +136,14 @@ export async function pack(
 /** A backup that is open for reading. */
 export interface Archive {
   readonly path: string;
+  /** The file descriptor. */
   readonly file: number;
 }
 
-/** The caller closes the file. */
+/** Opens a backup for reading. The caller must close the file descriptor. */
 export function openArchive(path: string): Result<Archive> {
   try {
-    // A pipe might never open, and can't be read twice.
+    // Refuse pipes, because opening one can block forever, and a restore reads the file twice.
     if (!statSync(path).isFile())
       return err(`${path} is not a regular file. Specify the backup file itself.`);
     return ok({ path, file: openSync(path, "r") });
@@ -140,7 +152,10 @@ export function openArchive(path: string): Result<Archive> {
   }
 }
 
-/** Checks all of a backup. With an empty `folder`, it also extracts the data files to there. */
+/**
+ * Verifies the names and checksums of all files in a backup, and returns its manifest. If `folder`
+ * is given, it must be empty, and the data files are also extracted into it.
+ */
 export function readArchive({ path, file }: Archive, folder?: string): Result<BackupManifest> {
   try {
     const texts = new Map<string, Buffer>();
@@ -148,9 +163,11 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
     eachEntry(file, (entry) => {
       const name = checkedName(entry);
       if (sums.has(name)) throw new Error(`the backup contains ${name} twice`);
+
       const hash = createHash("sha256");
       const target = folder !== undefined && isBackedUp(name) ? join(folder, name) : undefined;
       if (target !== undefined) writeFileSync(target, "", { flag: "wx", mode: OWNER_ONLY });
+
       entry.on("end", () => sums.set(name, `${hash.digest("hex")}  ${name}\n`));
       entry.on("data", (chunk) => {
         hash.update(chunk);
@@ -159,8 +176,10 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
           texts.set(name, Buffer.concat([texts.get(name) ?? Buffer.of(), chunk]));
       });
     });
+
     const manifest = parseBackupManifest(String(texts.get(MANIFEST_FILE)));
     if (!manifest.ok) throw new Error(manifest.error);
+
     sums.delete(SUMS_FILE);
     if ([...sums.values()].join("") !== String(texts.get(SUMS_FILE))) {
       throw new Error("the file is damaged (wrong checksum)");
@@ -174,12 +193,15 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
   }
 }
 
-/** Only plain files with known names pass: no paths, links or devices. */
+/**
+ * Returns an entry's name. Throws unless the entry is a regular file with a known name, so that an
+ * archive can't smuggle in paths, links or devices.
+ */
 function checkedName({ path: name, type, size }: ReadEntry): string {
   const isText = TEXT_FILES.includes(name);
   if (type !== "File" || !(isText || isBackedUp(name))) {
-    const shown = name.replace(/[^\w.-]/g, "?");
-    throw new Error(`the file contains "${shown}", which doesn't belong in a backup`);
+    const printableName = name.replace(/[^\w.-]/g, "?");
+    throw new Error(`the file contains "${printableName}", which doesn't belong in a backup`);
   }
   if (isText && size > TEXT_BYTES_MAX) throw new Error(`the backup's ${name} is too large`);
   return name;
@@ -196,11 +218,13 @@ function eachEntry(file: number, read: (entry: ReadEntry) => void): void {
   parser.on("error", () => {
     throw new Error("the file is damaged");
   });
-  for (let at = 0; !isComplete; at += CHUNK_BYTES) {
+
+  for (let offset = 0; !isComplete; offset += CHUNK_BYTES) {
     const chunk = Buffer.alloc(CHUNK_BYTES);
-    const length = readSync(file, chunk, 0, CHUNK_BYTES, at);
-    // This also keeps out compressed files, which the parser would unpack.
-    if (at === 0 && chunk.indexOf(MANIFEST_FILE) !== 0)
+    const length = readSync(file, chunk, 0, CHUNK_BYTES, offset);
+    // A tar file starts with the name of its first entry. Checking that name also rejects
+    // compressed files, which the parser would otherwise unpack.
+    if (offset === 0 && chunk.indexOf(MANIFEST_FILE) !== 0)
       throw new Error("the file is not a Watercooler backup");
     if (length === 0) throw new Error("the file is incomplete");
     parser.write(chunk.subarray(0, length));
@@ -215,6 +239,6 @@ function parseBackupManifest(text: string): Result<BackupManifest> {
   }
   if (typeof format === "number" && format < FORMAT) return err(OLDER_BACKUP);
 
-  const parsed = v.safeParse(schema, document);
+  const parsed = v.safeParse(manifestSchema, document);
   return parsed.success ? ok(parsed.output) : err(`the backup's ${MANIFEST_FILE} is damaged`);
 }

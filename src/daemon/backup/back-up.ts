@@ -1,3 +1,9 @@
+// Creates a backup of this machine's node. This code runs in the command's process.
+//
+// The files are first collected in a temporary folder, and then packed. If the node is stopped, we
+// hold its lock and link to its files. If it is running, its databases can change at any time, so
+// we ask the node to write consistent copies (see `database-copies.ts`).
+
 import { randomBytes } from "node:crypto";
 import {
   existsSync,
@@ -28,25 +34,25 @@ import {
   OWNER_ONLY,
   type PackOptions,
   pack,
-  writeWhole,
+  writeAtomically,
 } from "./archive.ts";
 import { asOwner, COPIES_PREFIX, HISTORY_FILE, isBackedUp, namesIn } from "./data-files.ts";
 import type { BackupBody } from "./schemas.ts";
 
 export interface BackupJob extends PackOptions {
-  /** The backup to write. */
+  /** The path of the backup file to write. */
   readonly path: string;
   /** The owner of the backup file. The default is the current user. */
   readonly owner?: FileOwner | undefined;
   readonly overwrite: "refuse" | "replace";
   readonly history: "with" | "without";
   readonly dataDir: string;
-  /** The file of the node's configuration; undefined if it uses the defaults. */
+  /** The node's configuration file. Undefined if the node uses the defaults. */
   readonly configPath: string | undefined;
   readonly name: string;
   readonly version: string;
   readonly wallMs: Millis;
-  /** Has the running node write copies of its databases. Resolves when they are complete. */
+  /** Asks the running node to copy its databases. Resolves when the copies are complete. */
   askForCopies(request: BackupBody): Promise<void>;
 }
 
@@ -59,7 +65,7 @@ export interface BackupDocument {
   readonly files: readonly string[];
 }
 
-/** Backs up a node, whether it runs or not. The file is either complete or not there. */
+/** Backs up a running or stopped node. It never leaves an incomplete file at `path`. */
 export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
   const { dataDir, path, configPath } = job;
   // The finished backup is renamed to `path`, which would replace a device such as /dev/sda.
@@ -72,9 +78,10 @@ export async function backUp(job: BackupJob): Promise<Result<BackupDocument>> {
   if (job.overwrite === "refuse" && existsSync(path)) {
     return err(`${path} already exists. Choose another file name, or add --force to overwrite it.`);
   }
+
   try {
     const config = configPath === undefined ? undefined : readFileSync(configPath);
-    return await writeWhole(
+    return await writeAtomically(
       path,
       (file) => asOwner(dataDir, () => packNode(job, config, file)),
       job.owner,
@@ -95,28 +102,33 @@ async function packNode(
   out: WriteStream,
 ): Promise<Result<BackupDocument>> {
   const { dataDir, path, name, version } = job;
-  const id = nodeIdIn(dataDir);
+  const id = readNodeId(dataDir);
   if (!id.ok) return id;
   const format = checkDataFormat(dataDir);
   if (!format.ok) return format;
+
+  // If another process holds the lock, the node is running.
   const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok && !lock.error.isHeld) return err(lock.error.message);
+
   const copiesId = randomBytes(8).toString("hex");
-  // All that is packed is collected in this folder.
+  // Everything that goes into the archive is first collected in this folder.
   let folder = join(dataDir, COPIES_PREFIX + copiesId);
   try {
     if (lock.ok) folder = mkdtempSync(join(tmpdir(), "watercooler-backup-"));
-    if (lock.ok) linkStopped(job, folder);
-    else await copyRunning(job, folder, copiesId);
+    if (lock.ok) linkStoppedNodeFiles(job, folder);
+    else await copyRunningNodeFiles(job, folder, copiesId);
+
     const files = namesIn(folder).filter(isBackedUp);
     const made_at = new Date(job.wallMs).toISOString();
     const manifest = { format: FORMAT, made_at, version, node: { id: id.value, name } };
-    add(folder, MANIFEST_FILE, `${JSON.stringify(manifest, undefined, 2)}\n`);
-    if (config !== undefined) add(folder, CONFIG_FILE, config);
-    const texts = [MANIFEST_FILE, ...(config === undefined ? [] : [CONFIG_FILE])];
-    // The history is last, because it can take minutes.
+    addFile(folder, MANIFEST_FILE, `${JSON.stringify(manifest, undefined, 2)}\n`);
+    if (config !== undefined) addFile(folder, CONFIG_FILE, config);
+
+    const textFiles = [MANIFEST_FILE, ...(config === undefined ? [] : [CONFIG_FILE])];
+    // Pack the history last, because it can take minutes.
     const names = [...files.filter((file) => !isHistory(file)), ...files.filter(isHistory)];
-    await pack(folder, [...texts, ...names], out, job);
+    await pack(folder, [...textFiles, ...names], out, job);
     return ok({ file: path, id: id.value, made_at, bytes: out.bytesWritten, files });
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
@@ -124,16 +136,16 @@ async function packNode(
   }
 }
 
-/** Links to a stopped node's files, with the logs that a killed node leaves. */
-function linkStopped({ dataDir, history }: BackupJob, folder: string): void {
+/** Links to a stopped node's files, including any write-ahead logs that a crash left behind. */
+function linkStoppedNodeFiles({ dataDir, history }: BackupJob, folder: string): void {
   for (const file of namesIn(dataDir).filter(isBackedUp)) {
     if (history === "with" || !isHistory(file))
       symlinkSync(resolve(dataDir, file), join(folder, file));
   }
 }
 
-/** The running node creates the folder and copies its databases. This adds its keys. */
-async function copyRunning(job: BackupJob, folder: string, id: string): Promise<void> {
+/** Asks the running node to create the folder with its databases, then adds the other files. */
+async function copyRunningNodeFiles(job: BackupJob, folder: string, id: string): Promise<void> {
   const { dataDir, history } = job;
   await job.askForCopies({ id, history });
   if (!existsSync(folder)) {
@@ -144,12 +156,13 @@ async function copyRunning(job: BackupJob, folder: string, id: string): Promise<
   }
   const problem = unusable(join(folder, STORE_FILE));
   if (problem !== undefined) throw new Error(`${problem} Restart the Pi and try again.`);
+
   for (const file of namesIn(dataDir).filter(isBackedUp)) {
-    if (!file.includes(".db")) add(folder, file, readFileSync(join(dataDir, file)));
+    if (!file.includes(".db")) addFile(folder, file, readFileSync(join(dataDir, file)));
   }
 }
 
-function add(folder: string, name: string, content: string | Buffer): void {
+function addFile(folder: string, name: string, content: string | Buffer): void {
   writeFileSync(join(folder, name), content, { flag: "wx", mode: OWNER_ONLY });
 }
 
@@ -157,7 +170,7 @@ function isHistory(file: string): boolean {
   return file.startsWith(HISTORY_FILE);
 }
 
-function nodeIdIn(dataDir: string): Result<string> {
+function readNodeId(dataDir: string): Result<string> {
   try {
     const identity = identityFromPem(readFileSync(join(dataDir, KEY_FILE), "utf8"));
     return identity.ok

@@ -1,3 +1,10 @@
+// Copies the databases of a running node into its data folder, where the backup command packs and
+// then deletes them.
+//
+// The copies contain names that people may delete later, so they must not be left behind if the
+// command is killed. The node therefore also deletes them after a few minutes, and whenever it
+// stops or starts. At startup, it deletes the files of an interrupted extraction too.
+
 import { mkdirSync, rmSync, statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "#base/result";
@@ -13,29 +20,26 @@ import { COPIES_PREFIX, HISTORY_FILE, namesIn } from "./data-files.ts";
 import { EXTRACTING } from "./finish-restore.ts";
 import type { BackupBody, BackupCopiesDocument } from "./schemas.ts";
 
-/** Enough to read 512 MB for the checksums. A file that is being packed survives its deletion. */
+/**
+ * Long enough to compute the checksums of 512 MB. Packing may take longer, because a file that is
+ * already open stays readable after it has been deleted.
+ */
 export const COPIES_KEPT_MS = 5 * MINUTE_MS;
-/** Clients wait 10 s for an answer. A large history takes longer. */
+/** Respond within this time, since clients give up after 10 s and a large history takes longer. */
 const ANSWER_MS_MAX = 3 * SECOND_MS;
-/** The copies leave this much free, so that the node can go on writing. */
+/** The disk space that the copies must leave free, so that the node can keep writing. */
 const RESERVE_MB = 20;
-const COPIES = new RegExp(`^${COPIES_PREFIX}[0-9a-f]{16}$`);
+const COPIES_FOLDER = new RegExp(`^${COPIES_PREFIX}[0-9a-f]{16}$`);
 
 export interface BackupContext extends FeatureContext {
   readonly persistence: Persistence;
   readonly data: NodeData;
 }
 
-type Written = Result<BackupCopiesDocument, WriteRefusal>;
+type CopyResult = Result<BackupCopiesDocument, WriteRefusal>;
 
-/**
- * Writes copies of the running node's databases for `watercooler backup`, which packs and deletes
- * them. They contain names that people may delete later. So if the command is killed, the node
- * deletes them: after some minutes, and when it stops or starts. A start also deletes the files of
- * a killed restore.
- */
 export class DatabaseCopies implements Service {
-  private readonly jobs = new Map<string, Promise<Written>>();
+  private readonly jobs = new Map<string, Promise<CopyResult>>();
 
   constructor(
     private readonly context: BackupContext,
@@ -44,32 +48,37 @@ export class DatabaseCopies implements Service {
 
   start(): void {
     for (const name of namesIn(this.context.config.dataDir))
-      if (COPIES.test(name) || name === EXTRACTING) this.remove(name);
+      if (COPIES_FOLDER.test(name) || name === EXTRACTING) this.remove(name);
   }
 
   stop(): void {
     for (const name of this.jobs.keys()) this.remove(name);
   }
 
-  /** Starts to copy, or goes on waiting for the copies with this id. */
-  write({ id, history }: BackupBody): Promise<Written> {
+  /**
+   * Starts copying, unless a request with the same ID already has. Resolves with `done: false` if
+   * the copies aren't ready within a few seconds, and the client then repeats its request.
+   */
+  write({ id, history }: BackupBody): Promise<CopyResult> {
     const name = COPIES_PREFIX + id;
     const job = this.jobs.get(name) ?? this.copy(name, history);
     this.jobs.set(name, job);
+
     const pending = pause(this.context.timers, ANSWER_MS_MAX).then(() => ok({ done: false }));
     return Promise.race([job, pending]);
   }
 
-  private async copy(name: string, history: BackupBody["history"]): Promise<Written> {
+  private async copy(name: string, history: BackupBody["history"]): Promise<CopyResult> {
     const folder = join(this.context.config.dataDir, name);
     try {
-      // Acknowledged writes may still be in memory only.
+      // Flush first, because some acknowledged writes may only be in memory so far.
       const flushed = this.context.persistence.flush("all", "durable");
       if (!flushed.ok) throw new Error(`the disk is ${flushed.error}`);
+
       this.checkSpace(history === "with" ? [STORE_FILE, HISTORY_FILE] : [STORE_FILE]);
       mkdirSync(folder, { mode: 0o700 });
       if (history === "with") await this.history.copyTo(join(folder, HISTORY_FILE));
-      // The state is last, so that it is the newest.
+      // Copy the state last, so that it is as recent as possible.
       await this.context.data.store.copyTo(join(folder, STORE_FILE));
       return ok({ done: true });
     } catch (error) {
@@ -90,6 +99,7 @@ export class DatabaseCopies implements Service {
       statSync(join(this.context.config.dataDir, file), { throwIfNoEntry: false }),
     );
     const neededMb = sizes.reduce((sum, stat) => sum + (stat?.size ?? 0) / 1e6, RESERVE_MB);
+
     const { bavail, bsize } = statfsSync(this.context.config.dataDir);
     if ((bavail * bsize) / 1e6 < neededMb)
       throw new Error(`it needs ${Math.ceil(neededMb)} MB of free space`);

@@ -1,7 +1,8 @@
-// Backup: writes copies of this Pi's databases, which `watercooler backup` then packs.
+// The backup feature copies this Pi's databases on request, so that the backup command can pack
+// them while the node keeps running.
 //
-// It writes no table, and sends no data over the network. If the Pi dies in between, the command
-// fails, and the node deletes the copies later.
+// It has no tables, and sends no data over the network. If the Pi goes down during a backup, the
+// command fails, and the node deletes the copies later.
 
 import type { Feature } from "#feature/feature";
 import { operation, orRefuse } from "#feature/operation";

@@ -1,3 +1,6 @@
+// Restores a backup into the data folder of a stopped node. The backup is verified, extracted and
+// checked before `finish-restore.ts` swaps the files.
+
 import { closeSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "#base/result";
@@ -17,7 +20,7 @@ import {
   placeRestored,
 } from "./finish-restore.ts";
 
-/** If the folder has a node already: refuse, or move its files to another folder. */
+/** The choice of what to do if the data folder already contains a node's files. */
 export type RestoreOver = "refuse" | "move aside";
 
 /** The document that `restore --json` prints. */
@@ -26,13 +29,13 @@ export interface RestoreDocument {
   readonly name: string;
   readonly made_at: string;
   readonly data: string;
-  /** Where the former data is now. */
+  /** The folder to which the previous data was moved, or null if there was none. */
   readonly before: string | null;
 }
 
 /**
- * Restores all files of a backup to a data folder, or changes nothing. After a power cut, the next
- * start of the node finishes it.
+ * Restores all files of a backup, or changes nothing. If the power fails while the files are being
+ * swapped, the node finishes the restore at its next start.
  */
 export async function restore(
   path: string,
@@ -41,6 +44,7 @@ export async function restore(
 ): Promise<Result<RestoreDocument>> {
   const backup = openArchive(path);
   if (!backup.ok) return backup;
+
   try {
     return await asOwner(dataDir, () => restoreFrom(backup.value, dataDir, over));
   } finally {
@@ -49,12 +53,14 @@ export async function restore(
 }
 
 function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Result<RestoreDocument> {
-  const archive = readArchive(backup);
-  if (!archive.ok) return archive;
+  const manifest = readArchive(backup);
+  if (!manifest.ok) return manifest;
+
   const format = checkDataFormat(dataDir);
   if (!format.ok) return format;
   const made = makeFolder(dataDir);
   if (!made.ok) return made;
+
   const lock = acquireLock(join(dataDir, STORE_FILE));
   if (!lock.ok) {
     const { message, isHeld } = lock.error;
@@ -64,6 +70,7 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
         : message,
     );
   }
+
   try {
     if (isRestoring(dataDir)) placeRestored(dataDir);
     if (over === "refuse" && dataFilesIn(dataDir).length > 0) {
@@ -72,12 +79,14 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
           "choose another folder with --data.",
       );
     }
+
     const folder = beginRestore(dataDir);
     const checked = extract(backup, folder);
     if (!checked.ok) return checked;
+
     for (const name of namesIn(folder)) syncToDisk(join(folder, name));
     commitRestore(dataDir);
-    const { node, made_at } = archive.value;
+    const { node, made_at } = manifest.value;
     return ok({ ...node, made_at, data: dataDir, before: placeRestored(dataDir) ?? null });
   } catch (error) {
     return err(`Can't restore the backup: ${(error as Error).message}`);
@@ -87,20 +96,23 @@ function restoreFrom(backup: Archive, dataDir: string, over: RestoreOver): Resul
   }
 }
 
-/** Extracts the files and checks them, like a node that starts. */
+/** Extracts the data files, and checks that a node could start with them. */
 function extract(backup: Archive, folder: string): Result<void> {
-  const archive = readArchive(backup, folder);
-  if (!archive.ok) return archive;
-  const key = join(folder, "identity.pem");
-  if (!existsSync(key)) return err("The backup doesn't contain a private key.");
-  const identity = identityFromPem(readFileSync(key, "utf8"));
+  const manifest = readArchive(backup, folder);
+  if (!manifest.ok) return manifest;
+
+  const keyPath = join(folder, "identity.pem");
+  if (!existsSync(keyPath)) return err("The backup doesn't contain a private key.");
+  const identity = identityFromPem(readFileSync(keyPath, "utf8"));
   if (!identity.ok) return err(`The private key in the backup is damaged (${identity.error}).`);
-  if (identity.value.id !== archive.value.node.id) {
+  if (identity.value.id !== manifest.value.node.id) {
     return err("The private key in the backup belongs to another Pi.");
   }
+
   const membership = readMembership(folder);
   if (!membership.ok) return err("The office membership file in the backup is damaged.");
-  const state = join(folder, STORE_FILE);
-  const problem = existsSync(state) ? unusable(state) : undefined;
+
+  const storePath = join(folder, STORE_FILE);
+  const problem = existsSync(storePath) ? unusable(storePath) : undefined;
   return problem === undefined ? ok(undefined) : err(`Can't use this backup. ${problem}`);
 }

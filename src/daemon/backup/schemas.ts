@@ -1,3 +1,5 @@
+// The request and response with which the backup command asks a node to copy its databases.
+
 import * as v from "valibot";
 
 export const backupBody = v.pipe(

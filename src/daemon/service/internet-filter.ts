@@ -1,3 +1,8 @@
+// Refuses connections from the Internet on all ports, before any HTTP or TLS code sees them.
+//
+// We can't use systemd's IP filter for this, because it would also block the responses from
+// services such as Slack and ntfy.
+
 import type { Server, Socket } from "node:net";
 import { closeWithProblem } from "#api/http/problems";
 import { isInSubnet } from "#base/ip";
@@ -9,22 +14,20 @@ import { type Clock, HOUR_MS, SECOND_MS } from "#base/time/time";
 import { plainHost } from "#mesh/connections/pending-connections";
 import type { OfficeNetworks } from "#office/network/office-networks";
 
-/** This many refused clients at a time get an explanation, if their first byte comes in time. */
+/** The most refused clients that get an explanation at once. Any others are just disconnected. */
 const EXPLANATIONS_MAX = 16;
+/** How long to wait for a refused client's first byte, which shows whether it speaks TLS. */
 const FIRST_BYTE_MS_MAX = 2 * SECOND_MS;
 /** The fatal alert `access_denied` (RFC 8446, section 6). It needs no handshake. */
 const TLS_ACCESS_DENIED = Uint8Array.of(0x15, 3, 3, 0, 2, 2, 49);
 
-/**
- * Refuses connections from the Internet on all ports, before any HTTP or TLS code sees them.
- * systemd can't do this: its filter would also block the answers of Slack and ntfy.
- */
+/** Once created, the filter attaches itself to each server that the node opens. */
 export class InternetFilter {
-  /** Subnets that may connect, besides the private ones and the office's. */
+  /** Subnets that may connect, in addition to private networks and the office's networks. */
   acceptFrom: readonly string[] = [];
-  /** The office's networks. Undefined while the node starts. */
+  /** Returns the office's networks, or undefined while the node is starting. */
   office: () => Pick<OfficeNetworks, "isListed" | "isOutside"> | undefined = () => undefined;
-  private last: { readonly ip: string; readonly atMs: number } | undefined;
+  private lastRefused: { readonly ip: string; readonly atMs: number } | undefined;
   private explaining = 0;
 
   constructor(private readonly clock: Clock) {
@@ -33,9 +36,9 @@ export class InternetFilter {
     );
   }
 
-  /** A fault for an hour after a connection was closed, or until its network is accepted. */
+  /** Reports the last refused address for an hour, or until its network is accepted. */
   faults(): readonly Fault[] {
-    const { last, clock } = this;
+    const { lastRefused: last, clock } = this;
     if (last === undefined || clock.monotonicMs() - last.atMs > HOUR_MS) return [];
     if (this.accepts(last.ip)) return [];
     return [fault("public-address-refused", { ip: last.ip })];
@@ -54,7 +57,7 @@ export class InternetFilter {
       return;
     }
 
-    this.last = { ip, atMs: this.clock.monotonicMs() };
+    this.lastRefused = { ip, atMs: this.clock.monotonicMs() };
     if (this.explaining < EXPLANATIONS_MAX) this.explain(socket, ip);
     else socket.destroy();
   }

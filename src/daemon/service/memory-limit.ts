@@ -1,5 +1,5 @@
-// Limits the memory of a node without the kernel's memory controller, which Raspberry Pi OS turns
-// off. Node's limit for the heap (`--max-old-space-size`) counts for the whole process here.
+// Limits a node's memory without the kernel's memory controller, which Raspberry Pi OS turns off.
+// It takes the heap limit of Node.js (`--max-old-space-size`), and applies it to the whole process.
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,10 @@ const CHECK_MS = 5 * SECOND_MS;
 /** After the restart, the problem is shown for this long. */
 const SHOWN_MS = DAY_MS;
 
-/** Node's diagnostic report, in the data folder. An orderly stop writes only `OUT_OF_MEMORY`. */
+/**
+ * The diagnostic report that Node.js writes to the data folder when it crashes. When we stop the
+ * process ourselves, we write `OUT_OF_MEMORY` to the same file.
+ */
 const REPORT_FILE = "last-crash.json";
 const OUT_OF_MEMORY = { header: { trigger: "OOMError" } } as const;
 const outOfMemory = v.pipe(
@@ -31,7 +34,7 @@ interface MemoryParts {
   readonly log: Log;
 }
 
-/** Asks for an orderly stop when the process is too large, and says so after the restart. */
+/** Requests a clean stop if the process uses too much memory, and reports it after the restart. */
 export class MemoryLimit {
   private readonly stop = new AbortController();
   /** Aborts when the process is over its limit. */
@@ -41,7 +44,7 @@ export class MemoryLimit {
 
   constructor(private readonly parts: MemoryParts) {
     this.path = join(parts.dataDir, REPORT_FILE);
-    // If the heap fills between two checks, Node.js ends at once and only leaves this report.
+    // If the heap fills up between two checks, Node.js exits at once and only leaves this report.
     Object.assign(process.report, {
       directory: parts.dataDir,
       filename: REPORT_FILE,
@@ -51,11 +54,14 @@ export class MemoryLimit {
     });
   }
 
-  /** Call it when the node runs, so that a failed start does not use up the report. */
+  /**
+   * Starts the checks, and reads and deletes the report of an earlier memory failure. Call this
+   * once the node is running, so that a failed start doesn't lose that report.
+   */
   start(): void {
     const { clock, timers, log } = this.parts;
     timers.set(CHECK_MS, () => this.check());
-    if (!v.safeParse(outOfMemory, textOf(this.path)).success) return;
+    if (!v.safeParse(outOfMemory, readTextOrEmpty(this.path)).success) return;
 
     log.write("warn", "Watercooler stopped last time because it was using too much memory.");
     this.shownUntilMs = clock.monotonicMs() + SHOWN_MS;
@@ -85,7 +91,7 @@ export class MemoryLimit {
     this.stop.abort();
   }
 
-  /** A full or read-only card must not prevent the start or the stop. */
+  /** Only logs errors, because a full or read-only SD card must not prevent a start or a stop. */
   private changeReport(change: () => void): void {
     try {
       change();
@@ -95,14 +101,16 @@ export class MemoryLimit {
   }
 }
 
-/** Swap counts too, because leaked memory goes there first. 0 without Linux. */
+/**
+ * Returns the memory that the process uses, or 0 on systems other than Linux. It includes swap,
+ * because leaked memory is the first to be swapped out.
+ */
 function usedBytes(): number {
-  const lines = textOf("/proc/self/status").matchAll(/^Vm(?:RSS|Swap):\s*(\d+) kB/gm);
+  const lines = readTextOrEmpty("/proc/self/status").matchAll(/^Vm(?:RSS|Swap):\s*(\d+) kB/gm);
   return [...lines].reduce((bytes, [, kib]) => bytes + 1_024 * Number(kib), 0);
 }
 
-/** Empty if the file can't be read. */
-function textOf(path: string): string {
+function readTextOrEmpty(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {

@@ -1,23 +1,23 @@
+// Reloads the configuration file by restarting the node inside the running process. A full restart
+// briefly closes all connections, but it applies every setting.
+//
+// If the new configuration is invalid, or the node can't start with it, the old one stays active.
+
 import type { Log } from "#base/log";
 import type { Result } from "#base/result";
 import type { Config } from "#config/config";
 import type { RunningNode } from "../start-node.ts";
 
-/** "failed": no node runs any more. */
+/** After "refused", the node runs with its old configuration. After "failed", it isn't running. */
 export type ReloadOutcome = "reloaded" | "refused" | "failed";
 
-/**
- * Restarts the node inside the process to reload its configuration. If the new configuration is
- * invalid or the node does not start with it, the old one stays active.
- *
- * A full restart closes all connections for a moment, but it applies every setting.
- */
+/** Owns the running node, and replaces it at each reload. */
 export class Reloader {
   /** Undefined while the node starts, stops or reloads. */
   node: RunningNode | undefined;
-  /** The configuration of the node, also during a reload. */
+  /** The configuration of the last successful start. It stays set during a reload. */
   activeConfig: Config | undefined;
-  /** Why the newest configuration is not active. */
+  /** The reason why the latest configuration was rejected. Undefined if it is active. */
   refusal: string | undefined;
 
   constructor(
@@ -30,15 +30,17 @@ export class Reloader {
   async start(config: Config): Promise<Result<RunningNode>> {
     const started = await this.startNode(config);
     if (!started.ok) return started;
+
     this.activeConfig = config;
     this.node = started.value;
     return started;
   }
 
-  /** Must not be called again before it has finished. */
+  /** Restarts the node with the file's current content. Calls must not overlap. */
   async reload(): Promise<ReloadOutcome> {
     const { activeConfig: config, node } = this;
     if (config === undefined || node === undefined) return "failed";
+
     const loaded = await this.load();
     if (!loaded.ok) return this.refuse(config, loaded.error);
     // The data folder is locked and open, so it can't change while the process runs.
@@ -48,6 +50,7 @@ export class Reloader {
           'watercooler" instead.',
       ]);
     }
+
     this.node = undefined;
     await node.stop();
     const started = await this.start(loaded.value);
@@ -56,9 +59,11 @@ export class Reloader {
       this.logOf(loaded.value).write("info", "Reloaded the configuration.");
       return "reloaded";
     }
+
     const restored = await this.start(config);
     this.refuse(config, [started.error]);
     if (restored.ok) return "refused";
+
     this.logOf(config).write(
       "error",
       "Watercooler couldn't start with the previous configuration either.",

@@ -1,3 +1,9 @@
+// The main loop of a Watercooler process, whether it runs in a terminal or as a systemd service.
+//
+// It starts the node, announces that it is ready, handles requests to reload, and stops it. It also
+// sets up everything that outlives a reload: the memory limit, the Internet filter, and the reports
+// to systemd and to the updater.
+
 import { once } from "node:events";
 import nodeModule from "node:module";
 import { setFlagsFromString } from "node:v8";
@@ -18,21 +24,21 @@ import { Reloader } from "./reloader.ts";
 import { printScanProgress } from "./scan-progress.ts";
 import { type LocalEndpoint, localEndpoint, selfCheck } from "./self-check.ts";
 import { ServiceNotifier } from "./service-notifier.ts";
-import { type Environment, systemdOf } from "./systemd.ts";
+import { connectToSystemd, type Environment } from "./systemd.ts";
 import { keepWorkingFile, watchPage } from "./working-file.ts";
 
-/** A peer or disk that hangs must not delay Ctrl-C for longer. */
+/** The longest time for which an unresponsive peer or disk may delay Ctrl-C. */
 const STOP_MS_MAX = 1_500;
 
-/** The port that an address without one means. Only the installed service tries to use it. */
+/** The default port of `http://` URLs. Only the installed service tries to listen on it. */
 const HTTP_PORT = 80;
 
-/** How long the API may take to answer, as a share of systemd's watchdog time. */
+/** How long the API may take to respond, as a fraction of systemd's watchdog timeout. */
 const ANSWER_SHARE = 1 / 6;
 
 /**
- * The heap may grow by this much before Node.js collects all garbage. The default is 100 %, and
- * most of the memory was garbage in an office of 200 Pis.
+ * How much the heap may grow before Node.js runs a full garbage collection. With the default of 100
+ * %, most of the memory was garbage in an office of 200 Pis.
  */
 const HEAP_GROWTH_PERCENT = 30;
 
@@ -53,15 +59,15 @@ export interface ServicePorts extends Omit<RunPorts, "log" | "checks" | "waiting
   readonly env: Environment;
   logOf(config: Config): Log;
   stdout(text: string): void;
-  /** Prints why the node does not start. */
+  /** Prints the reason why the node couldn't start. */
   fail(reason: string): void;
-  /** Registers a listener for the signal to reload; undefined if there is none. */
+  /** Registers a listener for the reload signal. Undefined if there is no such signal. */
   readonly onReload: ((listener: () => void) => void) | undefined;
 }
 
 /**
- * Runs a node until `signal` aborts or it uses too much memory, and reloads its configuration.
- * Returns the exit code.
+ * Runs a node until `signal` aborts or the process uses too much memory, and reloads its
+ * configuration on request. Returns the exit code.
  */
 export async function runService(
   config: Config,
@@ -72,36 +78,39 @@ export async function runService(
   const log = given.logOf(config);
   const memory = new MemoryLimit({ dataDir: config.dataDir, clock, timers: systemTimers, log });
   const ports = { ...given, signal: AbortSignal.any([given.signal, memory.exceeded]) };
+
   const shortPort = env.NOTIFY_SOCKET ? HTTP_PORT : undefined;
   let failureCode: number = EXIT.failed;
   const filter = new InternetFilter(ports.clock);
-  const reloader: Reloader = new Reloader(run.reload, ports.logOf, (next) => {
-    filter.acceptFrom = next.acceptFrom;
+  const reloader: Reloader = new Reloader(run.reload, ports.logOf, (nextConfig) => {
+    filter.acceptFrom = nextConfig.acceptFrom;
     filter.office = () => reloader.node?.network.office;
-    return startNode(next, {
+    return startNode(nextConfig, {
       ...ports,
       shortPort,
-      updater: updaterFiles(next, env),
-      log: ports.logOf(next),
+      updater: updaterFiles(nextConfig, env),
+      log: ports.logOf(nextConfig),
       faults: () => [...configurationFaults(reloader), ...filter.faults(), ...memory.faults()],
       waiting: (text) => service?.waiting(text),
-      // With this code, systemd does not restart the node.
+      // This exit code tells systemd not to restart the node.
       refused: () => {
         failureCode = EXIT.notAllowed;
       },
     });
   });
+
   const service = openService(config, reloader, ports);
   if (service !== undefined && env.RUNTIME_DIRECTORY) {
     informUpdater(env.RUNTIME_DIRECTORY, config, reloader, log);
   }
+
   const running = keepRunning(config, run, ports, { reloader, service, memory });
   const ended = await Promise.race([running, stopDeadline(ports.signal, log)]);
   return ended === "done" && !memory.exceeded.aborted ? EXIT.done : failureCode;
 }
 
 /** Resolves if the node takes too long to stop. */
-async function stopDeadline(signal: AbortSignal, log: Log): Promise<Ended> {
+async function stopDeadline(signal: AbortSignal, log: Log): Promise<RunOutcome> {
   if (!signal.aborted) await once(signal, "abort");
   await pause(systemTimers, STOP_MS_MAX);
   log.write(
@@ -112,7 +121,7 @@ async function stopDeadline(signal: AbortSignal, log: Log): Promise<Ended> {
   return "done";
 }
 
-type Ended = "done" | "failed";
+type RunOutcome = "done" | "failed";
 
 interface RunParts {
   readonly reloader: Reloader;
@@ -125,23 +134,26 @@ async function keepRunning(
   run: NodeRunOptions,
   ports: ServicePorts,
   { reloader, service, memory }: RunParts,
-): Promise<Ended> {
+): Promise<RunOutcome> {
   const { signal, logOf, stdout, fail } = ports;
-  const next = requests(ports);
+  const nextRequest = listenForRequests(ports);
   const started = await reloader.start(config);
   if (!started.ok && signal.aborted) return "done";
   if (!started.ok) {
     fail(started.error);
     return "failed";
   }
-  // Node.js would write its cache only at the exit, but many Pis end by a power cut.
+
+  // Node.js only writes its compile cache on exit, but many Pis are stopped by a power cut.
   (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
-  // After a change of its flags, V8 accepts no cached code, not even that of Node.js itself.
+  // Set V8's flags only after startup. Once they change, V8 rejects all cached code, including that
+  // of Node.js itself.
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
   // V8 would put readings straight into the old heap once many of them have survived, as they do
   // during a catch-up. NODE_OPTIONS doesn't accept this option.
   setFlagsFromString("--no-allocation-site-pretenuring");
   memory.start();
+
   const { id, meshAddresses: mesh } = started.value;
   const { name, room } = config.node;
   const api = started.value.urls();
@@ -152,7 +164,9 @@ async function keepRunning(
   } else if (officeUrl !== undefined) {
     stdout(`Dashboard: ${officeUrl}/ (served by any Pi that is online)\nThis Pi: ${api[0]}/\n`);
   } else if (api[0] !== undefined) stdout(`Dashboard of ${name}: ${api[0]}/\n`);
-  // More people can read a service's log than may own the office. `status` shows the link to root.
+
+  // Keep the setup link out of a service's log, because not everyone who can read the log should be
+  // able to become the administrator. Root can get the link from the status command.
   const link = service === undefined && !run.onReady ? started.value.setupLink() : undefined;
   if (link !== undefined) run.onSetup(link);
   if (!run.onReady && !config.isInstalled && config.neighbours.scan === undefined) {
@@ -161,8 +175,9 @@ async function keepRunning(
   if (!run.onReady && config.wantsQuickScan) {
     void printScanProgress(started.value.network, stdout, signal);
   }
+
   service?.ready(statusText(reloader));
-  for (let request = await next(); request === "reload"; request = await next()) {
+  for (let request = await nextRequest(); request === "reload"; request = await nextRequest()) {
     service?.reloading();
     const outcome = await reloader.reload();
     if (outcome === "failed") return "failed";
@@ -170,26 +185,31 @@ async function keepRunning(
     if (outcome === "reloaded" && node !== undefined) logReady(node, logOf(activeConfig));
     service?.ready(statusText(reloader));
   }
+
   await Promise.all([service?.stopping(), reloader.stop()]);
   return "done";
 }
 
-/** Waits for the next request. Several reloads during a reload count as one. */
-function requests({ signal, onReload }: ServicePorts): () => Promise<"reload" | "end"> {
-  let isAsked = false;
+/**
+ * Returns a function that waits for the next request to reload or to stop. Several reload requests
+ * that arrive during a reload count as one.
+ */
+function listenForRequests({ signal, onReload }: ServicePorts): () => Promise<"reload" | "end"> {
+  let isReloadRequested = false;
   let wake = () => {};
   onReload?.(() => {
-    isAsked = true;
+    isReloadRequested = true;
     wake();
   });
   signal.addEventListener("abort", () => wake());
+
   return async () => {
-    while (!signal.aborted && !isAsked) {
+    while (!signal.aborted && !isReloadRequested) {
       await new Promise<void>((resolve) => {
         wake = resolve;
       });
     }
-    isAsked = false;
+    isReloadRequested = false;
     return signal.aborted ? "end" : "reload";
   };
 }
@@ -201,9 +221,11 @@ function openService(
   { env, clock, logOf }: ServicePorts,
 ): ServiceNotifier | undefined {
   if (!env.NOTIFY_SOCKET) return undefined;
+
   const log = logOf(config);
-  const supervisor = systemdOf(env, process.pid, log);
+  const supervisor = connectToSystemd(env, process.pid, log);
   if (supervisor === undefined) return undefined;
+
   const answerMsMax = (supervisor.watchdogMs ?? 0) * ANSWER_SHARE;
   return new ServiceNotifier({
     supervisor,
@@ -232,16 +254,16 @@ function endpointsOf({ node, activeConfig }: Reloader): readonly LocalEndpoint[]
   ];
 }
 
-/** Tells the updater what works, through a file in `folder`. */
+/** Keeps a file in `folder` up to date that tells the updater which parts of the node work. */
 function informUpdater(folder: string, { dataDir }: Config, reloader: Reloader, log: Log): void {
   const timers = systemTimers;
-  const page = watchPage({
+  const pageLines = watchPage({
     timers,
     log,
     isInHealthCheck: () => reloader.node?.isInHealthCheck() ?? false,
     check: () => checkPage(endpointsOf(reloader), dataDir),
   });
-  const lines = () => [...page(), ...(reloader.node?.working() ?? [])];
+  const lines = () => [...pageLines(), ...(reloader.node?.working() ?? [])];
   keepWorkingFile({ folder, lines, timers, log });
 }
 
@@ -252,7 +274,7 @@ function logReady(node: RunningNode, log: Log): void {
   });
 }
 
-/** The line that `systemctl status` shows. */
+/** Returns the line that `systemctl status` shows. */
 function statusText({ node, refusal }: Reloader): string {
   if (node?.core.node.isForgotten) return REMOVED;
 
@@ -261,7 +283,7 @@ function statusText({ node, refusal }: Reloader): string {
   return refusal === undefined ? text : `${text} (the new configuration was rejected: ${refusal})`;
 }
 
-/** Anybody in the network can read this, so it leaves out the reason. The log has that. */
+/** Reports a rejected configuration. The reason is only logged, because visitors can see faults. */
 function configurationFaults({ refusal }: Reloader): readonly Fault[] {
   return refusal === undefined ? [] : [fault("configuration-refused")];
 }

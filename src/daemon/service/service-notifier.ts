@@ -1,11 +1,14 @@
+// Tells systemd when the node is ready, reloading or stopping, and sends the regular messages that
+// keep systemd's watchdog from restarting the process.
+
 import type { Log } from "#base/log";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
 import { type Supervisor, statusOf } from "./systemd.ts";
 
 /**
- * A node that waits for approval reports that it is ready after this time. Otherwise the package
- * installation would wait for a person. Under half of TimeoutStartSec.
+ * A node that is waiting for approval reports that it is ready after this time, because installing
+ * the package would otherwise block until a person acts. Keep it under half of TimeoutStartSec.
  */
 const WAITING_READY_MS = 20 * SECOND_MS;
 
@@ -19,14 +22,14 @@ export class ServiceNotifier {
     this.watchdog.start();
   }
 
-  /** The node is not in a mesh yet. `text` says what it waits for. */
+  /** Reports that the node hasn't joined an office yet. `text` says what it is waiting for. */
   waiting(text: string): void {
     const { supervisor, timers } = this.parts;
     void supervisor.notify(statusOf(text));
     this.cancelWaiting ??= timers.set(WAITING_READY_MS, () => void supervisor.notify("READY=1"));
   }
 
-  /** The configuration is valid, the store is open and the API listens. */
+  /** Reports that the configuration is valid, the database is open and the API is listening. */
   ready(text: string): void {
     this.cancelWaiting?.();
     void this.parts.supervisor.notify("READY=1", statusOf(text));
@@ -34,8 +37,8 @@ export class ServiceNotifier {
 
   reloading(): void {
     const { supervisor, monotonicUs } = this.parts;
-    const at = `MONOTONIC_USEC=${monotonicUs()}`;
-    void supervisor.notify("RELOADING=1", at, statusOf("Reloading the configuration"));
+    const timestamp = `MONOTONIC_USEC=${monotonicUs()}`;
+    void supervisor.notify("RELOADING=1", timestamp, statusOf("Reloading the configuration"));
   }
 
   /** Wait for the promise before the process exits, or the message may get lost. */
@@ -46,9 +49,9 @@ export class ServiceNotifier {
   }
 }
 
-/** Messages in the time that systemd waits, so that two may get lost. */
+/** The number of messages to send per watchdog timeout, so that two of them can get lost. */
 const MESSAGES_PER_PERIOD = 3;
-/** How long the event loop may be blocked, as a share of the time between messages. */
+/** How long the event loop may be blocked, as a fraction of the time between messages. */
 const LAG_SHARE_MAX = 0.5;
 /** How often to measure the delay of the event loop. */
 const BEAT_MS = SECOND_MS;
@@ -60,19 +63,22 @@ export interface ServiceParts {
   readonly monotonicUs: () => bigint;
   readonly timers: Timers;
   readonly log: Log;
-  /** A problem that a restart may fix, if there is one. */
+  /** Returns a description of a problem that a restart may fix, or undefined if there is none. */
   check(): Promise<string | undefined>;
 }
 
 /**
- * Reports to systemd that the process works, after a check of itself. If the check fails or hangs,
- * it sends nothing, and systemd restarts the process.
+ * Regularly checks the process, and tells systemd that it is alive. If the check fails or hangs,
+ * that message isn't sent, and systemd restarts the process.
+ *
+ * To notice a blocked event loop, it also runs a short timer, the beat, and measures how late that
+ * timer fires.
  */
 export class Watchdog {
   private readonly periodMs: Millis;
   private readonly beatMs: Millis;
   private cancelBeat: () => void = () => {};
-  private cancelRound: () => void = () => {};
+  private cancelReport: () => void = () => {};
   private lagMs: Millis = 0;
   private beatDueMs: Millis = 0;
   private state: "running" | "stopped" = "stopped";
@@ -86,43 +92,46 @@ export class Watchdog {
   /** Does nothing if systemd has no watchdog for this process. */
   start(): void {
     if (this.parts.supervisor.watchdogMs === undefined) return;
+
     this.state = "running";
-    this.beat();
-    this.round();
+    this.scheduleBeat();
+    this.scheduleReport();
   }
 
   stop(): void {
     this.state = "stopped";
     this.cancelBeat();
-    this.cancelRound();
+    this.cancelReport();
   }
 
-  private beat(): void {
+  private scheduleBeat(): void {
     const { clock, timers } = this.parts;
     this.beatDueMs = clock.monotonicMs() + this.beatMs;
     this.cancelBeat = timers.set(this.beatMs, () => {
-      this.lagMs = this.lateMs();
-      this.beat();
+      this.lagMs = this.worstLagMs();
+      this.scheduleBeat();
     });
   }
 
-  private round(): void {
-    this.cancelRound = this.parts.timers.set(this.periodMs, () => {
-      this.round();
+  private scheduleReport(): void {
+    this.cancelReport = this.parts.timers.set(this.periodMs, () => {
+      this.scheduleReport();
       void this.report();
     });
   }
 
   private async report(): Promise<void> {
     const { supervisor, check, log } = this.parts;
-    const problem = this.lateness() ?? (await check());
+    const problem = this.checkEventLoop() ?? (await check());
     if (this.state === "stopped") return;
-    const isNew = problem !== this.problem;
+
+    const hasChanged = problem !== this.problem;
     this.problem = problem;
     if (problem === undefined) {
-      return supervisor.notify("WATCHDOG=1", ...(isNew ? [statusOf("Running again")] : []));
+      return supervisor.notify("WATCHDOG=1", ...(hasChanged ? [statusOf("Running again")] : []));
     }
-    if (isNew) await supervisor.notify(statusOf(`Not working: ${problem}`));
+
+    if (hasChanged) await supervisor.notify(statusOf(`Not working: ${problem}`));
     log.write(
       "error",
       "Watercooler isn't working properly. If this continues, systemd will restart it.",
@@ -132,17 +141,18 @@ export class Watchdog {
     );
   }
 
-  /** Whether the event loop was blocked since the last call. */
-  private lateness(): string | undefined {
-    // After a block, this may run before the beat that is late.
-    const lagMs = this.lateMs();
+  /** Returns a description if the event loop was blocked for too long since the last call. */
+  private checkEventLoop(): string | undefined {
+    // After a block, this may run before the overdue beat, so include that beat's delay too.
+    const lagMs = this.worstLagMs();
     this.lagMs = 0;
     this.beatDueMs = Math.max(this.beatDueMs, this.parts.clock.monotonicMs());
+
     if (lagMs <= this.periodMs * LAG_SHARE_MAX) return undefined;
     return `the event loop was blocked for ${Math.round(lagMs / SECOND_MS)} s`;
   }
 
-  private lateMs(): Millis {
+  private worstLagMs(): Millis {
     return Math.max(this.lagMs, this.parts.clock.monotonicMs() - this.beatDueMs);
   }
 }

@@ -1,11 +1,14 @@
+// Sends status messages to systemd with the sd_notify(3) protocol. Node.js can't send datagrams to
+// a Unix socket, so each message runs the `systemd-notify` program.
+
 import { spawn } from "node:child_process";
 import { cutToBytes } from "#base/bytes/bytes";
 import type { Log } from "#base/log";
 import { type Millis, SECOND_MS } from "#base/time/time";
 
-/** A message takes 6 ms on a desktop. One that takes this long hangs, and is stopped. */
+/** `systemd-notify` takes 6 ms on a desktop. If it takes this long, it is stuck, and is killed. */
 const NOTIFY_MS_MAX = 10 * SECOND_MS;
-/** The limit of the queue. Further messages are dropped. */
+/** The most messages that can wait to be sent. Further messages are dropped. */
 const QUEUE_MAX = 16;
 const MICROSECONDS_PER_MS = 1_000;
 
@@ -17,39 +20,38 @@ const STATUS_BYTES_MAX = 4_000;
 
 export type Environment = Record<string, string | undefined>;
 
-/** Runs this process as a service: systemd, or a test. */
+/** The service manager that runs this process: systemd, or a fake in tests. */
 export interface Supervisor {
-  /** It restarts a process that sends no message for this time; undefined if it never does. */
+  /** The process is restarted if it sends nothing for this long. Undefined without a watchdog. */
   readonly watchdogMs: Millis | undefined;
   /**
-   * Sends assignments of sd_notify(3), such as `READY=1`, one message after the other. Resolves
-   * when the message was sent or has failed; never rejects.
+   * Sends sd_notify(3) assignments such as `READY=1`. Messages are sent one at a time, in order.
+   * Resolves when the message has been sent or has failed, and never rejects.
    */
   notify(...assignments: readonly string[]): Promise<void>;
 }
 
-/** The assignment for the text in `systemctl status`. */
+/** Returns the assignment that sets the text shown by `systemctl status`. */
 export function statusOf(text: string): string {
   return `STATUS=${cutToBytes(text.replace(/\p{Cc}+/gu, " "), STATUS_BYTES_MAX)}`;
 }
 
 /**
- * The connection to systemd (sd_notify(3)); undefined if systemd does not run this process.
- *
- * Node.js can't send datagrams to a Unix socket, so each message starts `systemd-notify`. The
- * variables for it are removed from `env`, so that no other child process can use them.
+ * Returns the connection to systemd, or undefined if systemd didn't start this process. Deletes
+ * systemd's notification variables from `env`, so that no other child process can use them.
  */
-export function systemdOf(env: Environment, pid: number, log: Log): Supervisor | undefined {
-  const { NOTIFY_SOCKET: socket, WATCHDOG_USEC: period, WATCHDOG_PID: watched } = env;
+export function connectToSystemd(env: Environment, pid: number, log: Log): Supervisor | undefined {
+  const { NOTIFY_SOCKET: socket, WATCHDOG_USEC: periodUs, WATCHDOG_PID: watchedPid } = env;
   for (const name of ["NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"]) delete env[name];
   if (!socket) return undefined;
-  const isWatched = watched === undefined || Number(watched) === pid;
-  const watchdogMs = isWatched ? Math.floor(Number(period ?? 0) / MICROSECONDS_PER_MS) : 0;
+
+  const isWatched = watchedPid === undefined || Number(watchedPid) === pid;
+  const watchdogMs = isWatched ? Math.floor(Number(periodUs ?? 0) / MICROSECONDS_PER_MS) : 0;
   return new Systemd(socket, watchdogMs > 0 ? watchdogMs : undefined, log, env.PATH);
 }
 
 class Systemd implements Supervisor {
-  private last: Promise<void> = Promise.resolve();
+  private lastSend: Promise<void> = Promise.resolve();
   private queued = 0;
 
   constructor(
@@ -60,15 +62,16 @@ class Systemd implements Supervisor {
   ) {}
 
   notify(...assignments: readonly string[]): Promise<void> {
-    if (this.queued >= QUEUE_MAX) return this.last;
+    if (this.queued >= QUEUE_MAX) return this.lastSend;
+
     this.queued += 1;
-    this.last = this.last.then(async () => {
+    this.lastSend = this.lastSend.then(async () => {
       const error = await this.send(assignments);
       this.queued -= 1;
       if (error)
         this.log.write("error", "Couldn't report the service's status to systemd.", { error });
     });
-    return this.last;
+    return this.lastSend;
   }
 
   private send(assignments: readonly string[]): Promise<string | undefined> {

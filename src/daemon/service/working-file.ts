@@ -1,6 +1,7 @@
-// Tells the updater what works on this Pi. A new version passes its health check only if it lists
-// all that the former one did, so the lines must stay the same in all versions:
-// docs/internals/updates.md.
+// Maintains the file `working`, which tells the updater what works on this Pi, one item per line.
+//
+// A new version only passes its health check if it lists everything that the previous version did,
+// so the wording of the lines must never change. See docs/internals/updates.md.
 
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,8 +17,9 @@ const POLL_MS = 2 * SECOND_MS;
 const PAGE_CHECK_MS = 10 * SECOND_MS;
 
 /**
- * `joined` if this Pi has a neighbour, and `sensor ID` for each wired sensor that gives values.
- * Other sensors fall silent for reasons that say nothing about a version.
+ * Returns the line `joined` if this Pi is connected to another Pi, and `sensor ID` for each wired
+ * sensor that delivers readings. Other sensors are left out, because they can go silent for reasons
+ * that have nothing to do with an update.
  */
 export function workingParts({ overlay, use }: FeatureContext): readonly string[] {
   const devices = use(devicesFeature);
@@ -39,7 +41,7 @@ interface WorkingFileParts {
   lines(): readonly string[];
 }
 
-/** Keeps the lines in the file `working`, until the process ends. A failed write is repeated. */
+/** Keeps the file up to date until the process ends. A failed write is retried. */
 export function keepWorkingFile({ folder, timers, log, lines }: WorkingFileParts): void {
   const path = join(folder, "working");
   let written: string | undefined;
@@ -63,14 +65,15 @@ export function keepWorkingFile({ folder, timers, log, lines }: WorkingFileParts
 }
 
 interface PageLineParts extends Pick<WorkingFileParts, "timers" | "log"> {
-  /** Whether the node runs, and the updater is trying its version. */
+  /** Whether the node is running, and the updater is testing its version. */
   isInHealthCheck(): boolean;
-  /** Rejects if the page does not work. */
+  /** Rejects if the dashboard doesn't work. */
   check(): Promise<void>;
 }
 
 /**
- * Checks the page during a health check. The result gives the line `page` if the last check passed.
+ * Repeatedly tests the dashboard during a health check. Returns a function that gives the line
+ * `page` if the last test passed, and otherwise no lines.
  */
 export function watchPage({ timers, log, isInHealthCheck, check }: PageLineParts): () => string[] {
   let lines: string[] = [];

@@ -1,3 +1,5 @@
+// The Settings > Access page, with administrators, API tokens, join codes and the audit log.
+
 import type { RenderableProps } from "preact";
 import { useScrollTo } from "../browser/route.ts";
 import { credential, forgetCredential } from "../connection/credential.ts";
@@ -18,7 +20,7 @@ interface Props {
   readonly part: string;
 }
 
-/** The page for access to the office. Its children are the settings for visitors. */
+/** Shows all sections of the page. Pass the form with the visitors' settings as its children. */
 export function AccessPage({ office, part, children }: RenderableProps<Props>) {
   const t = useTexts("access");
   const user = useUser();

@@ -1,3 +1,6 @@
+// Shows the sign-in dialog on top of any view, and a notice when a session, an API token or a share
+// link wasn't accepted.
+
 import { useShared } from "../browser/shared.ts";
 import { askToSignIn, forgetCredential, refused, signInRequest } from "../connection/credential.ts";
 import { hasUnsuitableLink } from "../connection/credential-checks.ts";
@@ -7,7 +10,6 @@ import { useTexts } from "../texts/locale.ts";
 
 const SignInDialog = lazy(async () => (await import("./sign-in.tsx")).SignInDialog);
 
-/** Lies over the page: the sign-in dialog, and the notice that a token was not accepted. */
 export function AccessOverlays() {
   const request = useShared(signInRequest);
   return (
@@ -20,18 +22,19 @@ export function AccessOverlays() {
 
 function RefusalNotice() {
   const t = useTexts("common");
-  const [first] = useShared(refused);
-  const reason = useShared(hasUnsuitableLink) ? "unsuitable" : first?.kind;
+  const [firstRefused] = useShared(refused);
+  const reason = useShared(hasUnsuitableLink) ? "unsuitable" : firstRefused?.kind;
   if (reason === undefined) return null;
 
   const close = () => {
     if (reason === "unsuitable") hasUnsuitableLink.set(false);
-    else if (first !== undefined) forgetCredential(first);
+    else if (firstRefused !== undefined) forgetCredential(firstRefused);
   };
   const signIn = () => {
     close();
     void askToSignIn();
   };
+
   return (
     <p class="panel refused" role="alert">
       {t(`refused.${reason}`)}{" "}

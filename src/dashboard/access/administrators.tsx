@@ -1,3 +1,6 @@
+// The Administrators section of Settings > Access, with dialogs to add and rename administrators
+// and to change their passwords.
+
 import type { FunctionComponent, RenderableProps } from "preact";
 import { useState } from "preact/hooks";
 import type { AdministratorDocument } from "#office/access/schemas";
@@ -10,14 +13,14 @@ import { MenuItem } from "../parts/menu.tsx";
 import { DataTable } from "../table/data-table.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ReviewFullAccess } from "./full-access.tsx";
-import { CurrentPassword, explained, NameField, NewPassword } from "./password-fields.tsx";
+import { CurrentPassword, NameField, NewPassword, translateError } from "./password-fields.tsx";
 import { RemoveAdministrator } from "./remove-administrator.tsx";
 import { useLastColumns } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
 const PATH = "/v1/administrators";
 
-/** The table of administrators, with the dialogs that change it. `ownId` is the user's id. */
+/** Lists the administrators. `ownId` identifies the signed-in user among them. */
 export function Administrators({ ownId }: { readonly ownId: string | null }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
@@ -48,6 +51,7 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
       </>
     );
   };
+
   const nameOf = ({ name }: AdministratorDocument) => name;
   const lastColumns = useLastColumns(nameOf, menuItems);
   const nameCell = ({ id, name }: AdministratorDocument) => (
@@ -56,13 +60,13 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
     </>
   );
 
-  const add = (
+  const addButton = (
     <button type="button" class="secondary" onClick={() => setTask("add")}>
       {t("addAdministrator")}
     </button>
   );
   return (
-    <Section id="administrators" action={add}>
+    <Section id="administrators" action={addButton}>
       <DataTable
         label={t("titles.administrators")}
         queryPrefix="administrators."
@@ -102,7 +106,7 @@ function AddAdministrator({ close }: Pick<TaskProps, "close">) {
     const name = username.trim();
     const result = await send("POST", PATH, { name, password });
     if (result.ok) close(t("canSignIn", { name }));
-    return explained(result, { 409: t("nameTaken"), 422: t("passwordTooEasy") });
+    return translateError(result, { 409: t("nameTaken"), 422: t("passwordTooEasy") });
   };
 
   return (
@@ -119,7 +123,7 @@ function RenameAdministrator({ person: { id, name }, close }: TaskProps) {
   const submit = async ({ username = "" }: Fields) => {
     const result = await send("PATCH", `${PATH}/${id}`, { name: username.trim() });
     if (result.ok) close();
-    return explained(result, { 409: t("nameTaken") });
+    return translateError(result, { 409: t("nameTaken") });
   };
 
   return (
@@ -138,7 +142,7 @@ function SetPassword({ person: { id, name }, close }: TaskProps) {
   const submit = async ({ newPassword: password }: Fields) => {
     const result = await send("PUT", `${PATH}/${id}/password`, { password });
     if (result.ok) setOutcome(t("canSignIn", { name }));
-    return explained(result, { 422: t("passwordTooEasy") });
+    return translateError(result, { 422: t("passwordTooEasy") });
   };
 
   return (
@@ -158,7 +162,7 @@ function ChangeOwnPassword({ person: { id, name }, close }: TaskProps) {
   const submit = async ({ password = "", newPassword = "" }: Fields) => {
     const result = await changeOwnPassword({ id, name, password: newPassword }, password);
     if (result.ok) setOutcome(t("passwordChanged"));
-    return explained(result, {
+    return translateError(result, {
       403: t("wrongCurrentPassword"),
       422: t("passwordTooEasy"),
       429: t("tooManyAttempts"),

@@ -1,3 +1,5 @@
+// The audit log in Settings > Access, which describes each event in a sentence.
+
 import { isMapping } from "#base/settings/values";
 import type { AuditEventDocument } from "#office/access/schemas";
 import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
@@ -14,21 +16,21 @@ import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Section } from "./section.tsx";
 
-type Change = AuditEventDocument & {
+type AuditRow = AuditEventDocument & {
   readonly sentence: string | undefined;
   readonly position: number;
 };
 
-/** The changes with their authors and Pis, newest first. */
+/** Lists who changed what, when and on which Pi, with the newest event first. */
 export function AuditLog({ office }: { readonly office: LiveOffice }) {
   const { format } = useLocale();
   const t = useTexts("access");
   const events = useDocument<AuditEventDocument[]>("/v1/audit-log");
   const rows = useSentences(events ?? [], office);
 
-  const timeOf = ({ time }: Change) => `${format.date(time)}, ${format.clock(time)}`;
-  const piOf = (row: Change) => row.pi_name;
-  const columns: Column<Change>[] = [
+  const timeOf = ({ time }: AuditRow) => `${format.date(time)}, ${format.clock(time)}`;
+  const piOf = (row: AuditRow) => row.pi_name;
+  const columns: Column<AuditRow>[] = [
     {
       key: "change",
       title: t("columns.change"),
@@ -49,6 +51,7 @@ export function AuditLog({ office }: { readonly office: LiveOffice }) {
       onPhone: "labelled",
     },
   ];
+
   return (
     <Section id="audit-log">
       <DataTable
@@ -66,7 +69,10 @@ export function AuditLog({ office }: { readonly office: LiveOffice }) {
   );
 }
 
-/** The changes that have a sentence, each with it. Undefined until the names are loaded. */
+/**
+ * Adds a sentence to each change, and drops the changes that have none. Returns undefined until the
+ * names of the devices have loaded.
+ */
 function useSentences<C extends AuthoredChange>(changes: readonly C[], office: LiveOffice) {
   const locale = useLocale();
   const devices = useDocument<DeviceDocument[]>("/v1/devices");
@@ -79,14 +85,15 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
     degrees: locale.settings.degrees,
     room: roomName,
     pi: (id) => office.nodes.get(id)?.name,
-    device: (id) => devices.find((one) => one.id === id)?.name,
+    device: (id) => devices.find((device) => device.id === id)?.name,
     setting: (key) => texts.names.fullTitle(key),
     settingValue: (key, value) =>
       key.startsWith("rules.") && isMapping(value)
         ? ruleSentence(value, office, locale, texts)
         : valueText(key, value, texts),
   });
+
   return changes
-    .map((change, at) => ({ ...change, sentence: sentences[at], position: at }))
+    .map((change, index) => ({ ...change, sentence: sentences[index], position: index }))
     .filter(({ sentence }) => sentence);
 }

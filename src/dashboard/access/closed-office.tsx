@@ -1,3 +1,6 @@
+// The screen that replaces every view while the user isn't allowed to see the office. It offers to
+// sign in.
+
 import type { RenderableProps } from "preact";
 import { askToSignIn } from "../connection/credential.ts";
 import type { User } from "../connection/user.ts";
@@ -5,7 +8,6 @@ import { MANUAL_HREF } from "../parts/help-pages.ts";
 import { Icon } from "../parts/icon.tsx";
 import { useTexts } from "../texts/locale.ts";
 
-/** Stands in for every view while the user may read nothing. */
 export function ClosedOffice({ user, children }: RenderableProps<{ readonly user: User }>) {
   const t = useTexts("common");
   return (

@@ -1,3 +1,5 @@
+// The getting-started checklist that the first administrator sees after setting up an office.
+
 import "./first-steps.css";
 import { useEffect, useState } from "preact/hooks";
 import { mappingOf } from "#base/settings/values";
@@ -17,7 +19,7 @@ const SETTINGS_POLL_MS = 10_000;
 /** Keeping the default hours changes no setting, so the browser remembers that choice. */
 const DEFAULT_HOURS_STORAGE = "watercooler.default-hours";
 
-/** The steps for the first administrator of a new office. The office's own data ticks them off. */
+/** Ticks off each step as the office's data shows it is done, and hides once all are done. */
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
@@ -83,17 +85,19 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
       ),
     },
   ];
-  const areDone = steps.every(({ isDone }) => isDone);
+
+  const areAllDone = steps.every(({ isDone }) => isDone);
   const hide = () => showsFirstSteps.set(false);
-  useEffect(() => void (areDone && hide()), [areDone]);
+  useEffect(() => void (areAllDone && hide()), [areAllDone]);
+
   return (
     <section class="panel first-steps" aria-labelledby="steps-title">
       <div class="steps-heading">
         <h2 id="steps-title">{t("firstSteps")}</h2>
         <SmallButton onClick={hide}>{t("hideSteps")}</SmallButton>
       </div>
-      {steps.map(({ title, isDone, content }, at) => (
-        <details key={at}>
+      {steps.map(({ title, isDone, content }, index) => (
+        <details key={index}>
           <summary>
             {title} {isDone && <b class="tone-good">✓ {tCommon("done")}</b>}
           </summary>

@@ -1,3 +1,7 @@
+// Shows the one-line shell command that installs or updates Watercooler on another Pi. The user
+// chooses whether the command downloads the package from the published release or from one of the
+// office's Pis.
+
 import { useEffect, useState } from "preact/hooks";
 import { compareVersions } from "#base/text/version";
 import type { NodeDocument } from "#office/nodes/schemas";
@@ -10,30 +14,30 @@ import { Copyable } from "../forms/forms.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 
+/** The value of the option for the published release. The other options are the IDs of Pis. */
 const RELEASE = "";
 
 interface InstallLineProps {
   readonly office: LiveOffice;
-  /** A join code. Without one, the line updates a Pi. */
+  /** A join code for a new Pi. Without a code, the command updates an existing Pi. */
   readonly code?: string;
 }
 
-/** Shows the line that installs Watercooler on another Pi, from the release or from a Pi. */
 export function InstallLine({ office, code }: InstallLineProps) {
   const t = useTexts("access");
   const tCommon = useTexts("common");
-  const own = useInstaller(askedOrigin());
+  const servingInstaller = useInstaller(askedOrigin());
   const [picked, pick] = useState<string>();
-  if (own === "asking") return <p class="muted">{tCommon("loading")}</p>;
+  if (servingInstaller === "asking") return <p class="muted">{tCommon("loading")}</p>;
 
-  const release = own && releaseLine(own, code);
-  const source = code === undefined ? findNewestPi(office) : office.self.id;
-  const id = picked ?? (release ? RELEASE : source);
+  const release = servingInstaller && releaseLine(servingInstaller, code);
+  const defaultPiId = code === undefined ? findNewestPi(office) : office.self.id;
+  const id = picked ?? (release ? RELEASE : defaultPiId);
   const pi = office.nodes.get(id);
   const options = [...office.nodes.values()]
-    .filter((one) => one.state === "online" || one === pi)
+    .filter((node) => node.state === "online" || node === pi)
     .sort((left, right) => left.name.localeCompare(right.name))
-    .map((one): Option => [one.id, one.name]);
+    .map((node): Option => [node.id, node.name]);
   if (release) options.unshift([RELEASE, t("theRelease")]);
 
   return (
@@ -46,8 +50,10 @@ export function InstallLine({ office, code }: InstallLineProps) {
           </label>
         </div>
       )}
-      {pi && id === own?.pi && <LineOfPi pi={pi} code={code} installer={own} />}
-      {pi && id !== own?.pi && <LineOfOtherPi key={id} pi={pi} code={code} />}
+      {pi && id === servingInstaller?.pi && (
+        <LineOfPi pi={pi} code={code} installer={servingInstaller} />
+      )}
+      {pi && id !== servingInstaller?.pi && <LineOfOtherPi key={id} pi={pi} code={code} />}
       {!pi && release && <Line line={release} code={code} />}
     </>
   );
@@ -72,7 +78,8 @@ function LineOfOtherPi({ pi, code }: LineOfPiProps) {
   const tCommon = useTexts("common");
   const installer = useInstaller(originOf(pi));
   if (installer === "asking") return <p class="muted">{tCommon("loading")}</p>;
-  // Another Pi may have got its address.
+
+  // Check which Pi responded, because its IP address may now belong to a different Pi.
   if (installer?.pi !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
   return <LineOfPi pi={pi} code={code} installer={installer} />;
 }
@@ -94,7 +101,10 @@ function Line({ line, code }: { readonly line: string; readonly code: string | u
   );
 }
 
-/** The answer of the Pi at `origin`. Undefined if it gives none. */
+/**
+ * Fetches the installer's details from the Pi at `origin`. Returns "asking" while they load, and
+ * undefined if the request fails.
+ */
 function useInstaller(origin: string | undefined) {
   const [answer, setAnswer] = useState<InstallerDocument | "asking" | undefined>("asking");
   useEffect(() => {

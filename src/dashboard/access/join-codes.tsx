@@ -1,3 +1,5 @@
+// The page for adding a Pi with a join code, and the list of join codes in Settings > Access.
+
 import { useState } from "preact/hooks";
 import type { JoinCodeDocument } from "#trust/members/schemas";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
@@ -34,12 +36,12 @@ export function AddPiPage({ office }: { readonly office: LiveOffice }) {
   );
 }
 
-/** Makes a join code, shows the line to paste on a new Pi, and then the Pis that arrive. */
+/** Creates a join code, shows the command to run on a new Pi, and lists the Pis that then join. */
 export function AddPi({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("access");
   const [code, setCode] = useState("");
-  const [known] = useState(office.nodes);
-  const arrived = [...office.nodes.values()].filter(({ id }) => !known.has(id));
+  const [initialPis] = useState(office.nodes);
+  const arrived = [...office.nodes.values()].filter(({ id }) => !initialPis.has(id));
 
   const create = async ({ uses, days }: Fields) => {
     const body = { uses: Number(uses), expires_at: await expiryAfter(Number(days)) };
@@ -65,6 +67,7 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
       </Form>
     );
   }
+
   return (
     <>
       <InstallLine office={office} code={code} />
@@ -82,13 +85,13 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   );
 }
 
-/** The join codes and their use. The codes themselves are stored nowhere. */
+/** Lists the join codes and how often each was used. The secret codes aren't stored anywhere. */
 export function JoinCodes() {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const { format } = useLocale();
   const codes = useDocument<JoinCodeDocument[]>("/v1/join-codes");
-  const [revoked, setRevoked] = useState<JoinCodeDocument>();
+  const [codeToRevoke, setCodeToRevoke] = useState<JoinCodeDocument>();
 
   const nameOf = ({ used, uses }: JoinCodeDocument) => t("usedBy", { used, count: uses });
   const stateOf = ({ state, expires_at }: JoinCodeDocument) => {
@@ -97,11 +100,12 @@ export function JoinCodes() {
       ? t("neverExpires")
       : t("expiresOn", { date: format.date(expires_at) });
   };
+
   const lastColumns = useLastColumns(
     nameOf,
     (code) =>
       code.state === "open" && (
-        <MenuItem class="danger" onClick={() => setRevoked(code)}>
+        <MenuItem class="danger" onClick={() => setCodeToRevoke(code)}>
           {t("revoke")}
         </MenuItem>
       ),
@@ -119,13 +123,13 @@ export function JoinCodes() {
     ...lastColumns,
   ];
 
-  const add = (
+  const addButton = (
     <a class="button secondary" href={ADD_PI_HREF}>
       {tCommon("addPi")}
     </a>
   );
   return (
-    <Section id="join-codes" action={add}>
+    <Section id="join-codes" action={addButton}>
       <DataTable
         label={t("titles.join-codes")}
         queryPrefix="codes."
@@ -137,12 +141,12 @@ export function JoinCodes() {
         searchLabel={t("filters.join-codes")}
         empty={codes ? <EmptyState icon="pis" title={t("noCodes")} /> : <Loading />}
       />
-      {revoked && (
+      {codeToRevoke && (
         <RevokeDialog
           title={t("revokeCode")}
           help={t("revokeCodeHelp")}
-          path={`/v1/join-codes/${revoked.id}`}
-          close={() => setRevoked(undefined)}
+          path={`/v1/join-codes/${codeToRevoke.id}`}
+          close={() => setCodeToRevoke(undefined)}
         />
       )}
     </Section>

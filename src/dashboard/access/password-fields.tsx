@@ -70,7 +70,7 @@ export function NewPassword() {
 }
 
 /** Replaces the Pi's English error message with the text for its HTTP status, if there is one. */
-export function explained(result: WriteResult, texts: Readonly<Record<number, string>>) {
+export function translateError(result: WriteResult, texts: Readonly<Record<number, string>>) {
   const text = result.ok ? undefined : texts[result.status];
   return text === undefined ? result : failure(text);
 }

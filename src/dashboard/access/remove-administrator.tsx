@@ -1,3 +1,6 @@
+// The dialog for removing an administrator. It also lists the other ways to get full access to the
+// office, such as API tokens, so that the user can end those at the same time.
+
 import type { AdministratorDocument } from "#office/access/schemas";
 import { send } from "../connection/requests.ts";
 import { type Fields, Form } from "../forms/forms.tsx";
@@ -11,14 +14,14 @@ interface Props {
   close(message?: string): void;
 }
 
-/** Removes an administrator, together with the ticked items in the list of full access. */
+/** Removes the administrator, along with the items that the user has ticked in the list. */
 export function RemoveAdministrator({ person: { id, name }, close }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const list = useFullAccess(`?administrator=${id}`);
   if (list === undefined) return null;
 
-  // Without the list, the removal would revoke tokens that the user has not seen.
+  // Don't offer removal if the list failed to load, as it would revoke tokens the user can't see.
   if (!list.ok) {
     return (
       <Dialog title={t("removeTitle", { name })} close={close}>
@@ -32,16 +35,16 @@ export function RemoveAdministrator({ person: { id, name }, close }: Props) {
     );
   }
 
-  const created = list.document
+  const createdIds = list.document
     .filter(({ on_removal }) => on_removal === "ends-unless-kept")
-    .map((one) => one.id);
+    .map((item) => item.id);
 
   const submit = async (ticked: Fields) => {
-    // The account goes last, because users who remove themselves can do nothing afterwards.
+    // Delete the account last, because users who remove themselves lose their access with it.
     const ended = await endTicked(list, ticked);
     if (!ended.ok) return ended;
 
-    const kept = created.filter((one) => !(one in ticked));
+    const kept = createdIds.filter((itemId) => !(itemId in ticked));
     const query = kept.length > 0 ? `?keep=${kept.join(",")}` : "";
     const result = await send("DELETE", `/v1/administrators/${id}${query}`);
     if (result.ok) close(`${t("isRemoved", { name })} ${t("review.again")}`);
@@ -52,7 +55,7 @@ export function RemoveAdministrator({ person: { id, name }, close }: Props) {
     <Dialog title={t("removeTitle", { name })} close={close}>
       <Form button={t("remove")} submit={submit} cancel={() => close()}>
         <p>{t("removeHelp", { name })}</p>
-        {created.length > 0 && <p>{t("revokeCreated", { name })}</p>}
+        {createdIds.length > 0 && <p>{t("revokeCreated", { name })}</p>}
         <FullAccessList list={list} removing={name} />
       </Form>
     </Dialog>

@@ -1,3 +1,5 @@
+// The dialog that asks for confirmation, and then revokes an API token or a join code.
+
 import { send } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { Dialog } from "../parts/dialog.tsx";
@@ -12,7 +14,6 @@ interface Props {
   close(): void;
 }
 
-/** Asks before it revokes an API token or a join code. */
 export function RevokeDialog({ title, help, path, close }: Props) {
   const t = useTexts("access");
   const submit = async () => {

@@ -1,4 +1,4 @@
-// Describes administrators, API tokens, join codes and Pis in lists.
+// Shared parts of the lists of administrators, API tokens, join codes and Pis.
 
 import type { ComponentChildren } from "preact";
 import type { TokenDocument } from "#office/access/schemas";
@@ -9,13 +9,13 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 interface Row {
   readonly id: string;
   readonly title: string;
-  /** Empty facts are left out. */
+  /** Details to show after the title. Empty ones are left out. */
   readonly facts: readonly (string | null)[];
 }
 
 type Created = Pick<TokenDocument, "created_at" | "created_by">;
 
-/** The columns that the tables of administrators, API tokens and join codes end with. */
+/** Returns a table's last three columns: the creator, the creation date and a menu of actions. */
 export function useLastColumns<T extends Created>(
   nameOf: (row: T) => string,
   menuItems: (row: T) => ComponentChildren,

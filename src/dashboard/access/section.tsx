@@ -1,3 +1,6 @@
+// The layout of a section in Settings > Access: a heading, an explanation and a button above a
+// table.
+
 import "./section.css";
 import type { ComponentChildren, RenderableProps } from "preact";
 import type { Catalogues } from "#base/language/catalogues";
@@ -9,7 +12,6 @@ interface Props {
   readonly action?: ComponentChildren;
 }
 
-/** A table of the page "Access", with its heading, its explanation and its action. */
 export function Section({ id, action, children }: RenderableProps<Props>) {
   const t = useTexts("access");
   return (

@@ -1,3 +1,5 @@
+// The dialog in which administrators sign in, and in which a new office is set up.
+
 import { useEffect, useState } from "preact/hooks";
 import { PEOPLE_VISIBILITIES, VISITOR_ROLES } from "#config/shared/visitor-access";
 import type { DemoDocument } from "#demo/schemas";
@@ -9,14 +11,14 @@ import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { useTexts } from "../texts/locale.ts";
-import { CurrentPassword, explained, NameField, NewPassword } from "./password-fields.tsx";
+import { CurrentPassword, NameField, NewPassword, translateError } from "./password-fields.tsx";
 
-/** Signs an administrator in. With a setup code, it creates the first one. */
+/** Shows the setup form if there is a setup code and no administrator, or else the sign-in form. */
 export function SignInDialog({ setupCode }: { readonly setupCode: string | undefined }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const user = useUser();
-  // The office gets its administrator while the setup form is still at work.
+  // Keeps the setup form open until it finishes, even though the administrator exists by then.
   const [isSettingUp, setSettingUp] = useState(false);
   if (user === undefined) return null;
 
@@ -27,6 +29,7 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
       </Dialog>
     );
   }
+
   return (
     <Dialog title={tCommon("signIn")} close={close}>
       {user.has_administrator ? <SignInForm office={user.office} /> : <NoAdministrator />}
@@ -44,7 +47,7 @@ function SignInForm({ office }: { readonly office: string }) {
     const session = { office, staysSignedIn: stay !== undefined };
     const result = await signIn(session, { name: username.trim(), password });
     if (result.ok) close();
-    return explained(result, {
+    return translateError(result, {
       401: t("wrongPassword"),
       403: t("proxyReplacesHost"),
       429: t("tooManyAttempts"),
@@ -87,7 +90,8 @@ function SetupForm(props: { office: string; code: string; onSubmit(): void }) {
       { ...account, visitors, people_and_hosts },
       props.code,
     );
-    if (!result.ok) return explained(result, { 403: t("wrongCode"), 422: t("passwordTooEasy") });
+    if (!result.ok)
+      return translateError(result, { 403: t("wrongCode"), 422: t("passwordTooEasy") });
 
     showsFirstSteps.set(true);
     await setTimeZone();
@@ -136,7 +140,10 @@ function Command({ text }: { readonly text: string }) {
   );
 }
 
-/** A new office takes the zone of its first administrator. A browser that hides it says UTC. */
+/**
+ * Sets the office's time zone to the browser's, unless the office already has one. It ignores zones
+ * without a region, because browsers that hide their zone report UTC.
+ */
 async function setTimeZone(): Promise<void> {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   const stored = await fetchDocument<{ values: { office?: object } }>("/v1/settings");

@@ -1,3 +1,6 @@
+// The API tokens section of Settings > Access. Tokens give access to colleagues, wall screens and
+// scripts.
+
 import { useState } from "preact/hooks";
 import type { NewTokenDocument, TokenDocument } from "#office/access/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
@@ -26,14 +29,14 @@ interface Props {
   readonly office: LiveOffice;
 }
 
-/** The API tokens of colleagues, wall screens and scripts, and the dialog that creates one. */
+/** Lists the tokens, with dialogs to create and revoke them. */
 export function Tokens({ office }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const { format } = useLocale();
   const tokens = useDocument<TokenDocument[]>("/v1/tokens");
   const [dialog, setDialog] = useState<"form" | NewTokenDocument>();
-  const [revoked, setRevoked] = useState<TokenDocument>();
+  const [tokenToRevoke, setTokenToRevoke] = useState<TokenDocument>();
   const close = () => setDialog(undefined);
 
   const nameOf = ({ name }: TokenDocument) => name;
@@ -44,8 +47,9 @@ export function Tokens({ office }: Props) {
     if (is_expired) return <Status tone="warning">{t("states.expired")}</Status>;
     return expires_at === null ? t("never") : format.date(expires_at);
   };
+
   const lastColumns = useLastColumns(nameOf, (token) => (
-    <MenuItem class="danger" onClick={() => setRevoked(token)}>
+    <MenuItem class="danger" onClick={() => setTokenToRevoke(token)}>
       {t("revoke")}
     </MenuItem>
   ));
@@ -63,13 +67,13 @@ export function Tokens({ office }: Props) {
     ...lastColumns,
   ];
 
-  const add = (
+  const addButton = (
     <button type="button" onClick={() => setDialog("form")}>
       {t("addToken")}
     </button>
   );
   return (
-    <Section id="tokens" action={add}>
+    <Section id="tokens" action={addButton}>
       <DataTable
         label={t("titles.tokens")}
         queryPrefix="tokens."
@@ -77,16 +81,18 @@ export function Tokens({ office }: Props) {
         keyOf={({ id }) => id}
         columns={columns}
         defaultSort="name"
-        searchText={(one) => [one.name, roleOf(one), placeOf(one), one.created_by.name].join(" ")}
+        searchText={(token) =>
+          [token.name, roleOf(token), placeOf(token), token.created_by.name].join(" ")
+        }
         searchLabel={t("filters.tokens")}
         empty={tokens ? <EmptyState icon="token" title={t("noTokens")} /> : <Loading />}
       />
-      {revoked && (
+      {tokenToRevoke && (
         <RevokeDialog
-          title={t("revokeToken", { name: revoked.name })}
+          title={t("revokeToken", { name: tokenToRevoke.name })}
           help={t("revokeTokenHelp")}
-          path={`/v1/tokens/${revoked.id}`}
-          close={() => setRevoked(undefined)}
+          path={`/v1/tokens/${tokenToRevoke.id}`}
+          close={() => setTokenToRevoke(undefined)}
         />
       )}
       {dialog === "form" && (
@@ -117,8 +123,9 @@ function TokenForm({ office, created, cancel }: FormProps) {
   const [role, setRole] = useState<TokenDocument["role"]>("view");
 
   const rooms = [...office.rooms.values()];
-  const floors = floorsOf(rooms, tCommon).filter((one) => one.rooms[0]?.floor);
+  const floors = floorsOf(rooms, tCommon).filter((floor) => floor.rooms[0]?.floor);
   const buildings = [...new Set(rooms.flatMap(({ building }) => building ?? []))].sort();
+  // Each option's value is the JSON of the fields that limit the token to that place.
   const places: Option[] = [
     ["{}", tCommon("allRooms")],
     ...buildings.map((building): Option => [JSON.stringify({ building }), building]),
@@ -153,7 +160,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
         {t("role")}
         <Select
           value={role}
-          options={ROLES.map((one) => [one, t(`roles.${one}`)] as const)}
+          options={ROLES.map((value) => [value, t(`roles.${value}`)] as const)}
           choose={setRole}
         />
       </label>
@@ -166,6 +173,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
   );
 }
 
+/** Shows a new token's secret, and its share link if the role is "view" or "use". */
 function Secret({ office, created }: Props & { readonly created: NewTokenDocument }) {
   const t = useTexts("access");
   const { role, token } = created;

@@ -1,3 +1,6 @@
+// The menu in which the user signs in or out, and chooses a language, a temperature unit and a
+// colour theme.
+
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { useIsPhone } from "../browser/screen-size.ts";
 import { askToSignIn } from "../connection/credential.ts";
@@ -12,7 +15,6 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 const DEGREES = ["C", "F"] as const;
 const THEMES = ["auto", "light", "dark"] as const;
 
-/** Signs in and out, and has the reader's language, unit and colours. */
 export function AccountMenu() {
   const { settings, change } = useLocale();
   const t = useTexts("common");

@@ -1,3 +1,7 @@
+// The dashboard's root component. It connects to the office's live data, provides the locale and
+// the current problems, and renders the view that the URL selects. Most views are loaded on demand,
+// to keep the first download small.
+
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { AccessOverlays } from "../access/account.tsx";
 import { ClosedOffice } from "../access/closed-office.tsx";
@@ -48,11 +52,14 @@ const SettingsView = lazy(async () => (await import("../settings/settings-view.t
 const RecordingNote = lazy(async () => (await import("../demo/recording-note.tsx")).RecordingNote);
 
 const IS_WALL = location.pathname === "/wall";
-/** The view that fills the whole screen at this address. */
+/** The full-screen view for this URL. Undefined for the normal dashboard. */
 const Screen = { "/wall": WallView, "/sign": DoorSign }[location.pathname];
-/** A wall screen shows all rooms again when nobody has touched it for this long. */
+/** A wall screen returns to its overview when nobody has touched it for this long. */
 const WALL_IDLE_MS = 120_000;
-/** In a smaller office, all values cost the Pi little. */
+/**
+ * With at least this many rooms, the dashboard only asks for every new reading of the rooms on
+ * screen. In a smaller office, sending all readings costs the Pi little.
+ */
 const LARGE_OFFICE_ROOMS = 40;
 
 export function App() {
@@ -60,14 +67,16 @@ export function App() {
   const { locale, office } = useLocaleFor(liveOffice);
   const { t } = locale;
   const route = useRoute();
-  const visitor = Screen === undefined ? "users" : "everybody";
+
+  const visitorAudience = Screen === undefined ? "users" : "everybody";
   const user = useUser();
   const isAdministrator = may(user, "administer");
-  // A wall screen shows no chores, also if an administrator has signed in on it.
+  // A wall screen never shows the problems meant for administrators, even if one is signed in.
   const isFullScreen = Screen !== undefined && route.view === "office";
-  const reader = isAdministrator && !isFullScreen ? "administrators" : visitor;
-  const problems = useProblemsFor(reader, office);
-  const source = office?.self.name ?? location.host;
+  const audience = isAdministrator && !isFullScreen ? "administrators" : visitorAudience;
+  const problems = useProblemsFor(audience, office);
+
+  const servingPiName = office?.self.name ?? location.host;
   useEffect(() => window.scrollTo(0, 0), [route.view, route.view === "settings" && route.page]);
   useReturnToWall(route);
 
@@ -75,6 +84,7 @@ export function App() {
   const mayHavePeople = Boolean(office?.people.size || user?.hides_people);
   const isClosed = user?.you.role === "none";
   const hasContent = office !== undefined || isClosed;
+  // Only load the font once there is content, so that it doesn't delay the first readings.
   useLayoutEffect(() => {
     document.documentElement.classList.toggle("with-font", hasContent);
   }, [hasContent]);
@@ -90,6 +100,7 @@ export function App() {
       </LocaleContext.Provider>
     );
   }
+
   return (
     <LocaleContext.Provider value={locale}>
       <button type="button" class="skip" onClick={() => document.getElementById("main")?.focus()}>
@@ -119,7 +130,7 @@ export function App() {
           {/* These plain links carry no token. */}
           <footer hidden={user?.visitor.role === "none"}>
             <p>
-              {t("footer", { name: source })}{" "}
+              {t("footer", { name: servingPiName })}{" "}
               <a href="/v1/rooms" target="_blank" rel="noreferrer">
                 {t("roomData")}
               </a>
@@ -188,7 +199,10 @@ function View({ office, route }: { office: LiveOffice; route: PageRoute }) {
   }
 }
 
-/** The reader's locale. The office first shows when its language is there, so no other flashes. */
+/**
+ * Returns the user's locale together with the office. It withholds the office until the language
+ * has first loaded, so that the content doesn't flash up in another language.
+ */
 function useLocaleFor(office: LiveOffice | undefined) {
   const [choices, setChoices] = useState(loadChoices);
   const { language: wanted, degrees, theme } = settingsWith(choices, office?.self);
@@ -213,15 +227,17 @@ function useLocaleFor(office: LiveOffice | undefined) {
   return { locale, office: isShown.current ? office : undefined };
 }
 
-/** People can open a room on a wall screen. Nobody has to go back. */
+/** Returns an idle wall screen to its overview, in case someone opens a room and walks away. */
 function useReturnToWall({ view }: PageRoute): void {
   useEffect(() => {
     if (!IS_WALL || view === "office") return;
+
     let timer: number | undefined;
     const restart = () => {
       clearTimeout(timer);
       timer = window.setTimeout(() => location.replace("#/"), WALL_IDLE_MS);
     };
+
     const inputs = ["pointerdown", "keydown", "wheel"] as const;
     for (const input of inputs) window.addEventListener(input, restart);
     restart();
@@ -232,12 +248,16 @@ function useReturnToWall({ view }: PageRoute): void {
   }, [view]);
 }
 
-/** Live data of the office, and the last changes of nodes, which screen readers announce. */
+/**
+ * Returns the office's live data, the state of the connection, and the latest changes to its Pis,
+ * which screen readers announce.
+ */
 function useOffice() {
   const [office, setOffice] = useState<LiveOffice | undefined>(undefined);
   const [connection, setConnection] = useState<LiveConnection>({ state: "connecting" });
   const [events, setEvents] = useState<readonly NodeEvent[]>([]);
-  // Connects before the empty page is painted, so that the Pi can answer in the meantime.
+
+  // Connect before the empty page is painted, so that the Pi can respond in the meantime.
   useLayoutEffect(() => {
     let latest: LiveOffice | undefined;
     const client = new LiveClient({
@@ -255,12 +275,13 @@ function useOffice() {
         if (next.nodes !== latest?.nodes) noteOnlinePis(next);
         if (message.type === "snapshot") void refreshUser();
 
-        const news = nodeEvents(latest, next);
-        if (news.length > 0) setEvents(news);
+        const newEvents = nodeEvents(latest, next);
+        if (newEvents.length > 0) setEvents(newEvents);
         latest = next;
         setOffice(next);
       },
     });
+
     onShownRooms(() => client.sendShown());
     client.start();
   }, []);

@@ -1,3 +1,5 @@
+// The dashboard's sidebar, and the notice that appears when the connection has a problem.
+
 import { isOfType } from "#base/problems/fault";
 import { type PageRoute, PROBLEMS_HREF } from "../browser/route.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
@@ -25,6 +27,7 @@ export function Header({ office, connection, route }: Props & { readonly route: 
   const nodes = [...(office?.nodes.values() ?? [])];
   const online = nodes.filter(({ state }) => state === "online").length;
   const isLive = connection.state === "live";
+
   return (
     <header class="sidebar">
       <div class="bar">
@@ -60,20 +63,20 @@ export function Header({ office, connection, route }: Props & { readonly route: 
   );
 }
 
-/** Warns above every view while its values may be stale. */
+/** Warns that the values may be stale, because the connection is lost or the Pi is isolated. */
 export function ConnectionNotice({ office, connection }: Props) {
   const t = useTexts("common");
-  const cutOff = useProblems().all.find((one) => isOfType(one, "pi-isolated"));
+  const isolation = useProblems().all.find((problem) => isOfType(problem, "pi-isolated"));
   if (connection.state === "lost") {
     return (
       <NoConnection office={office} retryAtMs={connection.retryAtMs} reason={connection.reason} />
     );
   }
-  if (connection.state !== "live" || cutOff === undefined) return null;
+  if (connection.state !== "live" || isolation === undefined) return null;
 
   return (
     <section class="notice" aria-label={t("connection")}>
-      <p role="alert">{t("cutOff", { name: cutOff.subject.name })}</p>
+      <p role="alert">{t("cutOff", { name: isolation.subject.name })}</p>
     </section>
   );
 }
@@ -86,14 +89,14 @@ interface NoConnectionProps {
 
 function NoConnection({ office, retryAtMs, reason }: NoConnectionProps) {
   const t = useTexts("common");
-  const retry = useTimedText((nowMs) => {
+  const retryText = useTimedText((nowMs) => {
     const waitS = Math.ceil((retryAtMs - nowMs) / 1_000);
     return waitS > 0 ? t("retryIn", { seconds: waitS }) : t("retrying");
   });
   return (
     <section class="notice" aria-label={t("connection")}>
       <p>
-        <b role="alert">{t(reason)}</b> {office !== undefined && t("lastKnownValues")} {retry}
+        <b role="alert">{t(reason)}</b> {office !== undefined && t("lastKnownValues")} {retryText}
       </p>
     </section>
   );

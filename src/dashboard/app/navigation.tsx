@@ -1,3 +1,5 @@
+// The links to the main views, shown in the sidebar or in a phone's bottom bar.
+
 import type { Catalogues } from "#base/language/catalogues";
 import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { type PageRoute, PROBLEMS_HREF } from "../browser/route.ts";
@@ -26,12 +28,12 @@ const HREFS: Readonly<Record<Tab, string>> = {
   settings: "#/settings",
 };
 
-/** The views for all colleagues. A phone has the alerts in its top bar instead. */
+/** The views for everyone. Alerts are added separately, because phones show them in the top bar. */
 const EVERYDAY: readonly Tab[] = ["office", "people", "compare", "report"];
-/** The views for those who look after the office. */
+/** The views for managing the office. */
 const MANAGING: readonly Tab[] = ["devices", "network", "pis", "settings"];
 
-/** The tabs of views that have none of their own. */
+/** The tab to highlight for each view that doesn't have a tab of its own. */
 const TAB_OF: Partial<Record<PageRoute["view"], Tab>> = {
   room: "office",
   device: "devices",
@@ -40,10 +42,9 @@ const TAB_OF: Partial<Record<PageRoute["view"], Tab>> = {
   "add-pi": "pis",
 };
 
-/** How often to ask whether a new device waits. */
+/** How often to check for discovered devices that haven't been added yet. */
 const NEW_DEVICES_MS = 30_000;
 
-/** The links of the sidebar, or of a phone's bottom bar. */
 export function Navigation({ route }: { readonly route: PageRoute }) {
   const t = useTexts("common");
   const isPhone = useIsPhone();

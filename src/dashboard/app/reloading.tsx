@@ -1,4 +1,6 @@
-// This code comes with the first load, because it has to work when other files are missing.
+// Reloads the dashboard when its scripts are missing or outdated, for example after an update.
+//
+// This file must not be loaded on demand, because it has to work when other files fail to load.
 
 import { cacheFiles, isFileMissing, listPageFiles } from "../browser/page-files.ts";
 import { useShared } from "../browser/shared.ts";
@@ -8,7 +10,7 @@ import { useTexts } from "../texts/locale.ts";
 
 const CHECK_MS = 180_000;
 
-/** Offers a reload if a file is missing. The user decides, because it signs her out. */
+/** Offers to reload the page if a file failed to load, and leaves the decision to the user. */
 export function ReloadOffer() {
   const t = useTexts("common");
   const reload = () => location.reload();
@@ -31,12 +33,12 @@ export function AutomaticReload() {
 
 async function reloadIfNeeded(): Promise<void> {
   const paths = await listPageFiles();
-  // The name of a script has the hash of its content.
+  // A script's name contains a hash of its content, so an outdated script is no longer listed.
   const scripts = [...document.querySelectorAll('script[src^="/assets/"]')];
   const isCurrent = scripts.every((script) => paths.includes(script.getAttribute("src") ?? ""));
   if (isCurrent && !isFileMissing.value) return;
 
-  // A page that can't start would never reload again.
+  // Cache all files first. If the reloaded page couldn't start, nothing would reload it again.
   await cacheFiles(paths);
   location.reload();
 }

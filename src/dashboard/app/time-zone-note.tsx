@@ -1,6 +1,8 @@
+// Tells the user that times are shown in the office's time zone, if their browser is in another
+// zone.
+
 import { useLocale } from "../texts/locale.ts";
 
-/** Names the office's time zone for a reader whose browser is in another one. */
 export function TimeZoneNote() {
   const { t, format } = useLocale();
   if (!format.isInOtherZone()) return null;

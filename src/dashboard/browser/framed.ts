@@ -1,9 +1,11 @@
-// Another website may show the wall or a door sign in a frame. It could open any view there, hide
-// the frame under its own buttons, and so make an administrator click in it.
+// Protects the dashboard against clickjacking.
+//
+// Another website may show the wall screen or a door sign in a frame. It could open any view in
+// that frame, hide the frame under its own buttons, and trick an administrator into clicking it.
 
-/** The browser itself acts on these, for example by following a link or filling in a field. */
+/** Events whose default action must be cancelled, such as following a link or editing a field. */
 const ACTIONS = ["click", "submit", "beforeinput", "drop"];
-/** These keep their default action, so that people can scroll and leave the frame with Tab. */
+/** Events that keep their default action, so that people can scroll and tab out of the frame. */
 const GESTURES = ["pointerdown", "pointerup", "keydown", "keyup", "input", "change"];
 
 /** Makes the page ignore all input if it is in a frame. */

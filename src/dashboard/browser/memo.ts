@@ -1,6 +1,8 @@
+// A minimal version of React's `memo` for Preact.
+
 import { Component, type ComponentType, h } from "preact";
 
-/** Renders a component again only when one of its properties has changed. */
+/** Wraps a component so that it only re-renders when a prop changes. Children aren't passed on. */
 export function memo<P extends object>(inner: ComponentType<P>): ComponentType<P> {
   return class extends Component<P> {
     override shouldComponentUpdate(next: P): boolean {

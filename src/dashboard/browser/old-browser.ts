@@ -1,4 +1,5 @@
-// Adds what the page uses and browsers of 2020 lack, such as those of old tablets.
+// Polyfills for the built-in functions that the dashboard needs, but that browsers from 2020 lack.
+// Wall screens are often old tablets with such browsers.
 
 /** Counts from the end if the index is negative. */
 function at(this: ArrayLike<unknown>, index: number): unknown {
@@ -9,17 +10,17 @@ function hasOwn(object: object, key: PropertyKey): boolean {
   return Object.getOwnPropertyDescriptor(object, key) !== undefined;
 }
 
-/** The page only replaces texts, no patterns. */
-function replaceAll(this: string, text: string, by: string): string {
-  return this.split(text).join(by);
+/** Only supports plain strings, because the dashboard never passes a regular expression. */
+function replaceAll(this: string, text: string, replacement: string): string {
+  return this.split(text).join(replacement);
 }
 
-function add(target: object, name: string, value: unknown): void {
+function addIfMissing(target: object, name: string, value: unknown): void {
   if (!(name in target)) Object.defineProperty(target, name, { value });
 }
 
-for (const { prototype } of [Array, String, Uint8Array]) add(prototype, "at", at);
-add(String.prototype, "replaceAll", replaceAll);
-add(Object, "hasOwn", hasOwn);
+for (const { prototype } of [Array, String, Uint8Array]) addIfMissing(prototype, "at", at);
+addIfMissing(String.prototype, "replaceAll", replaceAll);
+addIfMissing(Object, "hasOwn", hasOwn);
 
 export {};

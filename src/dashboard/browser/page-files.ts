@@ -1,18 +1,18 @@
-// The scripts and styles of the page. Most of them are loaded on demand.
+// Lists and caches the dashboard's scripts and styles, most of which are loaded on demand.
 
 import { Shared } from "./shared.ts";
 
-/** Whether a file could not be loaded. Only a reload is sure to ask for it again. */
+/** Whether a file has failed to load. Only a reload reliably makes the browser try it again. */
 export const isFileMissing = new Shared(false);
 window.addEventListener("vite:preloadError", () => isFileMissing.set(true));
 
-/** The paths of the files that the page's address serves now. Rejects without an answer. */
+/** Fetches the paths of the files that the page's origin serves now. Rejects if that fails. */
 export async function listPageFiles(): Promise<readonly string[]> {
   const names = (await (await fetch("/files.json")).json()) as readonly string[];
   return names.map((name) => `/${name}`);
 }
 
-/** Puts files into the browser's cache. Rejects if one does not come. */
+/** Downloads files into the browser's cache. Rejects if any download fails. */
 export async function cacheFiles(paths: readonly string[]): Promise<void> {
   for (const path of paths) {
     const reply = await fetch(path);

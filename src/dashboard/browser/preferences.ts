@@ -1,3 +1,6 @@
+// The user's language, temperature unit and theme. Each browser stores its own choices, which
+// override the office's defaults.
+
 import { closestLanguage, LANGUAGE_CODES, type LanguageCode } from "#base/language/languages";
 import { readStored, store } from "./storage.ts";
 
@@ -20,15 +23,16 @@ const ALLOWED = {
   theme: ["auto", "light", "dark"],
 } as const;
 
-/** The choices in the address, or the stored ones. */
+/** Returns the stored choices, overridden by any in the URL's query, such as `?theme=dark`. */
 export function loadChoices(): PageChoices {
-  const inAddress = Object.fromEntries(new URLSearchParams(location.search));
-  return allowedIn({ ...Object(readStored(STORAGE_KEY)), ...inAddress });
+  const fromUrl = Object.fromEntries(new URLSearchParams(location.search));
+  return pickValidChoices({ ...Object(readStored(STORAGE_KEY)), ...fromUrl });
 }
 
 /**
- * The choices of this browser, else the office's settings, else the browser's language. A newer
- * Pi may send settings that this page does not know.
+ * Returns the effective settings. The user's choices come first, then the office's settings, and
+ * then the defaults, which use the browser's language. Unknown values from the office are ignored,
+ * because a newer Pi may support more than this page does.
  */
 export function settingsWith(choices: PageChoices, office: Values = {}): PageSettings {
   const defaults = {
@@ -36,10 +40,14 @@ export function settingsWith(choices: PageChoices, office: Values = {}): PageSet
     degrees: "C",
     theme: "auto",
   } as const;
-  return { ...defaults, ...allowedIn({ ...office, degrees: office.temperature_unit }), ...choices };
+  return {
+    ...defaults,
+    ...pickValidChoices({ ...office, degrees: office.temperature_unit }),
+    ...choices,
+  };
 }
 
-function allowedIn(values: Values): PageChoices {
+function pickValidChoices(values: Values): PageChoices {
   return Object.fromEntries(
     Object.entries(ALLOWED).flatMap(([key, allowed]) => {
       const known = allowed.find((value) => value === values[key]);

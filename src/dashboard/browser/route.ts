@@ -1,16 +1,19 @@
+// The dashboard's router. It parses the path after the URL's "#" into a route, and builds the links
+// to views.
+
 import { useEffect } from "preact/hooks";
 import type { SettingsPage } from "#base/problems/problem-types";
 import { SETTINGS_PAGES } from "#office/settings/shared/settings-pages";
 import { usePath, withQuery } from "./address.ts";
 
-/** The view that the page shows. It is the part of the address after the "#". */
+/** A view and its parameters. */
 export type PageRoute =
   | { readonly view: "office" | "compare" | "pis" | "add-pi" | "devices" }
   | { readonly view: "problems" | "network" }
-  /** `part`: what to scroll to, or "". */
+  /** `part` is the section to scroll to, or "" for none. */
   | { readonly view: "people"; readonly part: string }
   | { readonly view: "settings"; readonly page: SettingsPage; readonly part: string }
-  /** `kind`, `way` and `room`: what the person has chosen so far, or "". */
+  /** `kind`, `way` and `room` are the user's choices so far. Each is "" until it is chosen. */
   | {
       readonly view: "add-device";
       readonly kind: string;
@@ -32,12 +35,13 @@ export const ADD_PI_HREF = "#/add-pi";
 
 function parseRoute(hash: string): PageRoute {
   const [, first = "", second = "", third = "", fourth = "", fifth = ""] = hash.split("/");
+
   if (first === "report") return { view: first, period: second, floor: decode(third) };
   if (first === "room" && second !== "") return { view: "room", room: decode(second) };
   if (first === "people") return { view: first, part: second };
   if (first === "access") return { view: "settings", page: first, part: second };
   if (first === "settings") {
-    const page = SETTINGS_PAGES.find((one) => one === second) ?? "hours";
+    const page = SETTINGS_PAGES.find((name) => name === second) ?? "hours";
     return { view: "settings", page, part: third };
   }
   if (first === "pis" && second !== "") return { view: "pi", idOrName: decode(second) };
@@ -51,7 +55,7 @@ export function roomHref(room: string): string {
   return `#/room/${encodeURIComponent(room)}`;
 }
 
-/** `part`: the section to open or to scroll to. */
+/** Returns a link to a settings page. `part` is the section to open or scroll to. */
 export function settingsHref(page: SettingsPage, part = ""): string {
   return `#/${page === "access" ? page : `settings/${page}`}${part && `/${part}`}`;
 }
@@ -64,7 +68,7 @@ export function piHref(id: string): string {
   return `#/pis/${id}`;
 }
 
-/** A step of adding a device, with the answers so far. `room` is the key of a room. */
+/** Returns a link to the next step of adding a device, given these choices. `room` is a key. */
 export function addDeviceHref({ kind = "", way = "", room = "" } = {}): string {
   return `#/devices/new/${kind}/${way}/${encodeURIComponent(room)}`.replace(/\/+$/, "");
 }
@@ -73,15 +77,15 @@ export function deviceHref(id: string): string {
   return `#/devices/${id}`;
 }
 
-/** The current route. It follows the browser's back and forward buttons. */
+/** Returns the current route. It follows the browser's back and forward buttons. */
 export function useRoute(): PageRoute {
   return parseRoute(usePath());
 }
 
-/** Scrolls to the element with an id, if there is one. */
+/** Scrolls to the element with this ID, if it exists. */
 export function useScrollTo(id: string): void {
   useEffect(() => {
-    // After the page has scrolled to the top of the new view.
+    // Wait for the next frame, because the app first scrolls to the top of a new view.
     const frame = requestAnimationFrame(() =>
       document.getElementById(id)?.scrollIntoView({ block: "center" }),
     );

@@ -1,10 +1,12 @@
+// Lets components switch to their phone layout when the window is narrow.
+
 import { Shared, useShared } from "./shared.ts";
 
-/** The style sheets use the same width. */
+/** Keep this breakpoint in sync with the style sheets. */
 const PHONE = matchMedia("screen and (max-width: 46rem)");
 
 const isPhone = new Shared(PHONE.matches);
-// Safari 14 is the first version that has `addEventListener` here.
+// Safari only supports `addEventListener` on media queries from version 14.
 PHONE.addEventListener("change", () => isPhone.set(PHONE.matches));
 
 /** Whether the window is as narrow as a phone. */

@@ -1,3 +1,5 @@
+// A minimal observable store, for state that is needed both inside and outside components.
+
 import { useLayoutEffect, useState } from "preact/hooks";
 
 /** A value that the whole page shares. It lives in memory until the page is reloaded. */
@@ -11,14 +13,14 @@ export class Shared<T> {
     for (const listener of this.listeners) listener(value);
   }
 
-  /** Returns the function that ends the listening. */
+  /** Calls the listener after every `set`. Returns a function that unsubscribes it. */
   listen(listener: (value: T) => void): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
   }
 }
 
-/** The current value. The component is drawn again when it changes. */
+/** Returns the current value, and re-renders the component when the value changes. */
 export function useShared<T>(shared: Shared<T>): T {
   const [, redraw] = useState(shared.value);
   useLayoutEffect(() => shared.listen(redraw), [shared]);

@@ -1,7 +1,9 @@
-/** `sessionStorage` belongs to one tab and survives a reload. `localStorage` lasts for good. */
+// Keeps JSON values in the browser's storage, without failing if the storage is blocked or full.
+
+/** `sessionStorage` belongs to one tab and survives a reload. `localStorage` is permanent. */
 type StorageArea = "localStorage" | "sessionStorage";
 
-/** The value that this browser has stored under a key. Undefined or null if there is none. */
+/** Returns the value stored under a key: null if there is none, or undefined if it's unreadable. */
 export function readStored(key: string, area: StorageArea = "localStorage"): unknown {
   try {
     return JSON.parse(window[area].getItem(key) ?? "null");

@@ -1,3 +1,5 @@
+// Hooks for content that changes as time passes, such as "2 minutes ago".
+
 import { useEffect, useReducer, useRef } from "preact/hooks";
 
 const TICK_MS = 1_000;
@@ -11,6 +13,7 @@ function onTick(listener: () => void): () => void {
   timer ??= window.setInterval(() => {
     for (const call of listeners) call();
   }, TICK_MS);
+
   return () => {
     listeners.delete(listener);
     if (listeners.size > 0) return;
@@ -19,14 +22,19 @@ function onTick(listener: () => void): () => void {
   };
 }
 
-/** A text that depends on the time. The component renders again only when the text changes. */
+/**
+ * Returns text that depends on the time. `text` is called every second with `performance.now()`,
+ * but the component only re-renders when the result changes.
+ */
 export function useTimedText(text: (nowMs: number) => string): string {
   const [, render] = useReducer<number, undefined>((count) => count + 1, 0);
   const latestText = useRef(text);
   latestText.current = text;
+
   const shown = text(performance.now());
   const lastShown = useRef(shown);
   lastShown.current = shown;
+
   useEffect(
     () =>
       onTick(() => {
@@ -37,12 +45,15 @@ export function useTimedText(text: (nowMs: number) => string): string {
   return shown;
 }
 
-/** The current age, in seconds, of something that was `ageS` old when it was received. */
+/** Returns the current age, in seconds, of something that was `ageS` old when it was received. */
 export function currentAge(ageS: number, receivedMs: number, nowMs: number): number {
   return ageS + Math.max(0, nowMs - receivedMs) / 1_000;
 }
 
-/** Runs an action regularly, except while `everyMs` is undefined. */
+/**
+ * Runs an action at an interval, or pauses while `everyMs` is undefined. A new `action` only takes
+ * effect when `everyMs` changes.
+ */
 export function useInterval(everyMs: number | undefined, action: () => unknown): void {
   useEffect(() => {
     if (everyMs === undefined) return;

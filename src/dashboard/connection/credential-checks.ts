@@ -1,4 +1,5 @@
-// Asks the Pis whether a token works: one from a share link, or one that a Pi has refused.
+// Checks credentials with a Pi before the dashboard uses them. This applies to the token in a share
+// link, and to any credential that a Pi has refused earlier.
 
 import type { AccessDocument } from "#office/access/schemas";
 import { Shared } from "../browser/shared.ts";
@@ -10,22 +11,25 @@ import { ACCESS_PATH, askedOrigin, officeAt } from "./serving-pi.ts";
 const SETUP_STORAGE = "watercooler.setup";
 const API_TOKEN = /^wct_\w+$/;
 const FIRST_PAUSE_MS = 1_000;
-/** A Pi refuses tokens with an expiry date until it knows the time, and nobody reloads a wall. */
+/**
+ * Retries slow down to this interval, but never stop. A Pi refuses tokens with an expiry date until
+ * it knows the time, and nobody is there to reload a wall screen.
+ */
 const PAUSE_MS_MAX = 30_000;
 
-/** Whether the address had a token that the dashboard never takes from there. */
+/** Whether the URL contained a token of a type or role that a share link may not have. */
 export const hasUnsuitableLink = new Shared(false);
 
 let retryTimer: number | undefined;
 
 /**
- * Takes a share link's token or a setup code out of the address, so that no bookmark gets it, and
- * keeps asking about refused credentials. It resolves when a token in the address has been checked.
+ * Moves a share link's token or a setup code out of the URL, so that it can't be bookmarked, and
+ * starts retrying refused credentials. Resolves after the first attempt to check the URL's token.
  */
 export function watchCredentials(): Promise<void> {
   refused.listen(() => retryRefusedAfter(FIRST_PAUSE_MS));
 
-  // A phone may reload the page while its user is in the password manager.
+  // Remember the setup code, since a phone may reload the page while a password manager is open.
   const setupCode = readStored(SETUP_STORAGE, "sessionStorage");
   if (typeof setupCode === "string") signInRequest.set({ setupCode });
   signInRequest.listen((request) => store(SETUP_STORAGE, request?.setupCode, "sessionStorage"));
@@ -44,13 +48,13 @@ async function takeSecretFromAddress(): Promise<void> {
   else hasUnsuitableLink.set(true);
 }
 
-/** Any website can open an address with a token, so only a working one replaces the stored one. */
+/** Only replaces the stored token with a valid one, because any website can open a share link. */
 async function checkShareLink(token: string): Promise<void> {
   const office = await officeAt(askedOrigin());
   if (office === undefined) return void setTimeout(() => checkShareLink(token), FIRST_PAUSE_MS);
 
   const offered = { kind: "token", token, office } as const;
-  const role = await roleOf(offered);
+  const role = await fetchRole(offered);
   if (role === undefined) refused.set([...refused.value, offered]);
   else accept(offered, role);
 }
@@ -61,15 +65,16 @@ function retryRefusedAfter(pauseMs: number): void {
 
   retryTimer = window.setTimeout(() => {
     retryRefusedAfter(Math.min(2 * pauseMs, PAUSE_MS_MAX));
-    for (const one of refused.value) void retry(one);
+    for (const stored of refused.value) void retry(stored);
   }, pauseMs);
 }
 
-async function retry(old: StoredToken): Promise<void> {
-  const role = await roleOf(old);
-  if (role !== undefined && refused.value.includes(old)) accept(old, role);
+async function retry(stored: StoredToken): Promise<void> {
+  const role = await fetchRole(stored);
+  if (role !== undefined && refused.value.includes(stored)) accept(stored, role);
 }
 
+/** Starts using a valid credential. An API token is only used if its role is "view" or "use". */
 function accept(working: StoredToken, role: AccessDocument["you"]["role"]): void {
   if (working.kind === "session") {
     keepCredential(working);
@@ -77,12 +82,12 @@ function accept(working: StoredToken, role: AccessDocument["you"]["role"]): void
   } else if (role === "view" || role === "use") {
     keepCredential(working);
   } else {
-    refused.set(refused.value.filter((one) => one !== working));
+    refused.set(refused.value.filter((stored) => stored !== working));
     hasUnsuitableLink.set(true);
   }
 }
 
-/** Undefined if the Pi refuses the credential or does not answer. */
-async function roleOf(asked: StoredToken) {
-  return (await documentOf<AccessDocument>(fetchIfTrusted(asked, ACCESS_PATH)))?.you.role;
+/** Returns a credential's role, or undefined if the Pi refuses it or doesn't respond. */
+async function fetchRole(candidate: StoredToken) {
+  return (await documentOf<AccessDocument>(fetchIfTrusted(candidate, ACCESS_PATH)))?.you.role;
 }

@@ -1,13 +1,13 @@
-// The session or API token that this page sends with its requests, and where the browser keeps it.
+// Stores the user's credentials in the browser, and chooses which one to send with requests. A
+// credential is an administrator's session, or the API token from a share link.
 
 import { Shared } from "../browser/shared.ts";
 import { readStored, store } from "../browser/storage.ts";
 
-/** An administrator's session, or the API token of a share link. */
 export interface StoredToken {
   readonly kind: "session" | "token";
   readonly token: string;
-  /** The id of the office that it belongs to. */
+  /** The ID of the office that issued the token. */
   readonly office: string;
   /** Whether the user chose to stay signed in for 30 days instead of 12 hours. */
   readonly staysSignedIn?: boolean;
@@ -15,17 +15,17 @@ export interface StoredToken {
 
 const kept = { session: readCredential("session"), token: readCredential("token") };
 
-/** The credential in use. A session comes before a share link. */
+/** The credential in use. A session takes precedence over a share link. */
 export const credential = new Shared(kept.session ?? kept.token);
 
-/** The credentials that a Pi has refused. They stay stored, because that Pi may be behind. */
+/** The credentials that a Pi has refused. They stay stored, as that Pi's data may be outdated. */
 export const refused = new Shared<readonly StoredToken[]>([]);
 refused.listen(chooseCredential);
 
-/** The open sign-in dialog. With a setup code, it creates the first administrator. */
+/** Set while the sign-in dialog is open. With a setup code, the dialog sets up the office. */
 export const signInRequest = new Shared<{ readonly setupCode?: string } | undefined>(undefined);
 
-// The browser sends this event to the other tabs, so that they sign in and out together.
+// This event reports changes made by other tabs, so all tabs sign in and out together.
 window.addEventListener("storage", ({ key }) => {
   if (key !== storageKey("session")) return;
 
@@ -50,19 +50,19 @@ export function askToSignIn(): Promise<void> {
   });
 }
 
-/** Stores a credential that a Pi has accepted, in place of the former one of its kind. */
+/** Stores a credential that a Pi has accepted, replacing the previous one of the same kind. */
 export function keepCredential(accepted: StoredToken): void {
   const { kind } = accepted;
   store(storageKey(kind), accepted);
   kept[kind] = accepted;
-  refused.set(refused.value.filter((one) => one.kind !== kind));
+  refused.set(refused.value.filter((stored) => stored.kind !== kind));
 }
 
-/** Deletes a credential from this browser. A newer one that another tab has stored stays. */
+/** Deletes a credential from this browser, but keeps a newer one that another tab has stored. */
 export function forgetCredential(old: StoredToken): void {
   if (readCredential(old.kind)?.token === old.token) store(storageKey(old.kind), undefined);
   if (kept[old.kind] === old) kept[old.kind] = undefined;
-  refused.set(refused.value.filter((one) => one !== old));
+  refused.set(refused.value.filter((stored) => stored !== old));
 }
 
 /** Stops using a credential until a Pi accepts it again. */
@@ -71,7 +71,9 @@ export function noteRefusal(old: StoredToken): void {
 }
 
 function chooseCredential(): void {
-  const next = [kept.session, kept.token].find((one) => one && !refused.value.includes(one));
+  const next = [kept.session, kept.token].find(
+    (stored) => stored && !refused.value.includes(stored),
+  );
   if (next !== credential.value) credential.set(next);
 }
 

@@ -1,3 +1,6 @@
+// The messages of the live WebSocket. The Pi first sends a snapshot of all lists, and then only
+// their changes.
+
 import type { RecordingDocument } from "#demo/schemas";
 import type { AlertDocument } from "#office/alerts/schemas";
 import type { BookingsDocument } from "#office/calendars/schemas";
@@ -9,7 +12,7 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import type { SelfDocument } from "#office/status/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 
-/** The item of each live list that the page reads. */
+/** The item type of each live list that the dashboard uses. */
 export interface Items {
   readonly recordings: RecordingDocument;
   readonly rooms: RoomDocument;
@@ -29,7 +32,7 @@ type Lists = { readonly [List in keyof Items]: readonly Items[List][] } & {
   readonly node: SelfDocument;
 };
 
-/** The first message on `/v1/live`. */
+/** The first message on a new socket, which contains all data. */
 export interface LiveSnapshot extends Lists {
   readonly type: "snapshot";
 }
@@ -43,7 +46,7 @@ export interface LiveChange extends Partial<Lists> {
 
 export type LiveMessage = LiveSnapshot | LiveChange;
 
-/** The page tells the node which rooms it shows. Without a list, it shows everything. */
+/** Sent by the dashboard to say which rooms it shows. Without `rooms`, it shows all of them. */
 export interface LiveShow {
   readonly type: "show";
   readonly rooms?: readonly string[];

@@ -1,3 +1,10 @@
+// Keeps the dashboard connected to the office's live data, even when a Pi goes offline.
+//
+// The client connects in rounds. Each round first tries "home", the origin that served the page,
+// and shortly afterwards a few other Pis. Each of these sockets is an "attempt", and the first one
+// to deliver a snapshot becomes the live socket. If none does, the client retries with exponential
+// backoff. A new round also starts when the live socket closes or goes silent.
+
 import { REMOVED_STATUS } from "#base/removed";
 import { parseJson } from "#base/text/json";
 import { credential } from "./credential.ts";
@@ -19,9 +26,9 @@ export type LossReason = "noPiAnswers" | "socketBlocked";
 
 export type LiveConnection =
   | { readonly state: "connecting" }
-  /** `via` is the node that sends the data. It is absent for the node that served the page. */
+  /** `via` is the origin that sends the data. It is absent if that is the page's own origin. */
   | { readonly state: "live"; readonly via?: string }
-  /** `retryAtMs` is a time of `performance.now()`. */
+  /** `retryAtMs` is the time of the next attempt, on the clock of `performance.now()`. */
   | { readonly state: "lost"; readonly retryAtMs: number; readonly reason: LossReason };
 
 const LIVE_PATH = "/v1/live";
@@ -30,41 +37,43 @@ const LIVE_PROTOCOL = "watercooler.v1";
 const FIRST_PAUSE_MS = 500;
 const PAUSE_MS_MAX = 15_000;
 const PAUSE_GROWTH = 1.7;
-/** Pauses vary by up to this share, so that not all browsers of an office retry at once. */
+/** Pauses vary by up to this fraction, so that an office's browsers don't all retry at once. */
 const JITTER = 0.4;
-/** A Pi sends a message at least every 4 s. Without power or cable it never closes the socket. */
+/**
+ * Reconnect after this long without a message. A Pi sends one at least every 4 s, and a Pi that
+ * loses its power or network never closes the socket.
+ */
 const SILENCE_MS_MAX = 7_000;
-/** The last part of that time, in which waiting messages are read. */
+/** The last part of that timeout, which gives the browser time to deliver queued messages. */
 const UNREAD_MS = 1_000;
-/** A running Pi answers in a tenth of this. */
+/** The time limit for an attempt. A running Pi responds in a tenth of this time. */
 const ATTEMPT_MS_MAX = 4_000;
 /** The node that served the page is tried this long before the others. */
 const HEAD_START_MS = 300;
 /** How many other nodes to try at once. */
 const OTHERS_MAX = 4;
-/** While somebody scrolls, the node hears this often what the page shows. */
+/** While the user scrolls, the Pi is told at most this often which rooms are on screen. */
 const SHOW_MS = 200;
-/** A node closes the socket after a longer message. */
+/** A Pi closes the socket if it receives a message that is longer than this. */
 const SHOW_BYTES_MAX = 1_024;
 const SHOW_ALL = JSON.stringify({ type: "show" } satisfies LiveShow);
 
 interface Listener {
   message(message: LiveMessage): void;
   connection(connection: LiveConnection): void;
-  /** A Pi answers, but has not opened its socket. The office may be closed to this page. */
+  /** Called when a Pi responds, but no socket opened. The user may have no access to the office. */
   refused(): void;
-  /** The origins of the Pis' own pages, the most promising first. */
+  /** Returns the origins of the office's Pis, with the most promising one first. */
   others(): readonly string[];
-  /** The rooms that need each new value. Undefined: all. */
+  /** Returns the rooms that need every new reading, or undefined if all rooms do. */
   shown(): readonly string[] | undefined;
 }
 
-/** Receives live data from the Pi that served this page, and from another when that is lost. */
 export class LiveClient {
   private readonly home = location.origin;
   private socket: WebSocket | undefined;
   private readonly attempts = new Set<WebSocket>();
-  /** Counts how often the attempts were cancelled, so that a late one does not begin. */
+  /** Increases whenever attempts are cancelled, so that an outdated attempt opens no socket. */
   private round = 0;
   private timers: number[] = [];
   private silenceTimer: number | undefined;
@@ -73,12 +82,12 @@ export class LiveClient {
   private pauseMs = FIRST_PAUSE_MS;
   private connection: LiveConnection = { state: "connecting" };
   private lossReason: LossReason = "noPiAnswers";
-  /** Which nodes have been tried since the connection was lost. */
+  /** The origins that have been tried in this round. */
   private tried: "home" | "all" = "home";
 
   constructor(private readonly listener: Listener) {}
 
-  /** It runs as long as the page. */
+  /** Starts connecting. The client runs for as long as the page is open. */
   start(): void {
     window.addEventListener("online", this.retryNow);
     document.addEventListener("visibilitychange", this.retryNow);
@@ -86,7 +95,7 @@ export class LiveClient {
     this.connect();
   }
 
-  /** Tells the node soon which rooms are shown, if that has changed. */
+  /** Tells the Pi which rooms are on screen, after a short delay and only if they have changed. */
   sendShown(): void {
     this.showTimer ??= window.setTimeout(() => {
       this.showTimer = undefined;
@@ -98,37 +107,38 @@ export class LiveClient {
     }, SHOW_MS);
   }
 
-  /**
-   * Tries the page's own node and, a moment later, a few others. The first to send a snapshot is
-   * used.
-   */
+  /** Starts a new round of attempts. */
   private connect(): void {
     this.cancelAttempts();
     this.setState({ state: "connecting" });
     this.tried = "home";
     forgetOffices();
+
     void this.attempt(this.home);
     const others = this.listener.others().filter((origin) => origin !== this.home);
     this.after(HEAD_START_MS, () => {
       this.tried = "all";
       for (const origin of others.slice(0, OTHERS_MAX)) void this.attempt(origin);
-      // With a token, the sockets open later.
+      // With a credential, sockets only open after the office is verified, so don't give up yet.
       if (this.attempts.size === 0 && !credential.value) this.retryLater();
     });
+
     this.after(ATTEMPT_MS_MAX, () => this.retryLater());
   }
 
+  /** Opens a socket. With a credential, it first checks that the origin is in the same office. */
   private async attempt(origin: string): Promise<void> {
     const { round } = this;
-    const own = credential.value;
-    if (own === undefined) return this.open(origin, []);
+    const current = credential.value;
+    if (current === undefined) return this.open(origin, []);
 
     const office = await officeAt(origin);
     if (round !== this.round) return;
 
-    if (office === own.office) {
-      // A Pi that was last seen dead gets the token only after another Pi has seen it alive.
-      this.open(origin, wasOnline(origin) ? [LIVE_PROTOCOL, `bearer.${own.token}`] : []);
+    if (office === current.office) {
+      // A Pi that was last seen offline only gets the token once another Pi has seen it online,
+      // because a different machine may have taken its address.
+      this.open(origin, wasOnline(origin) ? [LIVE_PROTOCOL, `bearer.${current.token}`] : []);
     } else if (this.socket !== undefined) {
       this.reconnect();
     } else if (office !== undefined && this.listener.others().length === 0) {
@@ -137,7 +147,10 @@ export class LiveClient {
     }
   }
 
-  /** The token decides what the socket sends. The same Pi is asked, so that open requests go on. */
+  /**
+   * Opens a new socket, because the credential determines which data the Pi sends. It stays with
+   * the same Pi, so that pending requests aren't aborted.
+   */
   private changeCredential(): void {
     this.lossReason = "noPiAnswers";
     this.cancelAttempts();
@@ -149,47 +162,56 @@ export class LiveClient {
     const url = origin.replace(/^http/, "ws").replace(/\/$/, "") + LIVE_PATH;
     const socket = new WebSocket(url, protocols);
     this.attempts.add(socket);
+
     socket.onclose = () => {
       this.attempts.delete(socket);
-      // The open socket still has the rights of the former token.
+      // Drop the live socket too, because it still has the rights of the previous credential.
       if (this.socket !== undefined) return this.reconnect();
+
       void this.checkForRefusal(origin);
-      const isSearching = this.tried === "all";
-      if (isSearching && this.attempts.size === 0 && !credential.value) this.retryLater();
+      const hasTriedAll = this.tried === "all";
+      if (hasTriedAll && this.attempts.size === 0 && !credential.value) this.retryLater();
     };
+
     socket.onmessage = ({ data }) => {
       const message = parseJson(String(data)) as LiveMessage | undefined;
       if (message?.type !== "snapshot") return;
 
-      this.use(socket, origin, message);
+      this.adoptSocket(socket, origin, message);
+      // If the token was withheld but this Pi now counts as online, connect again with the token.
       if (protocols.length === 0 && credential.value && wasOnline(origin)) this.changeCredential();
     };
   }
 
-  /** Browsers don't tell a refused socket from a Pi that is off. */
+  /**
+   * Checks over HTTP whether a Pi refused the socket or is offline, which browsers don't reveal.
+   */
   private async checkForRefusal(origin: string): Promise<void> {
-    if (!(await answers(origin))) return;
+    if (!(await isResponding(origin))) return;
 
-    // Requests stay with their Pi while it answers, so that they see their own changes.
-    const asked = askedOrigin();
-    const isLost = asked !== origin && !(await answers(asked));
+    // Keep sending requests to the same Pi while it responds, so that users see their own changes.
+    const requestOrigin = askedOrigin();
+    const isLost = requestOrigin !== origin && !(await isResponding(requestOrigin));
     if (this.socket !== undefined) return;
 
-    if (isLost && asked === askedOrigin()) setAnsweringPi(origin);
+    if (isLost && requestOrigin === askedOrigin()) setAnsweringPi(origin);
     if (origin === this.home) void this.findLossReason();
     this.listener.refused();
   }
 
-  private use(socket: WebSocket, origin: string, snapshot: LiveSnapshot): void {
+  /** Makes a successful attempt the live socket, and cancels all other attempts. */
+  private adoptSocket(socket: WebSocket, origin: string, snapshot: LiveSnapshot): void {
     this.attempts.delete(socket);
     this.cancelAttempts();
     const isSamePi = this.socket !== undefined;
     discard(this.socket);
     this.socket = socket;
+
     this.sentShow = SHOW_ALL;
     this.sendShown();
     this.pauseMs = FIRST_PAUSE_MS;
     this.lossReason = "noPiAnswers";
+
     socket.onclose = () => this.reconnect();
     socket.onmessage = ({ data }) => {
       const message = parseJson(String(data)) as LiveMessage | undefined;
@@ -198,9 +220,11 @@ export class LiveClient {
       this.listener.message(message);
     };
     this.restartSilenceTimer();
+
     if (!isSamePi) setServingPi(origin, snapshot);
     keepPageFiles();
     this.listener.message(snapshot);
+
     if (isSamePi) return;
     this.setState(origin === this.home ? { state: "live" } : { state: "live", via: origin });
   }
@@ -213,7 +237,10 @@ export class LiveClient {
     this.connect();
   }
 
-  /** The open attempts go on until then, because a busy Pi or browser may just be slow. */
+  /**
+   * Reports the connection as lost, and schedules the next round. The current attempts stay open
+   * until then, because a busy Pi or browser may just be slow.
+   */
   private retryLater(): void {
     if (this.connection.state === "lost") return;
 
@@ -226,6 +253,7 @@ export class LiveClient {
       reason: this.lossReason,
     });
     this.after(waitMs, () => this.connect());
+
     void this.reloadIfRemoved();
     void this.findLossReason();
   }
@@ -235,9 +263,9 @@ export class LiveClient {
    * requests a path at which every running Pi responds with 200, whoever asks.
    */
   private async findLossReason(): Promise<void> {
-    const tried = credential.value;
+    const triedCredential = credential.value;
     const status = await fetchStatus(this.home + ACCESS_PATH);
-    if (this.socket !== undefined || credential.value !== tried) return;
+    if (this.socket !== undefined || credential.value !== triedCredential) return;
 
     const reason = status === 200 ? "socketBlocked" : "noPiAnswers";
     if (reason === this.lossReason) return;
@@ -254,7 +282,8 @@ export class LiveClient {
 
   private restartSilenceTimer(): void {
     clearTimeout(this.silenceTimer);
-    // The page itself may have been busy. Its messages then wait unread.
+    // Wait in two steps. If the page itself was busy, messages may be queued behind the first
+    // timer.
     this.silenceTimer = window.setTimeout(() => {
       this.silenceTimer = window.setTimeout(() => this.reconnect(), UNREAD_MS);
     }, SILENCE_MS_MAX - UNREAD_MS);
@@ -296,8 +325,8 @@ function discard(socket: WebSocket | undefined): void {
   socket.close();
 }
 
-/** Whether a Pi that still belongs to its office answers in time, with whatever status. */
-async function answers(origin: string): Promise<boolean> {
+/** Whether a Pi that still belongs to its office responds in time, even with an error. */
+async function isResponding(origin: string): Promise<boolean> {
   const status = await fetchStatus(origin + HEALTH_PATH);
   return status !== undefined && status !== REMOVED_STATUS;
 }

@@ -1,31 +1,35 @@
-// Chooses among the addresses of a Pi. From home, only its address in the VPN can be reached.
+// Guesses which of a Pi's addresses this browser can reach, based on the address of the page. For
+// example, someone who works from home can only reach the Pi's VPN address.
 
 const LOOPBACK = /\/\/(?:localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
-/** Tailscale's IPv4 addresses, 100.64.0.0/10. The library for subnets is too large for the page. */
+/** Matches Tailscale's range, 100.64.0.0/10. Our subnet library is too large for the dashboard. */
 const TAILNET = /\/\/100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./;
 
 type Page = Pick<URL, "origin" | "protocol" | "hostname">;
 
-/** One or two of the URLs of a Pi's API that this page should try, the best one first. */
+/** Returns up to two of a Pi's API URLs that this page should try, with the best one first. */
 export function originsFor(api: readonly string[], page: Page): readonly string[] {
-  // A page on loopback may come through an ssh tunnel. Outside it, a stranger could answer.
+  // A page on localhost may be using an SSH tunnel. The Pi's other addresses would bypass the
+  // tunnel, and could lead to a stranger's machine.
   const safe = LOOPBACK.test(page.origin) ? api.filter((url) => LOOPBACK.test(url)) : api;
   const urls = safe.filter((url) => url.startsWith(`${page.protocol}//`));
 
   const inTailnet = urls.find((url) => TAILNET.test(url));
   if (inTailnet !== undefined && page.hostname.endsWith(".ts.net")) return [inTailnet];
 
-  // An address that begins like that of the page is most likely in the same network.
-  const [closest] = [...urls].sort((left, right) => likeness(right, page) - likeness(left, page));
+  // An address that starts like the page's address is most likely in the same network.
+  const [closest] = [...urls].sort(
+    (left, right) => commonPrefixLength(right, page) - commonPrefixLength(left, page),
+  );
   // A name without a domain can come from the office's router or from MagicDNS.
   const isShortName = !/[.:]/.test(page.hostname);
   return [...new Set([closest, isShortName ? inTailnet : undefined])].flatMap((url) => url ?? []);
 }
 
-/** The number of leading parts that the address in a URL shares with that of the page. */
-function likeness(url: string, { origin }: Page): number {
+/** Counts the leading parts that a URL's address has in common with the page's address. */
+function commonPrefixLength(url: string, { origin }: Page): number {
   const partsOf = (text: string) => text.replace(/^\w+:\/\//, "").split(/[.:]/);
-  const own = partsOf(origin);
-  const different = partsOf(url).findIndex((part, index) => part !== own[index]);
-  return different === -1 ? own.length : different;
+  const pageParts = partsOf(origin);
+  const firstDifference = partsOf(url).findIndex((part, index) => part !== pageParts[index]);
+  return firstDifference === -1 ? pageParts.length : firstDifference;
 }

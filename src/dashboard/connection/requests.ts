@@ -1,7 +1,8 @@
-// The page's requests to the REST API.
+// Sends the dashboard's requests to the REST API, with the user's credential. Use `send` for a
+// user's action, because it asks them to sign in if necessary, and `apiFetch` for a raw response.
 
 import type { TFunction } from "i18next";
-import type { ProblemDocument } from "#api/schemas";
+import type { ErrorResponse } from "#api/schemas";
 import {
   askToSignIn,
   credential,
@@ -11,28 +12,28 @@ import {
 } from "./credential.ts";
 import { apiUrl, askedOrigin, officeAt, piFetch, wasOnline } from "./serving-pi.ts";
 
-/** In place of an HTTP status when no answer came. */
+/** Used instead of an HTTP status when there was no response. */
 export const NO_ANSWER = 0;
 const UNAUTHORIZED = 401;
 const NOT_ALLOWED = 403;
 export const CHANGED_MEANWHILE = 412;
-const IMPOSSIBLE = 422;
-/** A running Pi answers sooner. One without power never does. */
+const UNPROCESSABLE = 422;
+/** How long to wait for the page's own origin. A running Pi responds well within this time. */
 const OWN_ADDRESS_MS_MAX = 4_000;
 
 type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
 export interface RequestOptions {
   readonly method?: Method;
-  /** It is sent as JSON. */
+  /** The request body, which is sent as JSON. */
   readonly body?: unknown;
-  /** The Pi to ask. Default: the one that sends the live data. */
+  /** The origin of the Pi to ask. Defaults to the Pi that sends the live data. */
   readonly origin?: string;
-  /** A media type. */
+  /** The media type for the Accept header. */
   readonly accept?: string;
   /** The `etag` of an earlier result. The Pi answers 412 if the resource has changed since. */
   readonly ifMatch?: string | undefined;
-  /** Ends the request. Default: it ends when the live socket closes. */
+  /** Aborts the request. By default, it is aborted when the live socket closes. */
   readonly signal?: AbortSignal;
 }
 
@@ -46,15 +47,15 @@ export interface FailedRequest {
   /** The Pi's error message. */
   readonly detail: string;
   /** The fields of the body that were wrong. */
-  readonly errors?: ProblemDocument["errors"];
+  readonly errors?: ErrorResponse["errors"];
 }
 
-/** It settles when the page has replaced a session that it has ended on purpose. */
+/** Settles when the latest `whileRenewing` has finished replacing the session. */
 let renewal: Promise<unknown> | undefined;
 
-/** A failure that the page found by itself. The text is for the user. */
+/** Creates a failed result with the dashboard's own message, which is shown to the user. */
 export function failure(detail: string): FailedRequest {
-  return { ok: false, status: IMPOSSIBLE, detail };
+  return { ok: false, status: UNPROCESSABLE, detail };
 }
 
 /**
@@ -68,7 +69,7 @@ export async function send<T = unknown>(
   options: Pick<RequestOptions, "ifMatch"> = {},
 ): Promise<WriteResult<T>> {
   const result = await sendIfAllowed<T>(method, path, body, options);
-  if (result.ok || isSignedIn() || !needsMore(result)) return result;
+  if (result.ok || isSignedIn() || !lacksPermission(result)) return result;
 
   await askToSignIn();
   return isSignedIn() ? sendIfAllowed(method, path, body, options) : result;
@@ -83,30 +84,31 @@ export async function sendIfAllowed<T = unknown>(
 ): Promise<WriteResult<T>> {
   const request = { method, body, ...options };
   const result = await resultOf<T>(apiFetch(path, request));
-  if (result.ok || credential.value?.kind !== "token" || !needsMore(result)) return result;
+  if (result.ok || credential.value?.kind !== "token" || !lacksPermission(result)) return result;
 
-  // On the office network, a share link must not allow less than a visitor may do.
+  // Retry without the token, so that a share link never allows less than a visitor may do.
   const asVisitor = await resultOf<T>(fetchAs(undefined, path, request));
-  return asVisitor.ok || !needsMore(asVisitor) ? asVisitor : result;
+  return asVisitor.ok || !lacksPermission(asVisitor) ? asVisitor : result;
 }
 
-function needsMore({ status }: FailedRequest): boolean {
+function lacksPermission({ status }: FailedRequest): boolean {
   return status === UNAUTHORIZED || status === NOT_ALLOWED;
 }
 
 /**
- * Sends a request with this page's session or token. If the Pi that sends the live data refuses
- * that, the page goes on without it. Rejects if no answer comes.
+ * Sends a request with the user's credential. If the Pi that sends the live data refuses that
+ * credential, the dashboard stops using it and repeats the request. Rejects if there is no
+ * response.
  */
 export async function apiFetch(path: string, options: RequestOptions = {}): Promise<Response> {
-  const own = credential.value;
-  if (own === undefined) return fetchAs(undefined, path, options);
+  const current = credential.value;
+  if (current === undefined) return fetchAs(undefined, path, options);
 
-  const reply = await fetchIfTrusted(own, path, options);
+  const reply = await fetchIfTrusted(current, path, options);
   if (reply.status !== UNAUTHORIZED || options.origin !== undefined) return reply;
 
   await renewal;
-  noteRefusal(own);
+  noteRefusal(current);
   return apiFetch(path, options);
 }
 
@@ -124,9 +126,12 @@ export async function whileRenewing(
 }
 
 /**
- * Sends a request that contains a token or a password, but only to a Pi of its office that was last
- * seen alive, because DHCP gives a dead Pi's address to other machines. A Pi of another office gets
- * nothing, and counts as having answered 401. Rejects if no Pi may be asked, or no answer comes.
+ * Sends a request that contains a token or a password. It only goes to a Pi that belongs to the
+ * right office and was last seen online, because DHCP can give an offline Pi's address to another
+ * machine.
+ *
+ * For a Pi of another office, it returns a 401 response without sending the request. Rejects if the
+ * Pi wasn't last seen online, or doesn't respond.
  */
 export async function fetchIfTrusted(
   { office, token }: { readonly office: string; readonly token?: string },
@@ -134,9 +139,9 @@ export async function fetchIfTrusted(
   options: RequestOptions = {},
 ): Promise<Response> {
   const origin = options.origin ?? askedOrigin();
-  const found = wasOnline(origin) ? await officeAt(origin) : undefined;
-  if (found === undefined) throw new Error(`No known Pi answers at ${origin}.`);
-  if (found !== office) return new Response(null, { status: UNAUTHORIZED });
+  const actualOffice = wasOnline(origin) ? await officeAt(origin) : undefined;
+  if (actualOffice === undefined) throw new Error(`No known Pi answers at ${origin}.`);
+  if (actualOffice !== office) return new Response(null, { status: UNAUTHORIZED });
 
   return fetchAs(token, path, { ...options, origin });
 }
@@ -157,20 +162,20 @@ function fetchAs(
 }
 
 /**
- * Reads a path at the page's own address, because the browser keeps cookies only for that. Other
- * requests may go to another address. If nobody answers there, it does without the cookie.
+ * Fetches a path from the page's own origin, even if other requests go to another Pi, because the
+ * browser only has cookies for that origin. If this fails, it asks the other Pi without the cookie.
  */
 export async function fetchWithCookie(path: string): Promise<WriteResult> {
   if (apiUrl(path) !== path) {
     const request = resultOf(apiFetch(path, { origin: location.origin }));
-    const late = new Promise<undefined>((resolve) => setTimeout(resolve, OWN_ADDRESS_MS_MAX));
-    const result = await Promise.race([request, late]);
+    const timeout = new Promise<undefined>((resolve) => setTimeout(resolve, OWN_ADDRESS_MS_MAX));
+    const result = await Promise.race([request, timeout]);
     if (result?.ok) return result;
   }
   return resultOf(apiFetch(path));
 }
 
-/** Reads a reply. A request that failed has the status `NO_ANSWER`. */
+/** Parses a response. Never rejects: a network error or invalid JSON has the status `NO_ANSWER`. */
 export async function resultOf<T = unknown>(request: Promise<Response>): Promise<WriteResult<T>> {
   try {
     const reply = await request;
@@ -179,27 +184,27 @@ export async function resultOf<T = unknown>(request: Promise<Response>): Promise
     const etag = reply.headers.get("etag");
     if (reply.ok) return { ok: true, document: document as T, ...(etag !== null && { etag }) };
 
-    const { detail = "", errors } = (document ?? {}) as Partial<ProblemDocument>;
+    const { detail = "", errors } = (document ?? {}) as Partial<ErrorResponse>;
     return { ok: false, status: reply.status, detail, ...(errors && { errors }) };
   } catch {
     return { ok: false, status: NO_ANSWER, detail: "" };
   }
 }
 
-/** The message to show after a refused write. */
+/** Returns the message to show to the user for a failed request. */
 export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
   if (failed.status === NO_ANSWER) return t("noAnswer");
   if (failed.status === CHANGED_MEANWHILE) return t("changedMeanwhile");
-  return needsMore(failed) && !isSignedIn() ? t("signInFirst") : failed.detail;
+  return lacksPermission(failed) && !isSignedIn() ? t("signInFirst") : failed.detail;
 }
 
-/** The document of a reply. Undefined if the Pi refused the request or did not answer. */
+/** Returns a response's parsed body, or undefined if the Pi refused or didn't respond. */
 export async function documentOf<T>(request: Promise<Response>): Promise<T | undefined> {
   const result = await resultOf<T>(request);
   return result.ok ? result.document : undefined;
 }
 
-/** The document at a path, as this page may see it. */
+/** Fetches a JSON document with the user's credential. Returns undefined if that fails. */
 export function fetchDocument<T>(path: string): Promise<T | undefined> {
   return documentOf(apiFetch(path));
 }

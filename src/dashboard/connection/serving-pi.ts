@@ -1,4 +1,9 @@
-// The page belongs to the office: its requests go to whichever Pi sends the live data.
+// Keeps track of the serving Pi, which sends the live data and receives the dashboard's requests.
+// After a failover, this is no longer the Pi that the page was loaded from.
+//
+// It also remembers which origins belong to online Pis and to which office, so that credentials
+// aren't sent to the wrong machine.
+
 import type { AccessDocument } from "#office/access/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { cacheFiles, listPageFiles } from "../browser/page-files.ts";
@@ -7,43 +12,43 @@ import type { LiveOffice } from "./office.ts";
 import { originsFor } from "./pi-origins.ts";
 
 export const ACCESS_PATH = "/v1/access";
-/** An address is asked for its office again after this time, in case the browser has slept. */
+/** How long to cache the office at an origin. The cache expires in case the browser has slept. */
 const OFFICE_KNOWN_MS = 30_000;
 /** The page's other files are fetched this long after the first data is shown. */
 const KEEP_FILES_AFTER_MS = 1_000;
 
-/** The origin of the Pi that sends the live data. Empty for the page's own address. */
+/** The origin of the serving Pi. Empty if it is the page's own origin. */
 let servingOrigin = "";
 let requests = new AbortController();
 let hasAllFiles = false;
-/** For each origin that a Pi has had: whether the latest data showed a running Pi there. */
+/** For every origin that a Pi has ever had, whether the latest data shows an online Pi there. */
 const onlineOrigins = new Map<string, boolean>();
 const offices = new Map<string, { askedMs: number; office: Promise<string | undefined> }>();
 
-/** The origin of the Pi that gets the page's requests. */
+/** Returns the origin of the serving Pi. */
 export function askedOrigin(): string {
   return servingOrigin || location.origin;
 }
 
-/** The URL of a path of the API at the Pi that sends the live data. A whole URL stays. */
+/** Returns the URL of an API path on the serving Pi. An absolute URL is returned unchanged. */
 export function apiUrl(path: string): string {
   return path.startsWith("/") ? servingOrigin + path : path;
 }
 
-/** Sends a request to the Pi that sends the live data. Rejects at the latest when it is lost. */
+/** Sends a request to the serving Pi. By default, it is aborted if that Pi is lost. */
 export function piFetch(path: string, init: RequestInit = {}): Promise<Response> {
   return fetch(apiUrl(path), { signal: requests.signal, ...init });
 }
 
-/** Ends the open requests. A browser would wait minutes for a Pi without power. */
+/** Aborts all pending requests, since a browser would wait minutes for a Pi that has lost power. */
 export function abortRequests(): void {
   requests.abort();
   requests = new AbortController();
 }
 
 /**
- * Remembers at which addresses the latest data shows running Pis. Data from the address of a dead
- * Pi is ignored, because anybody on the network may have taken that address.
+ * Records the origins at which the latest data shows online Pis. It ignores data that comes from
+ * the address of an offline Pi, because anyone on the network may have taken that address.
  */
 export function noteOnlinePis({ nodes, self }: LiveOffice): void {
   if (!wasOnline(askedOrigin())) return;
@@ -56,12 +61,15 @@ export function noteOnlinePis({ nodes, self }: LiveOffice): void {
   }
 }
 
-/** Whether a Pi was last seen alive at an origin. The page's own may be a name or a proxy. */
+/**
+ * Whether a Pi was last seen online at an origin. If no Pi lists the page's own origin, it counts
+ * as online, because it may be a host name or a proxy.
+ */
 export function wasOnline(origin: string): boolean {
   return onlineOrigins.get(origin) ?? origin === location.origin;
 }
 
-/** The id of the office at an origin, asked without a token. Undefined if no Pi answers there. */
+/** Fetches the ID of the office at an origin, without a token. Undefined if no Pi responds. */
 export function officeAt(origin: string): Promise<string | undefined> {
   const known = offices.get(origin);
   if (known && Date.now() - known.askedMs < OFFICE_KNOWN_MS) return known.office;
@@ -75,7 +83,7 @@ export function officeAt(origin: string): Promise<string | undefined> {
   return office;
 }
 
-/** Makes `officeAt` ask again. A question to a Pi without power stays open for minutes. */
+/** Clears the cache of `officeAt`, whose request to a Pi without power would hang for minutes. */
 export function forgetOffices(): void {
   offices.clear();
 }
@@ -85,24 +93,27 @@ export function setServingPi(origin: string, { node, nodes }: LiveSnapshot): voi
   const next = origin === location.origin ? "" : origin;
   if (next !== servingOrigin) abortRequests();
   servingOrigin = next;
+
   const pi = nodes.find(({ id }) => id === node.id);
-  const own = origin === node.office_url && pi !== undefined ? originOf(pi) : undefined;
-  if (own === undefined) return;
-  // The office's name may lead to another Pi later, whose death the live socket would not notice.
-  fetch(`${own}/v1/health`, { method: "HEAD", signal: requests.signal }).then(
+  const directOrigin = origin === node.office_url && pi !== undefined ? originOf(pi) : undefined;
+  if (directOrigin === undefined) return;
+
+  // Switch from the office's shared name to the Pi's own address, if that is reachable. The name
+  // may later resolve to another Pi, and the live socket wouldn't notice if that Pi went offline.
+  fetch(`${directOrigin}/v1/health`, { method: "HEAD", signal: requests.signal }).then(
     () => {
-      servingOrigin = own;
+      servingOrigin = directOrigin;
     },
     () => {},
   );
 }
 
-/** While no Pi sends data, requests go to one that answers, so that people can sign in. */
+/** Directs requests to a responding Pi while there is no live data, so that people can sign in. */
 export function setAnsweringPi(origin: string): void {
   servingOrigin = origin === location.origin ? "" : origin;
 }
 
-/** The origins of all Pis in random order, those that were online first. */
+/** Returns the origins of all Pis in random order, but with the online Pis first. */
 export function originsToTry(office: LiveOffice | undefined): readonly string[] {
   return [...(office?.nodes.values() ?? [])]
     .map((pi) => ({ pi, rank: Math.random() + Number(pi.state !== "online") }))
@@ -110,12 +121,12 @@ export function originsToTry(office: LiveOffice | undefined): readonly string[] 
     .flatMap(({ pi }) => originsFor(pi.api, location));
 }
 
-/** The address of a Pi that this browser most likely reaches. Undefined if it has none. */
+/** Returns the Pi's origin that this browser is most likely to reach, if it has a usable one. */
 export function originOf({ api }: NodeDocument): string | undefined {
   return originsFor(api, location)[0];
 }
 
-/** Puts the parts of the page that are loaded on demand into the browser's cache. */
+/** Caches the files that are loaded on demand, so that all views still open after a failover. */
 export function keepPageFiles(): void {
   const fetchAll = async () => {
     if (hasAllFiles) return;

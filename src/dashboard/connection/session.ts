@@ -12,9 +12,9 @@ import {
 } from "./requests.ts";
 import { RETRY_MS } from "./user.ts";
 
-/** A Pi that slows down guessing can let a sign-in wait for 40 seconds. */
+/** A Pi can delay a sign-in by up to 40 seconds in order to slow down password guessing. */
 const ANSWER_MS_MAX = 60_000;
-/** Enough for the page to fail over to another Pi. */
+/** Enough attempts to give the dashboard time to fail over to another Pi. */
 const SIGN_OUT_ATTEMPTS = 10;
 
 interface Account {
@@ -49,7 +49,7 @@ export function changeOwnPassword(
 ): Promise<WriteResult> {
   return whileRenewing(async (session) => {
     const body = { password, current_password: currentPassword };
-    const request = { method: "PUT", body, signal: timeLimit() } as const;
+    const request = { method: "PUT", body, signal: timeoutSignal() } as const;
     const path = `/v1/administrators/${id}/password`;
     const changed = await resultOf(fetchIfTrusted(session, path, request));
     if (!changed.ok) return changed;
@@ -80,7 +80,7 @@ async function startSession(
   path: string,
   options: RequestOptions,
 ): Promise<WriteResult> {
-  const request = { ...options, method: "POST", signal: timeLimit() } as const;
+  const request = { ...options, method: "POST", signal: timeoutSignal() } as const;
   const result = await resultOf<NewSessionDocument>(fetchIfTrusted({ office }, path, request));
   if (result.ok) {
     keepCredential({ kind: "session", token: result.document.token, office, staysSignedIn });
@@ -88,8 +88,11 @@ async function startSession(
   return result;
 }
 
-/** Other requests end with the live socket, which the Pi closes when the password changes. */
-function timeLimit(): AbortSignal {
+/**
+ * Returns a signal that only aborts after a timeout. By default, a request is aborted with the live
+ * socket, but the Pi closes that socket when the password changes.
+ */
+function timeoutSignal(): AbortSignal {
   const request = new AbortController();
   setTimeout(() => request.abort(), ANSWER_MS_MAX);
   return request.signal;

@@ -1,3 +1,6 @@
+// Keeps track of who is using the dashboard and what they may do, so that views can offer the right
+// controls.
+
 import type { AccessDocument } from "#office/access/schemas";
 import { reachesPlace } from "#office/settings/shared/token-place";
 import { Shared, useShared } from "../browser/shared.ts";
@@ -7,9 +10,9 @@ import { credential } from "./credential.ts";
 import { documentOf, fetchDocument } from "./requests.ts";
 import { ACCESS_PATH, piFetch } from "./serving-pi.ts";
 
-/** The person at this page, and who else may do what in the office. */
+/** The current user's identity and rights, together with the office's access rules. */
 export interface User extends AccessDocument {
-  /** The person's rights without a session or token. */
+  /** The rights that the user would have without a session or token. */
   readonly visitor: AccessDocument["you"];
 }
 
@@ -24,24 +27,27 @@ export const RETRY_MS = 2_000;
 const FIRST_STEPS_STORAGE = "watercooler.first-steps";
 
 const current = new Shared<User | undefined>(undefined);
-let newest = 0;
+let latestAttempt = 0;
 
-/** Whether this browser shows the first steps. They stay until they are done or hidden. */
+/** Whether to show the getting-started checklist. It stays until it is completed or hidden. */
 export const showsFirstSteps = new Shared(readStored(FIRST_STEPS_STORAGE) === true);
 showsFirstSteps.listen((isShown) => store(FIRST_STEPS_STORAGE, isShown || undefined));
 
-/** Asks until the Pi answers: a browser that has just changed its network loses requests. */
+/**
+ * Reloads the user's rights. It keeps retrying until the Pi responds, because a browser loses
+ * requests just after it has switched networks.
+ */
 export async function refreshUser(): Promise<void> {
-  const attempt = ++newest;
+  const attempt = ++latestAttempt;
   const asVisitor = documentOf<AccessDocument>(piFetch(ACCESS_PATH));
-  const [open, access] = await Promise.all([
+  const [visitorAccess, access] = await Promise.all([
     asVisitor,
     credential.value ? fetchDocument<AccessDocument>(ACCESS_PATH) : asVisitor,
   ]);
-  if (attempt !== newest) return;
+  if (attempt !== latestAttempt) return;
 
-  if (open && access) current.set({ ...access, visitor: open.you });
-  else setTimeout(() => attempt === newest && refreshUser(), RETRY_MS);
+  if (visitorAccess && access) current.set({ ...access, visitor: visitorAccess.you });
+  else setTimeout(() => attempt === latestAttempt && refreshUser(), RETRY_MS);
 }
 
 credential.listen(refreshUser);
@@ -49,14 +55,15 @@ document.addEventListener("visibilitychange", () => {
   if (document.visibilityState === "visible") void refreshUser();
 });
 
-/** Undefined until the Pi has answered. It is a new object after each `refreshUser`. */
+/** Returns the user, or undefined while loading. Each `refreshUser` produces a new object. */
 export function useUser(): User | undefined {
   return useShared(current);
 }
 
-/** Whether the user may do something, in a room if it is about one. */
+/** Whether the user has a right. With `room`, it also checks that their token covers that room. */
 export function may(user: User | undefined, right: Right, room?: string): boolean {
   if (user === undefined) return false;
+
   const { you, visitor } = user;
   if (you.role === "admin" || (right === "use" && visitor.role === "use")) return true;
   if (right === "administer" || you.kind !== "token" || you.role !== "use") return false;
@@ -64,7 +71,7 @@ export function may(user: User | undefined, right: Right, room?: string): boolea
   return reachesPlace(you, { ...placeOfRoom(room), room });
 }
 
-/** Whether the office hides people and hosts from the user. Their live lists are then empty. */
+/** Whether the office hides people and hosts from the user. Both live lists are then empty. */
 export function useHidesPeople(): boolean {
   return useUser()?.hides_people === true;
 }

@@ -1,3 +1,6 @@
+// Shows a room's actuators, as buttons on its card and as a detailed panel on its page. Both
+// explain why each actuator is on or off, and let permitted users override it manually.
+
 import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
 import { groupBy } from "#base/group-by";
@@ -24,9 +27,9 @@ import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 
-/** A card has room for this many. The room's own page shows all. */
+/** The most actuators that fit on a room's card. The room's page shows all of them. */
 const ON_CARD_MAX = 2;
-/** How long something stays switched manually, in seconds, as the user can choose. */
+/** The durations that the user can choose for a manual override, in seconds. */
 const SPANS_S = [1_800, 3_600, 7_200, 14_400] as const;
 const SPAN_DEFAULT_S = 3_600;
 const SWITCH_EVENTS_MS = 5_000;
@@ -36,54 +39,67 @@ const RulePreview = lazy(async () => (await import("./rule-preview.tsx")).RulePr
 type Actuators = readonly ActuatorDocument[];
 
 const byRoom = new WeakMap<LiveOffice["actuators"], ReadonlyMap<string, Actuators>>();
-let latest: ReadonlyMap<string, Actuators> = new Map();
+let latestByRoom: ReadonlyMap<string, Actuators> = new Map();
 
-/** The actuators of a room. The same list as before if none of them changed, for `memo`. */
+/**
+ * Returns a room's actuators, or undefined if it has none. It returns the same array as long as
+ * none of them has changed, so that `memo` can skip rendering the room's card.
+ */
 export function actuatorsIn({ actuators }: LiveOffice, room: string): Actuators | undefined {
   let rooms = byRoom.get(actuators);
   if (rooms === undefined) {
-    rooms = grouped(actuators);
+    rooms = groupByRoom(actuators);
     byRoom.set(actuators, rooms);
-    latest = rooms;
+    latestByRoom = rooms;
   }
   return rooms.get(room);
 }
 
-function grouped(actuators: LiveOffice["actuators"]): ReadonlyMap<string, Actuators> {
-  const all = [...actuators.values()];
-  // A card shows only the first ones, so heating and cooling come first.
-  all.sort((one, other) => ACTUATOR_KINDS.indexOf(one.kind) - ACTUATOR_KINDS.indexOf(other.kind));
+function groupByRoom(actuators: LiveOffice["actuators"]): ReadonlyMap<string, Actuators> {
+  const sorted = [...actuators.values()];
+  // Sort heating and cooling first, because a card only shows the first actuators.
+  sorted.sort(
+    (left, right) => ACTUATOR_KINDS.indexOf(left.kind) - ACTUATOR_KINDS.indexOf(right.kind),
+  );
+
   return new Map(
-    [...groupBy(all, ({ room }) => room)].map(([room, next]) => {
-      const before = latest.get(room);
-      const isSame = before?.length === next.length && next.every((one, at) => one === before[at]);
+    [...groupBy(sorted, ({ room }) => room)].map(([room, next]) => {
+      const before = latestByRoom.get(room);
+      const isSame =
+        before?.length === next.length &&
+        next.every((actuator, index) => actuator === before[index]);
       return [room, isSame ? before : next];
     }),
   );
 }
 
-/** Puts the current reading into the reason, which has the one from the time of switching. */
+/** Replaces the reading in the reason, which dates from the switch, with the current reading. */
 function withCurrentValue(
   actuator: ActuatorDocument,
   { readings }: RoomDocument,
 ): ActuatorDocument {
   const { reason } = actuator;
   if (!("value" in reason)) return actuator;
-  const now = readings[reason.kind];
-  if (now === undefined || now.stale) return actuator;
-  return { ...actuator, reason: { ...reason, value: Number(now.value) } };
+
+  const reading = readings[reason.kind];
+  if (reading === undefined || reading.stale) return actuator;
+  return { ...actuator, reason: { ...reason, value: Number(reading.value) } };
 }
 
-/** The title of an actuator. A room can have several of one kind. */
-function titleOf({ name, kind }: ActuatorDocument, all: Actuators, { t }: Locale): string {
-  const isOnly = all.filter((other) => other.kind === kind).length === 1;
+/** Names an actuator after its kind, unless the kind is generic or the room has several of it. */
+function titleOf(
+  { name, kind }: ActuatorDocument,
+  roomActuators: Actuators,
+  { t }: Locale,
+): string {
+  const isOnly = roomActuators.filter((other) => other.kind === kind).length === 1;
   return kind !== "switch" && isOnly ? t(`actuators.${kind}`) : name;
 }
 
-/** The state that the device confirms, else the last command marked as unconfirmed. */
+/** Describes the state that the device has confirmed, or else the last command as unconfirmed. */
 export function actuatorLabel(actuator: ActuatorDocument, t: TFunction<"common">): string {
   const { state, sent, desired, kind, problem, reason, unit_mode } = actuator;
-  // "Off" would suggest that the device won't start by itself.
+  // Say "idle" for a device that can start by itself, because "off" suggests that it won't.
   const isWaiting = reason.type === "thermostat" || (unit_mode && unit_mode !== "off");
   if (state === "off" && isWaiting) return t("idle");
   if (state !== null) return t(`switched.${state}`, { context: kind });
@@ -92,7 +108,7 @@ export function actuatorLabel(actuator: ActuatorDocument, t: TFunction<"common">
   return `${t(`switched.${sent}`, { context: kind })}, ${t("unconfirmed")}`;
 }
 
-interface Wanted {
+interface SwitchRequest {
   readonly room: string;
   readonly actuator: string;
   readonly state: "on" | "off" | "auto";
@@ -100,20 +116,21 @@ interface Wanted {
   readonly for?: string | undefined;
 }
 
-/** Switches an actuator manually, or makes it automatic again. The result has the actuator. */
+/** Starts a manual override, or ends it with "auto". The result contains the updated actuator. */
 function sendSwitch({
   room,
   actuator,
   ...desired
-}: Wanted): Promise<WriteResult<ActuatorDocument>> {
+}: SwitchRequest): Promise<WriteResult<ActuatorDocument>> {
   return send("PUT", actuatorPath(room, actuator), desired);
 }
 
 /** Carries out a typed command, such as "turn the AC on". Returns a sentence about the result. */
-export async function switchNow(wanted: Wanted, locale: Locale): Promise<string> {
+export async function switchNow(wanted: SwitchRequest, locale: Locale): Promise<string> {
   const { t } = locale;
   const result = await sendSwitch(wanted);
   if (!result.ok) return errorText(result, t);
+
   const actuator = result.document;
   const state = actuatorLabel(actuator, t);
   return `${roomName(actuator.room)}, ${actuator.name}: ${state}. ${reasonOf(actuator, locale)}`;
@@ -123,6 +140,7 @@ function useSwitch({ room, actuator }: ActuatorDocument) {
   const t = useTexts("common");
   const [error, setError] = useState("");
   const [isSending, setSending] = useState(false);
+
   const switchTo = async (state: "on" | "off" | "auto", spanS?: number) => {
     setSending(true);
     const result = await sendSwitch({
@@ -137,7 +155,7 @@ function useSwitch({ room, actuator }: ActuatorDocument) {
   return { switchTo, isSending, error, close: () => setError("") };
 }
 
-/** With these reasons, an actuator is off although a person has asked for "on". */
+/** The reasons for which an actuator stays off even though someone has switched it on. */
 const WAITS_TO_RUN: readonly string[] = ["min-off-time", "limited", "too-warm"];
 
 interface RoomActuatorsProps {
@@ -145,10 +163,10 @@ interface RoomActuatorsProps {
   readonly room: RoomDocument;
 }
 
-/** The actuators of a room on its card: one button each. */
+/** Shows the first actuators of a room on its card, each as a toggle button. */
 export function CardActuators({ actuators, room }: RoomActuatorsProps) {
   const locale = useLocale();
-  // The word "unconfirmed" leaves no room for a second one.
+  // The label "unconfirmed" is so long that a second actuator doesn't fit.
   const count = actuators.slice(0, ON_CARD_MAX).some(({ state }) => !state) ? 1 : ON_CARD_MAX;
   return (
     <div class="card-actuators">
@@ -157,7 +175,7 @@ export function CardActuators({ actuators, room }: RoomActuatorsProps) {
           key={actuator.actuator}
           actuator={actuator}
           all={actuators}
-          explanation={explanationOf(actuator, room, locale)}
+          explanation={explainActuator(actuator, room, locale)}
         />
       ))}
     </div>
@@ -166,6 +184,7 @@ export function CardActuators({ actuators, room }: RoomActuatorsProps) {
 
 interface ActuatorProps {
   readonly actuator: ActuatorDocument;
+  /** All actuators of the same room. */
   readonly all: Actuators;
   readonly explanation: string;
 }
@@ -178,7 +197,8 @@ function CardActuator({ actuator, all, explanation }: ActuatorProps) {
   const { switchTo, isSending, error, close } = useSwitch(actuator);
   const isAllowed = may(useUser(), "switch", room);
   const title = titleOf(actuator, all, locale);
-  const shown = (
+
+  const content = (
     <>
       <Icon name={kind} />
       <span class={all.length > 1 ? "visually-hidden" : undefined}>{title}</span>{" "}
@@ -186,7 +206,8 @@ function CardActuator({ actuator, all, explanation }: ActuatorProps) {
     </>
   );
   const toggle = () => void switchTo(isOn ? "off" : "on");
-  const look = `actuator ${kind} ${state ?? "unknown"}`;
+  const className = `actuator ${kind} ${state ?? "unknown"}`;
+
   return (
     <>
       {isAllowed && mode === "manual" && (
@@ -195,17 +216,17 @@ function CardActuator({ actuator, all, explanation }: ActuatorProps) {
       {isAllowed && desired !== null ? (
         <button
           type="button"
-          class={look}
+          class={className}
           aria-pressed={isOn}
           title={explanation}
           disabled={isSending}
           onClick={toggle}
         >
-          {shown}
+          {content}
         </button>
       ) : (
-        <span class={look} title={explanation}>
-          {shown}
+        <span class={className} title={explanation}>
+          {content}
         </span>
       )}
       <CardError text={error} close={close} />
@@ -214,11 +235,11 @@ function CardActuator({ actuator, all, explanation }: ActuatorProps) {
 }
 
 interface PanelProps extends RoomActuatorsProps {
-  /** The `text` of a next change that the page already shows elsewhere. It isn't repeated. */
+  /** The `text` of an upcoming change that the page shows elsewhere, so that it isn't repeated. */
   readonly shownNext?: string | undefined;
 }
 
-/** All actuators of a room on its own page: why they are on or off, and how to switch them. */
+/** Lists actuators with the reasons for their states and the controls for a manual override. */
 export function RoomActuators({ actuators, room, shownNext }: PanelProps) {
   const locale = useLocale();
   const { t } = locale;
@@ -232,7 +253,7 @@ export function RoomActuators({ actuators, room, shownNext }: PanelProps) {
             key={actuator.actuator}
             actuator={actuator}
             all={actuators}
-            explanation={explanationOf(actuator, room, locale, shownNext)}
+            explanation={explainActuator(actuator, room, locale, shownNext)}
           />
         ))}
       </ul>
@@ -250,12 +271,14 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
     unit_mode && t(`unitModes.${unit_mode}`),
     setpoint && format.temperature(setpoint),
   ];
+
   const [spanS, setSpanS] = useState<number>(SPAN_DEFAULT_S);
   const { switchTo, error } = useSwitch(actuator);
   const title = titleOf(actuator, all, locale);
-  const manual = WAITS_TO_RUN.includes(reason.type) ? "on" : (desired ?? "off");
-  const word = (one: typeof state) =>
-    one === null ? "–" : t(`switched.${one}`, { context: kind });
+  const manualState = WAITS_TO_RUN.includes(reason.type) ? "on" : (desired ?? "off");
+  const stateText = (value: typeof state) =>
+    value === null ? "–" : t(`switched.${value}`, { context: kind });
+
   return (
     <li>
       <p class="actuator-state">
@@ -281,7 +304,7 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
               value,
               t(`switchTo.${value}`),
             ])}
-            selected={mode === "automatic" ? "auto" : manual}
+            selected={mode === "automatic" ? "auto" : manualState}
             onSelect={(value) => void switchTo(value, spanS)}
           />
           <Select
@@ -290,7 +313,7 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
             options={SPANS_S.map((value) => [value, t("forSpan", { span: format.span(value) })])}
             choose={(chosenS) => {
               setSpanS(chosenS);
-              if (mode === "manual") void switchTo(manual, chosenS);
+              if (mode === "manual") void switchTo(manualState, chosenS);
             }}
           />
         </div>
@@ -305,9 +328,9 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
       {setpoint === undefined && desired !== state && (
         <p class="note">
           {t("desiredSentConfirmed", {
-            desired: word(desired),
-            sent: word(sent),
-            confirmed: word(state),
+            desired: stateText(desired),
+            sent: stateText(sent),
+            confirmed: stateText(state),
           })}
         </p>
       )}
@@ -324,7 +347,7 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
   );
 }
 
-/** When an actuator was switched, and why. The newest first. */
+/** Lists when and why an actuator was switched, with the newest event first. */
 function SwitchEvents({
   actuator: { room, actuator, kind },
 }: {
@@ -334,6 +357,7 @@ function SwitchEvents({
   const path = `${actuatorPath(room, actuator)}/events`;
   const [switchEvents] = usePolled<SwitchEventDocument[]>(path, SWITCH_EVENTS_MS, []);
   if (switchEvents.length === 0) return <p class="muted">–</p>;
+
   return switchEvents.map(({ at, state, reason, because }) => (
     <p key={at + state}>
       {locale.format.clock(at)} <b>{locale.t(`switched.${state}`, { context: kind })}</b>{" "}
@@ -342,8 +366,8 @@ function SwitchEvents({
   ));
 }
 
-/** Why an actuator is on or off, and what will change that. */
-function explanationOf(
+/** Explains why an actuator is on or off, and what will change that. */
+function explainActuator(
   actuator: ActuatorDocument,
   room: RoomDocument,
   locale: Locale,
@@ -356,14 +380,15 @@ function explanationOf(
 }
 
 /**
- * Whether an air conditioner holds the target by itself. Its next change is then only a safeguard
- * well beyond the target, which people would take for the temperature that it aims at.
+ * Whether an air conditioner maintains the target by itself. Its next change is then only a
+ * safeguard far beyond the target. We don't show it, because people would mistake it for the
+ * target.
  */
 function regulatesItself({ reason }: ActuatorDocument): boolean {
   return reason.type === "unit";
 }
 
-/** Says what will change the state of these actuators. Times are those of the office. */
+/** Describes what will next switch these actuators. Times are in the office's time zone. */
 export function nextChangeText(
   next: NextChange,
   { actuators, room }: RoomActuatorsProps,
@@ -373,8 +398,8 @@ export function nextChangeText(
   if (next.type === "threshold" && next.job !== undefined) {
     if (next.to === "off" && actuators.some(regulatesItself)) return t("unitRegulates");
 
-    const now = quantity(next.kind, Number(room.readings[next.kind]?.value));
-    const isReached = next.to === "on" && now === quantity(next.kind, next.value);
+    const currentText = quantity(next.kind, Number(room.readings[next.kind]?.value));
+    const isReached = next.to === "on" && currentText === quantity(next.kind, next.value);
     if (isReached) return t(`atThreshold.${next.job}`);
   }
 
@@ -382,7 +407,7 @@ export function nextChangeText(
   return explainNextChange(next, settings.language, figures, actuators[0]?.kind);
 }
 
-/** One sentence: why an actuator is on or off, and until when if somebody switched it manually. */
+/** Explains in one sentence why an actuator is on or off, and when any manual override ends. */
 export function reasonOf(
   { reason, desired, until }: Pick<ActuatorDocument, "reason" | "desired" | "until">,
   { format, settings }: Locale,

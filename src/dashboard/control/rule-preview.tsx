@@ -1,3 +1,6 @@
+// Lets administrators try out thermostat temperatures or a ventilation rule on a room's past
+// readings. A chart shows when the actuator would have been on.
+
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { ActuatorDocument, RulePreviewDocument } from "#office/control/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -6,7 +9,7 @@ import { SecondaryButton, Select, submitting } from "../parts/controls.tsx";
 import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 
 const KINDS = ["heating", "cooling", "ventilation"] as const;
-/** A rule for fans to begin with. The limits are guesses. */
+/** The initial values of a ventilation rule. The limits are only guesses. */
 const FAN_RULE = { kind: "co2", above: 900, hysteresis: 100, switch: "ventilation" };
 /** The size of the SVG's view box. */
 const WIDTH = 600;
@@ -18,7 +21,6 @@ interface Props {
   readonly actuators: readonly ActuatorDocument[];
 }
 
-/** Shows what the thermostat, or a rule for the fan, would have done in the past. */
 export function RulePreview({ room, actuators }: Props) {
   const locale = useLocale();
   const { t, format } = locale;
@@ -27,47 +29,53 @@ export function RulePreview({ room, actuators }: Props) {
       actuators.some((actuator) => actuator.kind === kind) &&
       room.readings[kind === "ventilation" ? "co2" : "temperature"] !== undefined,
   );
-  const [chosen, setChosen] = useState(kinds[0]);
+
+  const [chosenKind, setChosenKind] = useState(kinds[0]);
   const [numbers, setNumbers] = useState({ above: String(FAN_RULE.above), comfort: "", eco: "" });
   const [isOccupied, setOccupied] = useState(false);
   const [preview, setPreview] = useState<RulePreviewDocument | undefined>();
   const [message, setMessage] = useState("");
-  // A result belongs to the values that were tried.
+
+  // Clear the result when an input changes, because it only applies to the values that were tried.
   useLayoutEffect(() => {
     setPreview(undefined);
     setMessage("");
-  }, [chosen, numbers, isOccupied]);
-  if (chosen === undefined) return null;
-  const isRule = chosen === "ventilation";
+  }, [chosenKind, numbers, isOccupied]);
+  if (chosenKind === undefined) return null;
+
+  const isRule = chosenKind === "ventilation";
   const rule = {
     ...FAN_RULE,
     room: room.room,
     above: Number(numbers.above),
     ...(isOccupied && { while: "occupied" }),
   };
-  const tryIt = async () => {
+
+  const runPreview = async () => {
     setMessage("");
     const degC = (text: string) => (text === "" ? undefined : format.toCelsius(Number(text)));
-    const proposed = { kind: chosen, comfort: degC(numbers.comfort), eco: degC(numbers.eco) };
+    const proposed = { kind: chosenKind, comfort: degC(numbers.comfort), eco: degC(numbers.eco) };
     const result = await (isRule
       ? send("POST", "/v1/rules/try", { room: room.room, rule })
       : send("POST", `/v1/thermostats/${room.room}/try`, proposed));
     setPreview(result.ok ? (result.document as RulePreviewDocument) : undefined);
     if (!result.ok) setMessage(errorText(result, t));
   };
-  const useIt = async () => {
+
+  const saveRule = async () => {
     const result = await send("POST", "/v1/rules", rule);
     setMessage(result.ok ? t("ruleUsed") : errorText(result, t));
   };
+
   return (
     <details class="rule-preview">
       <summary>{t("tryRule")}</summary>
-      <form onSubmit={submitting(tryIt)}>
+      <form onSubmit={submitting(runPreview)}>
         <Select
           aria-label={t("actuatorsTitle")}
-          value={chosen}
-          options={kinds.map((one) => [one, t(`actuators.${one}`)])}
-          choose={setChosen}
+          value={chosenKind}
+          options={kinds.map((kind) => [kind, t(`actuators.${kind}`)])}
+          choose={setChosenKind}
         />
         {(isRule ? (["above"] as const) : (["comfort", "eco"] as const)).map((name) => (
           <label key={name}>
@@ -100,7 +108,9 @@ export function RulePreview({ room, actuators }: Props) {
           <p role="status">{resultText(preview, locale)}</p>
           <PreviewChart preview={preview} />
           <p class="note">{t("previewNote")}</p>
-          {isRule && <SecondaryButton onClick={() => void useIt()}>{t("useRule")}</SecondaryButton>}
+          {isRule && (
+            <SecondaryButton onClick={() => void saveRule()}>{t("useRule")}</SecondaryButton>
+          )}
         </>
       )}
       {message !== "" && <p role="status">{message}</p>}
@@ -122,26 +132,32 @@ function resultText(
   });
 }
 
-/** The value as a line, in front of the times at which the rule applied. */
+/** Draws the readings as a line, and shades the periods in which the rule applied. */
 function PreviewChart({ preview }: { readonly preview: RulePreviewDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");
   const { kind, points: shown } = preview;
   const values = shown.flatMap(([, value]) => value ?? []);
   if (kind === null || values.length < 2) return null;
+
   const low = Math.min(...values);
   const high = Math.max(...values);
-  const x = (at: number) => (at / shown.length) * WIDTH;
+  const x = (index: number) => (index / shown.length) * WIDTH;
   const y = (value: number) =>
     HEIGHT - MARGIN - ((value - low) / (high - low || 1)) * (HEIGHT - 2 * MARGIN);
-  let line = "";
-  let on = "";
-  for (const [at, [, value, share]] of shown.entries()) {
-    const start = shown[at - 1]?.[2] ? at : at + 1 - share;
-    if (share > 0) on += `M${x(start).toFixed(2)} 0V${HEIGHT}h${x(share).toFixed(2)}V0Z`;
-    const isGap = (shown[at - 1]?.[1] ?? null) === null;
-    if (value !== null) line += `${isGap ? "M" : "L"}${x(at).toFixed(1)} ${y(value).toFixed(1)}`;
+
+  let linePath = "";
+  let onPath = "";
+  for (const [index, [, value, share]] of shown.entries()) {
+    // `share` is the fraction of this step in which the rule applied. Draw it at the start of the
+    // step if it continues the previous period, and otherwise at the end.
+    const start = shown[index - 1]?.[2] ? index : index + 1 - share;
+    if (share > 0) onPath += `M${x(start).toFixed(2)} 0V${HEIGHT}h${x(share).toFixed(2)}V0Z`;
+    const isGap = (shown[index - 1]?.[1] ?? null) === null;
+    if (value !== null)
+      linePath += `${isGap ? "M" : "L"}${x(index).toFixed(1)} ${y(value).toFixed(1)}`;
   }
+
   const ends = [shown[0]?.[0], shown.at(-1)?.[0]].map((time) => format.date(time ?? preview.to));
   const range = [high, low].map((value) => format.quantity(kind, value));
   return (
@@ -156,8 +172,8 @@ function PreviewChart({ preview }: { readonly preview: RulePreviewDocument }) {
         role="img"
         aria-label={`${t(`${kind}.title`, { ns: "kinds" })}: ${range.join(" – ")}`}
       >
-        <path class="on" d={on} />
-        <path class="line" d={line} />
+        <path class="on" d={onPath} />
+        <path class="line" d={linePath} />
       </svg>
       <figcaption>
         <span>{ends[0]}</span>

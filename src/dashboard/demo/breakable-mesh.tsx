@@ -1,3 +1,6 @@
+// Adds the demo's controls to the picture of the mesh. Visitors can unplug Pis, pull a sensor's
+// wire, stage an emergency and partition the network, and then watch how the office responds.
+
 import "./breakable-mesh.css";
 import type { DemoDocument } from "#demo/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
@@ -10,13 +13,10 @@ import { Captions } from "./captions.tsx";
 import { Halves } from "./halves.tsx";
 import { type DemoControls, useDemo } from "./use-demo.ts";
 
-/**
- * The picture of the mesh. In the demo, a visitor can also unplug its Pis, pull a sensor's wire,
- * stage an emergency and partition its network.
- */
+/** Shows the picture of the mesh. The controls only appear in a demo with several Pis. */
 export function BreakableMesh({ office }: { office: LiveOffice }) {
-  const found = useDemo(office.mesh.self);
-  const demo = found !== undefined && found.state.pis.length > 1 ? found : undefined;
+  const controls = useDemo(office.mesh.self);
+  const demo = controls !== undefined && controls.state.pis.length > 1 ? controls : undefined;
   const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
   const partitioned = usePartitionedMesh(demo?.state, office.self.name);
   const newConnections = demo?.state.connections.filter(({ is_new }) => is_new).map(endsOf) ?? [];
@@ -33,6 +33,7 @@ export function BreakableMesh({ office }: { office: LiveOffice }) {
   );
 }
 
+/** Describes both halves of the mesh while it is partitioned or rejoining, or returns undefined. */
 function usePartitionedMesh(
   state: DemoDocument | undefined,
   servingPi: string,
@@ -60,17 +61,17 @@ function endsOf({ from, to }: DemoDocument["connections"][number]): PiConnection
 
 function PowerButton({ pi, demo }: { pi: NodeDocument; demo: DemoControls }) {
   const t = useTexts("demo");
-  const own = demo.state.pis.find(({ id }) => id === pi.id);
-  if (own === undefined) return null;
+  const demoPi = demo.state.pis.find(({ id }) => id === pi.id);
+  if (demoPi === undefined) return null;
 
-  const { name, power } = own;
+  const { name, power } = demoPi;
   const text = { on: t("unplug"), starting: t("starting"), off: t("plugIn") }[power];
   return (
     <button
       type="button"
       class={power === "off" ? undefined : "secondary"}
       aria-label={`${text} ${pi.name}`}
-      disabled={power === "starting" || (power === "on" && hasOnePi(demo))}
+      disabled={power === "starting" || (power === "on" && isOnlyOnePiRunning(demo))}
       onClick={() => demo.ask("PUT", `pis/${name}/power`, { plugged_in: power === "off" })}
     >
       {text}
@@ -85,7 +86,8 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
     <section class="panel demo-panel" aria-labelledby="demo-title">
       <h2 id="demo-title">{t("title")}</h2>
       <p class="muted">
-        {t(hasOnePi(demo) ? "lastPi" : "help")} {heater && t("heaterNow", { pi: heater.pi })}{" "}
+        {t(isOnlyOnePiRunning(demo) ? "lastPi" : "help")}{" "}
+        {heater && t("heaterNow", { pi: heater.pi })}{" "}
         {heater?.has_thermometer === false && t("withoutThermometer")}
         {partitioned && heater?.has_thermometer && t("withThermometer")}
       </p>
@@ -155,6 +157,6 @@ function EmergencyButtons({ demo }: { demo: DemoControls }) {
   );
 }
 
-function hasOnePi({ state }: DemoControls): boolean {
+function isOnlyOnePiRunning({ state }: DemoControls): boolean {
   return state.pis.filter(({ power }) => power === "on").length === 1;
 }

@@ -1,3 +1,5 @@
+// The demo's running commentary, which describes what the visitor did and how the Pis reacted.
+
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { DemoDocument, DemoEvent } from "#demo/schemas";
 import { roomName } from "../texts/format.ts";
@@ -5,14 +7,14 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 
 const CAPTIONS_MAX = 6;
 
-/** Only the page knows when another Pi begins to serve it. */
+/** The dashboard adds the "serving" event itself, because only it knows when it has failed over. */
 type CaptionEvent = Omit<DemoEvent, "type"> & { readonly type: DemoEvent["type"] | "serving" };
 
-/** The latest events in words, the newest first. `servingPi` is a name. */
+/** Lists the latest events, with the newest first. `servingPi` is a Pi's name, not its ID. */
 export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: string }) {
   const t = useTexts("demo");
   const { format } = useLocale();
-  // The demo runs on the browser's machine, so both have the same clock.
+  // The times of both sources are comparable, because the demo runs on the browser's machine.
   const events = [...demo.events, ...useServingEvents(servingPi)]
     .sort((left, right) => Date.parse(left.at) - Date.parse(right.at))
     .slice(-CAPTIONS_MAX)
@@ -50,6 +52,7 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
       "overheating-ended": t("overheatingEnded", { room }),
     }[type];
   };
+
   return (
     <div class="demo-captions" role="log" aria-label={t("log")}>
       {events.map((event) => (
@@ -61,12 +64,14 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
   );
 }
 
+/** Records an event each time another Pi starts serving the dashboard. */
 function useServingEvents(pi: string): readonly CaptionEvent[] {
   const [events, setEvents] = useState<readonly CaptionEvent[]>([]);
-  const former = useRef(pi);
+  const previousPi = useRef(pi);
   useEffect(() => {
-    if (pi === former.current) return;
-    former.current = pi;
+    if (pi === previousPi.current) return;
+
+    previousPi.current = pi;
     const event = { type: "serving", pi, at: new Date().toISOString() } as const;
     setEvents((before) => [...before, event].slice(-CAPTIONS_MAX));
   }, [pi]);

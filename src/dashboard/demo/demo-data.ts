@@ -1,10 +1,17 @@
+// Detects whether the dashboard is showing simulated or recorded readings instead of live ones.
+
 import type { LiveOffice } from "../connection/office.ts";
 
-/** Whether each room has simulated values. The page then says so once, not on each card. */
+/**
+ * Whether every room that has readings has at least one simulated reading. The dashboard then says
+ * so once, instead of on each card.
+ */
 export function isAllSimulated({ rooms }: LiveOffice): boolean {
-  const all = [...rooms.values()].map(({ readings }) => Object.values(readings));
-  const measured = all.filter((readings) => readings.length > 0);
-  return measured.length > 0 && measured.every((some) => some.some(({ simulated }) => simulated));
+  const readingsPerRoom = [...rooms.values()].map(({ readings }) => Object.values(readings));
+  const measured = readingsPerRoom.filter((readings) => readings.length > 0);
+  return (
+    measured.length > 0 && measured.every((readings) => readings.some(({ simulated }) => simulated))
+  );
 }
 
 /** Whether the office shows simulated or recorded values. */

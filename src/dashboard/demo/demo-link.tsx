@@ -1,7 +1,9 @@
+// A link on the demo's home page that invites visitors to try unplugging a Pi. It is hidden in a
+// real office.
+
 import { useTexts } from "../texts/locale.ts";
 import { useIsDemo } from "./use-is-demo.ts";
 
-/** On the first page of the demo, leads to the Pis that a visitor can unplug. */
 export function DemoLink() {
   const t = useTexts("common");
   const isDemo = useIsDemo();

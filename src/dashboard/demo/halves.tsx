@@ -1,3 +1,6 @@
+// During the demo's network partition, this lets the visitor set a different target for the same
+// room in each half, and see which target wins when the network heals.
+
 import { SecondaryButton } from "../parts/controls.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -6,18 +9,19 @@ import type { DemoControls } from "./use-demo.ts";
 /** The targets to choose from in each half. */
 const TARGETS_C = [20, 22, 24] as const;
 
-/** The halves of a partitioned network, each with the target that its Pis know. */
+/** Shows each half with its Pis and the target that they currently know. */
 export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
   const t = useTexts("demo");
   const { format } = useLocale();
-  const short = (degC: number) => `${format.number(format.toUserUnit("temperature", degC), 0)}°`;
+  const wholeDegrees = (degC: number) =>
+    `${format.number(format.toUserUnit("temperature", degC), 0)}°`;
   return (
     <>
       <p class="demo-task">{t("chooseTargets", { room: roomName(state.room) })}</p>
       <ul class="demo-halves">
-        {state.halves.map(({ pis, page, target_c: target }, at) => (
-          <li key={at}>
-            <h3>{t("half", { number: at + 1 })}</h3>
+        {state.halves.map(({ pis, page, target_c: target }, index) => (
+          <li key={index}>
+            <h3>{t("half", { number: index + 1 })}</h3>
             <p class="half-target">{target === null ? "–" : format.temperature(target)}</p>
             <p class="half-choices">
               {TARGETS_C.map((value) => (
@@ -25,9 +29,9 @@ export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
                   key={value}
                   aria-pressed={value === target}
                   disabled={page === null}
-                  onClick={() => ask("PUT", `halves/${at}/target`, { value })}
+                  onClick={() => ask("PUT", `halves/${index}/target`, { value })}
                 >
-                  {short(value)}
+                  {wholeDegrees(value)}
                 </SecondaryButton>
               ))}
             </p>

@@ -1,7 +1,8 @@
+// Tells the user that the demo's readings come from a file, and that their dates have been shifted.
+
 import type { RecordingDocument } from "#demo/schemas";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** Says that the demo's values are from a file, and that their dates are not the real ones. */
 export function RecordingNote({ recording }: { readonly recording: RecordingDocument }) {
   const { format } = useLocale();
   const t = useTexts("demo");

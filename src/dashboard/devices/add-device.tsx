@@ -1,3 +1,7 @@
+// The wizard for adding a device. It first offers the devices that the Pis have discovered. For any
+// other device, it asks for its kind and for the way it connects (see `device-kinds.ts`). The
+// answers are kept in the URL, so the back button returns to the previous step.
+
 import "./add-device.css";
 import { addDeviceHref, settingsHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -7,9 +11,10 @@ import { Icon, type IconName } from "../parts/icon.tsx";
 import { PageTitle } from "../parts/layout.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { DeviceForm } from "./device-form.tsx";
-import { DEVICE_KINDS, firstSettings, type Way } from "./device-kinds.ts";
+import { DEVICE_KINDS, initialSettings, type Way } from "./device-kinds.ts";
 import { DiscoveredDevices } from "./discovered-devices.tsx";
 
+/** For these ways, the wizard shows instructions that lead to discovery, instead of a form. */
 const WAYS_WITH_STEPS = ["bluetooth", "zigbee", "wifi", "dongle", "bus"] as const;
 
 type KindName = keyof typeof DEVICE_KINDS;
@@ -17,25 +22,25 @@ const KIND_NAMES = Object.keys(DEVICE_KINDS) as readonly KindName[];
 
 interface Props {
   readonly office: LiveOffice;
-  /** The answers so far, from the address. "" or an unknown word: not answered yet. */
+  /** The answers so far, taken from the URL. An empty or unknown value counts as unanswered. */
   readonly kind: string;
   readonly way: string;
   readonly room: string;
 }
 
-/** Shows what the Pis have found. For anything else, it asks what it is and how it connects. */
 export function AddDevice({ office, ...answers }: Props) {
   const t = useTexts("add-device");
   const tDevices = useTexts("devices");
   const tCommon = useTexts("common");
   const room = office.rooms.get(answers.room)?.room;
-  const kind = KIND_NAMES.find((one) => one === answers.kind);
+  const kind = KIND_NAMES.find((name) => name === answers.kind);
+
   if (kind === undefined) {
-    const kinds = KIND_NAMES.map((one) => ({
-      href: addDeviceHref({ kind: one, room }),
-      title: t(`kinds.${one}.title`),
-      help: t(`kinds.${one}.help`),
-      icon: DEVICE_KINDS[one].icon,
+    const kinds = KIND_NAMES.map((name) => ({
+      href: addDeviceHref({ kind: name, room }),
+      title: t(`kinds.${name}.title`),
+      help: t(`kinds.${name}.help`),
+      icon: DEVICE_KINDS[name].icon,
     }));
     return (
       <div class="add-device">
@@ -50,13 +55,16 @@ export function AddDevice({ office, ...answers }: Props) {
   const title = t(`kinds.${kind}.title`);
   const href = addDeviceHref({ kind, room });
   const hasChoice = ways.length > 1;
-  const way = hasChoice ? [...ways, ...ifNotFound].find((one) => one === answers.way) : ways[0];
-  const choiceOf = (one: Way) => ({
-    href: addDeviceHref({ kind, way: one, room }),
-    title: t(`ways.${one}.title`),
-    help: t(`ways.${one}.help`),
+  const way = hasChoice
+    ? [...ways, ...ifNotFound].find((candidate) => candidate === answers.way)
+    : ways[0];
+  const choiceOf = (option: Way) => ({
+    href: addDeviceHref({ kind, way: option, room }),
+    title: t(`ways.${option}.title`),
+    help: t(`ways.${option}.help`),
   });
-  const byHand = <Choices question={t("ifNotFound")} choices={ifNotFound.map(choiceOf)} />;
+  const manualChoices = <Choices question={t("ifNotFound")} choices={ifNotFound.map(choiceOf)} />;
+
   return (
     <div class="add-device">
       {way !== undefined && hasChoice ? (
@@ -67,7 +75,7 @@ export function AddDevice({ office, ...answers }: Props) {
       {way === undefined ? (
         <>
           <Choices question={t("whichWay")} choices={ways.map(choiceOf)} />
-          {ifNotFound.length > 0 && byHand}
+          {ifNotFound.length > 0 && manualChoices}
         </>
       ) : (
         <Connect office={office} way={way} room={room} />
@@ -118,21 +126,22 @@ interface ConnectProps {
   readonly room: string | undefined;
 }
 
-/** The steps after which the Pis find a device, or the form for one that they can't find. */
+/** Shows how to get a device discovered, or the form for adding it manually. */
 function Connect({ office, way, room }: ConnectProps) {
   const t = useTexts("add-device");
   const tDevices = useTexts("devices");
-  const guided = WAYS_WITH_STEPS.find((one) => one === way);
+  const guided = WAYS_WITH_STEPS.find((candidate) => candidate === way);
   if (guided === undefined) {
     return (
       <Allowed to="administer">
         <div class="panel">
           <p class="muted">{t(`ways.${way}.help`)}</p>
-          <DeviceForm office={office} settings={firstSettings(way)} room={room} />
+          <DeviceForm office={office} settings={initialSettings(way)} room={room} />
         </div>
       </Allowed>
     );
   }
+
   return (
     <>
       <section class="panel">

@@ -1,3 +1,7 @@
+// The form for adding a device manually, or for changing its settings. Its fields are generated
+// from the JSON Schema of the device's platform. Required and common fields are always visible, and
+// the others are in a collapsed section.
+
 import "../forms/settings-form.css";
 import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
@@ -22,14 +26,14 @@ import { PinChoice } from "./pin-choice.tsx";
 import { roomOfName } from "./room-choice.tsx";
 import { TOPIC_SETTINGS, TopicPreview } from "./topic-preview.tsx";
 
-/** These are shown at once, like the required settings. */
-const USUAL = [
+/** Matches the optional fields that are always visible, written as `platform.field`. */
+const COMMON_FIELDS = [
   /\.(place|address|password|state_topic|may_heat)$/,
   /^(relay\.inverted|ir\.kind|ads1115\.(channel|kind))$/,
   /^mqtt_sensor\.(field|kind|unit)$/,
 ];
 
-/** The password of these platforms is a key. */
+/** Matches the platforms whose password is an encryption key, and is labelled as one. */
 const HAS_KEY = /^(?:bluetooth|esphome)/;
 
 const isPin = (name: string) => name.startsWith("pin");
@@ -38,15 +42,14 @@ type Platform = Omit<PlatformDocument, "settings"> & { readonly settings: FormSc
 
 interface Props {
   readonly office: LiveOffice;
-  /** Missing: the device is new. */
+  /** The ID of the device to edit. Omit it for a new device. */
   readonly id?: string;
-  /** A `password` in them is `(set)`. */
+  /** The initial values. A stored `password` is represented by the text `(set)`. */
   readonly settings: Values;
   /** The key of the room that a new device is meant for. */
   readonly room?: string | undefined;
 }
 
-/** Adds a device or changes its settings. The fields follow from the schema of its platform. */
 export function DeviceForm({ office, id, settings, room }: Props) {
   const tAddDevice = useTexts("add-device");
   const t = useTexts("devices");
@@ -57,36 +60,46 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     optionalText(locale.t, "contacts", word) ??
     optionalText(tAddDevice, "sends", word) ??
     (word === "switch" ? t("otherKind") : common.word(word));
+
   const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
   const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
   const { saveEdit, conflictDialog } = useSaveEdit();
-  // The stored settings that the user has seen. They follow the Pi only until the first edit.
+
+  // The stored settings that the edits are based on. They stop following the Pi's changes at the
+  // first edit, so that saving can detect a conflict with someone else's change.
   const [seen, setSeen] = useState(settings);
   useEffect(() => {
     if (Object.keys(edits).length === 0) setSeen(settings);
   }, [JSON.stringify(settings)]);
+
   const values: Values = { ...seen, password: settings.password, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);
   if (platform === undefined) return <p class="muted">{common.t("loading")}</p>;
 
-  const own = platform.settings;
+  const schema = platform.settings;
   const hasKey = HAS_KEY.test(platform.name);
   const pi = office.nodes.get(String(values.pi));
-  const nameOf = (one: unknown) => office.nodes.get(String(one))?.name ?? titleOf(String(one));
-  const chips = platforms.filter((one) => one.settings.properties?.i2c_bus);
+  const nameOf = (value: unknown) =>
+    office.nodes.get(String(value))?.name ?? titleOf(String(value));
+  const i2cPlatforms = platforms.filter((candidate) => candidate.settings.properties?.i2c_bus);
   const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
   const suggestions = rooms.map(({ name }) => name);
   const fields: Readonly<Record<string, FormSchema>> = {
-    ...(!id && chips.includes(platform) && { platform: { enum: chips.map(({ name }) => name) } }),
+    ...(!id &&
+      i2cPlatforms.includes(platform) && {
+        platform: { enum: i2cPlatforms.map(({ name }) => name) },
+      }),
     pi: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
     ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
-    ...own.properties,
-    ...((own.properties?.username || own.properties?.on_url || hasKey) && { password: {} }),
+    ...schema.properties,
+    ...((schema.properties?.username || schema.properties?.on_url || hasKey) && { password: {} }),
   };
-  const source = findMqttFields(values);
-  const required = ["platform", "pi", "name", ...(own.required ?? []), ...source.required];
+
+  const mqttFields = findMqttFields(values);
+  const required = ["platform", "pi", "name", ...(schema.required ?? []), ...mqttFields.required];
   const pathOf = (name: string) => `${platform.name}.${name}`;
+
   const field: SettingsTexts["field"] = (path, description) => {
     const name = path.slice(path.indexOf(".") + 1);
     if (name === "safe" && platform.fail_safe !== undefined) {
@@ -94,6 +107,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       return { title: tAddDevice("fields.safe.title"), help: tAddDevice(`safeState.${help}`) };
     }
 
+    // Prefer the platform's own texts for this field to those that all platforms share.
     for (const key of [path.replace(".", "/"), hasKey && name === "password" ? "key" : name]) {
       const text = (part: string) => optionalText(tAddDevice, `fields.${key}`, part);
       const title = text("title");
@@ -102,9 +116,9 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     return common.field(name, description);
   };
 
-  const show = (name: string) => {
+  const renderField = (name: string) => {
     const change = (value: unknown) => {
-      // Another chip has other settings.
+      // Choosing another platform discards the edits that were specific to the previous one.
       const reset = {
         pi: edits.pi,
         place: edits.place,
@@ -114,9 +128,11 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       setEdits(name === "platform" ? reset : { ...edits, [name]: value });
       setMistakes(new Map());
     };
+
     const isOnHeader = isPin(name) && values.chip === undefined;
     const Control = isOnHeader ? PinChoice : Field;
     if (isOnHeader && pi === undefined) return null;
+
     // An I2C address can be stored as a number.
     const value =
       name === "address" && typeof values[name] === "number"
@@ -136,6 +152,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       />
     );
   };
+
   const update = async () => {
     const base = { ...seen, password: settings.password };
     const result = await saveEdit<DeviceDetailsDocument>(`/v1/devices/${id}`, {
@@ -157,9 +174,12 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     }
     return result;
   };
+
   const submit = async () => {
-    const result = await (id === undefined ? add(values, office) : update());
+    const result = await (id === undefined ? addDevice(values, office) : update());
     if (result.ok) return result;
+
+    // Show the Pi's error next to the invalid field, and reveal and focus that field.
     const mistake = result.errors?.find(({ place }) => place[0] === "device");
     const name = mistake?.place[2] ?? "";
     setMistakes(new Map(mistake && [[pathOf(name), mistake]]));
@@ -168,27 +188,30 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     control?.focus();
     return name in fields ? failure(common.t("mistakes")) : result;
   };
-  // The choice has answered these already.
+
+  // For a new device, don't ask again for the values that the wizard has already filled in.
   const isAsked = (name: string) => name === "platform" || id !== undefined || !(name in settings);
-  const isUsual = (name: string) =>
-    (required.includes(name) && isAsked(name)) || USUAL.some((one) => one.test(pathOf(name)));
-  // The drawing comes last, because its marks depend on other fields.
+  const isAlwaysVisible = (name: string) =>
+    (required.includes(name) && isAsked(name)) ||
+    COMMON_FIELDS.some((pattern) => pattern.test(pathOf(name)));
+  // The pin diagram comes last, because its warnings depend on the other fields.
   const names = Object.keys(fields)
-    .filter((name) => !source.hidden.includes(name))
+    .filter((name) => !mqttFields.hidden.includes(name))
     .sort((a, b) => Number(isPin(a)) - Number(isPin(b)));
+
   return (
     <FormContext.Provider
       value={{ texts: { ...common, field, word: nameOf }, mistakes, office, rooms }}
     >
       <Form button={common.t("save")} success={common.t("saved")} submit={submit}>
         <div class="office-settings">
-          {names.filter(isUsual).map(show)}
-          {source.required.includes("topic") && Boolean(values.topic) && (
+          {names.filter(isAlwaysVisible).map(renderField)}
+          {mqttFields.required.includes("topic") && Boolean(values.topic) && (
             <TopicPreview settings={values} />
           )}
           <details class="more">
             <summary class="small">{common.t("more")}</summary>
-            {names.filter((name) => !isUsual(name)).map(show)}
+            {names.filter((name) => !isAlwaysVisible(name)).map(renderField)}
           </details>
         </div>
         {mayKeepHeating(platform.fail_safe, values) && <HeatingWarning />}
@@ -198,7 +221,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   );
 }
 
-/** An MQTT sensor is either discovered or added by its topic, and its form only asks for one. */
+/** An MQTT sensor has either a discovery ID or a topic, so the form hides the other's fields. */
 function findMqttFields(values: Values): Record<"required" | "hidden", readonly string[]> {
   if (values.platform !== "mqtt_sensor") return { required: [], hidden: [] };
   if ("discovery_id" in values) return { required: ["discovery_id"], hidden: TOPIC_SETTINGS };
@@ -206,7 +229,7 @@ function findMqttFields(values: Values): Record<"required" | "hidden", readonly 
 }
 
 /** Adds a device, and opens its page. */
-async function add({ place = "", password, ...settings }: Values, office: LiveOffice) {
+async function addDevice({ place = "", password, ...settings }: Values, office: LiveOffice) {
   const room = roomOfName(String(place).trim(), office) || undefined;
   const device = { ...settings, room, password: password || undefined };
 

@@ -1,18 +1,20 @@
+// The choices in the wizard for adding a device: the kinds of device, the ways in which each kind
+// can be connected, and the initial settings for each way.
+
 import type { Catalogues } from "#base/language/catalogues";
 import type { Values } from "#base/settings/values";
 import type { IconName } from "../parts/icon.tsx";
 
-/** A way to connect a device: steps that make the Pis find it, or a form. */
+/** A way to connect a device. It leads either to instructions for discovery, or to a form. */
 export type Way = keyof Catalogues["add-device"]["ways"];
 
 interface DeviceKind {
   readonly icon: IconName;
   readonly ways: readonly Way[];
-  /** Forms for devices that the Pis usually find by themselves. */
+  /** The manual forms to offer in case the Pis don't discover the device by themselves. */
   readonly ifNotFound?: readonly Way[];
 }
 
-/** The things that people want to add, and how each is connected. */
 export const DEVICE_KINDS: Readonly<Record<keyof Catalogues["add-device"]["kinds"], DeviceKind>> = {
   thermometer: {
     icon: "thermometer",
@@ -40,7 +42,7 @@ const PRESETS: Readonly<Partial<Record<Way, Values>>> = {
   leak: {
     ...CONTACT,
     kind: "leak",
-    // Interference on a long cable must not raise an alert, and a drying probe flickers.
+    // The delays filter out interference on a long cable, and the flickering of a drying probe.
     leak: { filters: [{ delayed_on: "500ms" }, { delayed_off: "10s" }, { delta: 1 }] },
   },
   door_counter: { pull: "up" },
@@ -48,7 +50,7 @@ const PRESETS: Readonly<Partial<Record<Way, Values>>> = {
   i2c: { platform: "bme280" },
 };
 
-/** The settings that the form of a way begins with. Most ways are named after their platform. */
-export function firstSettings(way: Way): Values {
+/** Returns the initial settings for a way's form. Most ways are named after their platform. */
+export function initialSettings(way: Way): Values {
   return { platform: way, ...PRESETS[way] };
 }

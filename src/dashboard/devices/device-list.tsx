@@ -1,3 +1,6 @@
+// The table of devices, which appears on the Devices page and on the pages of rooms and Pis. Other
+// views reuse its helpers for a device's status, values, battery and signal.
+
 import "./devices.css";
 import type { TFunction } from "i18next";
 import type { ComponentChildren } from "preact";
@@ -20,14 +23,14 @@ import { compareNames, roomName } from "../texts/format.ts";
 import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 import { useDevices } from "./use-devices.ts";
 
-/** A script may send values for hundreds of rooms. */
+/** The most values to show for a device, since a script may send values for hundreds of rooms. */
 const VALUES_MAX = 6;
 
 interface Props {
   readonly office: LiveOffice;
-  /** Only the devices of this room. */
+  /** Limits the list to the room with this key. */
   readonly room?: string | undefined;
-  /** Only the devices of the Pi with this id. */
+  /** Limits the list to the Pi with this ID. */
   readonly pi?: string | undefined;
 }
 
@@ -58,17 +61,21 @@ export function DeviceList({ office, room, pi }: Props) {
   );
 }
 
-/** Devices that need attention first, then by room. Undefined until a Pi has answered. */
+/**
+ * Returns the table's rows, or undefined while they load. Devices that need attention come first,
+ * and the rows are otherwise sorted by room and name.
+ */
 export function useDeviceRows({ office, room, pi }: Props): readonly DeviceRow[] | undefined {
   const locale = useLocale();
   const { devices, readings } = useDevices(office, room ? `?room=${room}` : pi && `?node=${pi}`);
   const problems = useProblems();
-  // Not with each change of the office: sorting 1,000 devices takes a phone some frames.
+
+  // Don't recompute on each live update, as sorting 1,000 devices takes a phone several frames.
   return useMemo(
     () =>
       devices
-        ?.filter((one) => one.room === (room ?? one.room) || readings.has(one.id))
-        .filter((one) => pi === undefined || one.pi === pi || one.served_by === pi)
+        ?.filter((device) => device.room === (room ?? device.room) || readings.has(device.id))
+        .filter((device) => pi === undefined || device.pi === pi || device.served_by === pi)
         .map((device) => ({
           device,
           readings: readings.get(device.id) ?? [],
@@ -87,20 +94,20 @@ export function useDeviceRows({ office, room, pi }: Props): readonly DeviceRow[]
 interface TableProps {
   readonly office: LiveOffice;
   readonly rows: readonly DeviceRow[] | undefined;
-  /** The column that would be the same in all rows. */
+  /** The column to leave out, because it would be the same in all rows. */
   readonly without?: "room" | "pi";
   readonly counted?: RowFilter<DeviceRow>["options"];
   readonly queryPrefix?: string;
 }
 
-export function DeviceTable({ office, rows, without, ...more }: TableProps) {
+export function DeviceTable({ office, rows, without, ...tableProps }: TableProps) {
   const locale = useLocale();
   const t = useTexts("devices");
   if (rows === undefined) return <Loading />;
 
   const roomOf = ({ device }: DeviceRow) => roomName(device.room);
   const piOf = ({ device }: DeviceRow) => piName(device.served_by ?? device.pi, office);
-  const statusText = (row: DeviceRow) => statusOf(row, t).text;
+  const statusText = (row: DeviceRow) => describeStatus(row, t).text;
   const columns: readonly Column<DeviceRow>[] = [
     {
       key: "name",
@@ -150,11 +157,13 @@ export function DeviceTable({ office, rows, without, ...more }: TableProps) {
       sortValue: piOf,
     },
   ];
+
   // An office with only wired devices needs no columns for batteries and signals.
   const isUsed = ({ key }: Column<DeviceRow>) =>
     key === "battery" || key === "signal"
       ? rows.some(({ device }) => device[key] !== undefined)
       : key !== without;
+
   return (
     <DataTable
       label={locale.t("tabs.devices")}
@@ -162,7 +171,7 @@ export function DeviceTable({ office, rows, without, ...more }: TableProps) {
       keyOf={({ device }) => device.id}
       columns={columns.filter(isUsed)}
       details={(row) => {
-        const problems = besidesBattery(row.problems);
+        const problems = withoutLowBattery(row.problems);
         return problems.length > 0 && <ProblemNotes problems={problems} />;
       }}
       searchText={(row) =>
@@ -177,7 +186,7 @@ export function DeviceTable({ office, rows, without, ...more }: TableProps) {
       }
       searchLabel={t("filter")}
       empty={<EmptyState icon="devices" title={t("noDevices")} />}
-      {...more}
+      {...tableProps}
     />
   );
 }
@@ -189,6 +198,7 @@ function LatestValue({ office, row }: { office: LiveOffice; row: DeviceRow }) {
   const fresh = row.readings.filter(({ stale, kind }) => !stale && kind !== "relay");
   const counting = fresh.filter(({ counts_for_room }) => counts_for_room);
   const ruledOut = fresh.filter(({ counts_for_room }) => !counts_for_room);
+
   const parts = [
     actuator && actuatorLabel(actuator, locale.t),
     valuesText(counting, locale),
@@ -209,33 +219,33 @@ export function DeviceWiring({ device, readings }: Pick<DeviceRow, "device" | "r
   );
 }
 
-type Condition = Pick<DeviceRow, "device" | "problems">;
+type DeviceHealth = Pick<DeviceRow, "device" | "problems">;
 
-export function needsAttention({ device, problems }: Condition): boolean {
+export function needsAttention({ device, problems }: DeviceHealth): boolean {
   return device.state !== "ok" || problems.length > 0 || isBatteryLow(device.battery);
 }
 
-/** A low battery is shown in the status, so it needs no sentence below its row. */
-function besidesBattery(problems: ProblemList): ProblemList {
-  return problems.filter((one) => !isOfType(one, "battery-low"));
+/** Leaves out a low battery, which the status already shows, so it needs no note below the row. */
+function withoutLowBattery(problems: ProblemList): ProblemList {
+  return problems.filter((problem) => !isOfType(problem, "battery-low"));
 }
 
-/** A device is only called working if nothing is wrong with it. */
-function statusOf(row: Condition, t: TFunction<"devices">): { tone: Tone; text: string } {
+/** Returns a device's status. It only says that the device works if it has no problem at all. */
+function describeStatus(row: DeviceHealth, t: TFunction<"devices">): { tone: Tone; text: string } {
   const { state } = row.device;
   if (state !== "ok") return { tone: "bad", text: t(`states.${state}`) };
   if (!needsAttention(row)) return { tone: "good", text: t("states.ok") };
 
-  const hasOther = besidesBattery(row.problems).length > 0;
+  const hasOther = withoutLowBattery(row.problems).length > 0;
   return { tone: "warning", text: t(hasOther ? "needsAttention" : "shown.low-battery") };
 }
 
-export function DeviceState(condition: Condition) {
-  const { tone, text } = statusOf(condition, useTexts("devices"));
+export function DeviceState(condition: DeviceHealth) {
+  const { tone, text } = describeStatus(condition, useTexts("devices"));
   return <Status tone={tone}>{text}</Status>;
 }
 
-/** The charge, with an icon if it is low. Null for a device without a battery. */
+/** Renders the battery's charge, with an icon if it is low. Returns null without a battery. */
 export function batteryLevel({ battery }: DeviceDocument): ComponentChildren {
   if (battery === undefined) return null;
 
@@ -248,13 +258,14 @@ export function batteryLevel({ battery }: DeviceDocument): ComponentChildren {
   );
 }
 
+/** Describes a signal strength, given in dBm. Returns "" if it is unknown. */
 export function signalText(signal: number | undefined, t: TFunction<"devices">): string {
   return signal === undefined ? "" : t(`signals.${signalQuality(signal)}`);
 }
 
 type Measured = Pick<ReadingDocument, "kind" | "value" | "unit" | "mounted_on">;
 
-/** For example "21.5 °C · Motion: none". */
+/** Formats values on one line with the temperature first, such as "21.5 °C · Motion: none". */
 export function valuesText(values: readonly Measured[], { t, format }: Locale): string {
   const textOf = ({ kind, value, unit, mounted_on }: Measured) => {
     const text = format.value(kind, value);
@@ -265,6 +276,7 @@ export function valuesText(values: readonly Measured[], { t, format }: Locale): 
     if (symbol !== "") return `${text}\u00a0${symbol}`;
     return kind === "relay" ? text : `${title}:\u00a0${text}`;
   };
+
   const isTemperature = ({ kind }: Measured) => Number(kind === "temperature");
   const shown = values.slice(0, VALUES_MAX);
   return shown

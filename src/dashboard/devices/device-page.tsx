@@ -1,3 +1,6 @@
+// The page of one device, with its readings, history and problems, and the settings that
+// administrators can change.
+
 import { optionalText } from "#base/language/optional-text";
 import { isOfType } from "#base/problems/fault";
 import { piHref, roomHref } from "../browser/route.ts";
@@ -21,7 +24,6 @@ import { SubjectPage } from "./subject-page.tsx";
 import { useDevices } from "./use-devices.ts";
 import { Value } from "./value.tsx";
 
-/** One device: its values, its history, and what an administrator can do with it. */
 export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
@@ -29,7 +31,8 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const problems = useProblems().about("device", id);
   const ruleAlerts = useProblems().all.filter((alert) => findSensor(alert)?.device === id);
   const isAdministrator = may(useUser(), "administer");
-  const device = devices?.find((one) => one.id === id);
+
+  const device = devices?.find((candidate) => candidate.id === id);
   if (devices === undefined) return <Loading />;
   if (device === undefined) {
     return (
@@ -40,17 +43,18 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   }
 
   const isUnconfirmed = problems.some((problem) => isOfType(problem, "thermometer-unconfirmed"));
-  const own = readings.get(id) ?? [];
-  const [first, ...more] = own.map((reading): ChartSubject => {
+  const deviceReadings = readings.get(id) ?? [];
+  const [firstChart, ...otherCharts] = deviceReadings.map((reading): ChartSubject => {
     const source = { of: "device", key: id, channel: reading.channel, name: device.name } as const;
     return { title: channelTitle(reading, tCommon), kind: reading.kind, source };
   });
-  // The control below shows the state of a relay.
-  const values = own.filter(({ kind }) => kind !== "relay");
+  // Leave out a relay's state, because the actuator's panel below already shows it.
+  const values = deviceReadings.filter(({ kind }) => kind !== "relay");
+
   const actuator = office.actuators.get(id);
   const room = office.rooms.get(device.room);
   const pi = device.served_by ?? device.pi;
-  const hearing = device.heard_by?.map((one) => piName(one, office)).join(", ");
+  const heardByNames = device.heard_by?.map((piId) => piName(piId, office)).join(", ");
   const facts = [
     [
       tCommon("room"),
@@ -59,15 +63,19 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
       </a>,
     ],
     [t("servedBy"), !device.heard_by && <a href={piHref(pi)}>{piName(pi, office)}</a>],
-    [t("heardBy"), hearing],
+    [t("heardBy"), heardByNames],
     [t("columns.type"), optionalText(t, "platforms", device.platform) ?? device.platform],
-    [t("columns.wiring"), device.where && <DeviceWiring device={device} readings={own} />],
+    [
+      t("columns.wiring"),
+      device.where && <DeviceWiring device={device} readings={deviceReadings} />,
+    ],
     [t("columns.battery"), batteryLevel(device)],
     [
       t("columns.signal"),
       device.signal && `${signalText(device.signal, t)} (${device.signal} dBm)`,
     ],
   ] as const;
+
   return (
     <>
       <PageTitle
@@ -83,35 +91,35 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
       {device.warning && !device.may_keep_heating && <p class="note poor">{device.warning}</p>}
       <SubjectPage facts={facts}>
         {isUnconfirmed && isAdministrator && <ConfirmThermometer device={device} />}
-        {own.length === 0 && !actuator && (
+        {deviceReadings.length === 0 && !actuator && (
           <EmptyState icon="compare" title={tCommon("noReadings")}>
             {device.platform === "mqtt_sensor" && t("awaitingMessage")}
           </EmptyState>
         )}
         {values.length > 0 && (
           <dl class="device-values">
-            {values.map((one) => (
+            {values.map((reading) => (
               <Value
-                key={one.channel}
-                title={channelTitle(one, tCommon)}
-                kind={one.kind}
-                reading={one}
-                note={one.counts_for_room ? undefined : t("counting.ruledOut")}
+                key={reading.channel}
+                title={channelTitle(reading, tCommon)}
+                kind={reading.kind}
+                reading={reading}
+                note={reading.counts_for_room ? undefined : t("counting.ruledOut")}
               />
             ))}
           </dl>
         )}
         {actuator && room && <RoomActuators actuators={[actuator]} room={room} />}
-        {first && <History measurements={[first, ...more]} others={[]} />}
+        {firstChart && <History measurements={[firstChart, ...otherCharts]} others={[]} />}
         <section class="panel device-actions" aria-labelledby="actions-title">
           <h3 id="actions-title">{t("change")}</h3>
           <Allowed to="administer">
-            <DeviceActions office={office} device={device} readings={own} />
+            <DeviceActions office={office} device={device} readings={deviceReadings} />
           </Allowed>
         </section>
         <Exclusions
           device={device}
-          kinds={own.map(({ kind }) => kind)}
+          kinds={deviceReadings.map(({ kind }) => kind)}
           zone={office.self.time_zone}
         />
       </SubjectPage>

@@ -1,3 +1,9 @@
+// The administrator's controls on a device's page: renaming, moving and removing the device,
+// editing its settings and calibrating its channels.
+//
+// A channel is one value that a device measures. It is named after its kind, such as `temperature`,
+// or `desk.temperature` if it comes from one part of the device.
+
 import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
 import { isBooleanKind } from "#base/readings/kind";
@@ -26,7 +32,7 @@ import { valuesText } from "./device-list.tsx";
 import { RoomChoice, roomOfName, useNameAndRoomTexts } from "./room-choice.tsx";
 import { type AllSettings, SETTINGS_PATH } from "./use-devices.ts";
 
-/** How often to load the values of the sensors to compare with. */
+/** How often to reload the readings that can serve as a reference for calibration. */
 const REFERENCES_MS = 10_000;
 
 interface Props {
@@ -51,6 +57,7 @@ export function DeviceMenu({ office, device }: Props) {
     setBase(valuesOf(device));
     setAction(next);
   };
+
   const change = async (fields: object) => {
     const edited = { ...base, ...fields };
     const result = await saveEdit(`/v1/devices/${id}`, { base, edited, valuesOf, ...texts });
@@ -59,11 +66,13 @@ export function DeviceMenu({ office, device }: Props) {
   };
   const rename = (fields: Fields) => change({ name: fields.name?.trim() });
   const move = ({ room = "" }: Fields) => change({ room: roomOfName(room, office) });
+
   const remove = async () => {
     const result = await send("DELETE", `/v1/devices/${id}`);
     if (result.ok) location.hash = "#/devices";
     return result;
   };
+
   return (
     <>
       <Menu label={t("actions", { name })}>
@@ -108,6 +117,7 @@ export function DeviceMenu({ office, device }: Props) {
   );
 }
 
+/** Shows a device's settings form, and a collapsed section for each adjustable channel. */
 export function DeviceActions({
   office,
   device,
@@ -145,7 +155,7 @@ export function DeviceActions({
   );
 }
 
-/** For example "Temperature", or "Temperature (desk)" for a part of a device. */
+/** Returns a title such as "Temperature", or "Temperature (desk)" for a part of a device. */
 export function channelTitle(
   { kind, channel }: ReadingDocument,
   tCommon: TFunction<"common">,
@@ -161,7 +171,7 @@ interface ChannelFormProps {
   readonly choice: NonNullable<DeviceDocument["channels"]>[number];
 }
 
-/** Chooses which of a device's values of one kind counts. */
+/** Lets the user choose which value to use when a device reports several of the same kind. */
 function ChannelForm({ id, choice: { kind, names, used } }: ChannelFormProps) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
@@ -195,8 +205,10 @@ function Channel({ reading, offset, channels }: ChannelProps) {
   const t = useTexts("devices");
   const { device: id, channel, kind } = reading;
   const title = channelTitle(reading, tCommon);
-  const shown = format.toUserUnit(kind, offset ?? 0) - format.toUserUnit(kind, 0);
-  const amount = `${shown > 0 ? "+" : ""}${format.mean(kind, shown)}`;
+
+  // An offset is a difference, so converting it to °F must not add 32.
+  const offsetInUserUnit = format.toUserUnit(kind, offset ?? 0) - format.toUserUnit(kind, 0);
+  const amount = `${offsetInUserUnit > 0 ? "+" : ""}${format.mean(kind, offsetInUserUnit)}`;
   const reset = () => send("PATCH", `/v1/devices/${id}`, { offsets: { [channel]: null } });
   const notes = [
     offset && t("correctedBy", { offset: amount }),
@@ -211,41 +223,48 @@ function Channel({ reading, offset, channels }: ChannelProps) {
   );
 }
 
-/** The sensor's key: the id of its device, and the part if there is one. */
+/** Returns a sensor's key: the device's ID, followed by the name of the part if there is one. */
 function sensorOf({ device, channel }: ReadingDocument): string {
   return [device, ...channel.split(".").slice(0, -1)].join(".");
 }
 
+/** Adjusts a channel's offset so that it matches another sensor, or a value that is typed in. */
 function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   const locale = useLocale();
   const { format } = locale;
   const t = useTexts("devices");
   const { device: id, channel, kind, room } = reading;
-  const [all] = usePolled<ReadingDocument[]>(`/v1/readings?kind=${kind}`, REFERENCES_MS, []);
+  const [sameKind] = usePolled<ReadingDocument[]>(`/v1/readings?kind=${kind}`, REFERENCES_MS, []);
   const [chosen, setChosen] = useState("");
-  const others = all
-    .filter((one) => !one.stale && sensorOf(one) !== sensorOf(reading))
+
+  const others = sameKind
+    .filter((candidate) => !candidate.stale && sensorOf(candidate) !== sensorOf(reading))
     .sort((left, right) => Number(right.room === room) - Number(left.room === room));
-  const other = others.find((one) => sensorOf(one) === chosen);
-  const textOf = (one: ReadingDocument) =>
-    `${roomName(one.room)}, ${sensorName(one.sensor)}: ${valuesText([one], locale)}`;
+  const referenceReading = others.find((candidate) => sensorOf(candidate) === chosen);
+  const textOf = (candidate: ReadingDocument) =>
+    `${roomName(candidate.room)}, ${sensorName(candidate.sensor)}: ${valuesText([candidate], locale)}`;
   const options: Option[] = [
     ["", t("ownValue")],
-    ...others.map((one): Option => [sensorOf(one), textOf(one)]),
+    ...others.map((candidate): Option => [sensorOf(candidate), textOf(candidate)]),
   ];
+
   const calibrate = ({ typed }: Fields) => {
     const number = kind === "temperature" ? format.toCelsius(Number(typed)) : Number(typed);
-    const values = { shown: Number(reading.value), reference: Number(other?.value ?? number) };
+    const values = {
+      shown: Number(reading.value),
+      reference: Number(referenceReading?.value ?? number),
+    };
     return editDevice(id, (old) => calibrated(old, channel, values));
   };
+
   return (
     <Form button={t("calibrate")} submit={calibrate}>
       <p class="muted">{t("calibrateHelp", { value: valuesText([reading], locale) })}</p>
       <label>
         {locale.t("compareWith")}
-        <Select value={other ? chosen : ""} options={options} choose={setChosen} />
+        <Select value={referenceReading ? chosen : ""} options={options} choose={setChosen} />
       </label>
-      {other === undefined && (
+      {referenceReading === undefined && (
         <label>
           {t("rightValue")} (
           {format.unit(reading.unit) || locale.t(`${kind}.title`, { ns: "kinds" })})
@@ -262,12 +281,14 @@ function PushCommand({ office, device }: Props) {
   const tAccess = useTexts("access");
   const [secret, setSecret] = useState("");
   const origin = lastingUrl(location.origin, office.self);
+
   const create = async () => {
     const token = { name: device.name, role: "push" };
     const result = await send<{ token: string }>("POST", "/v1/tokens", token);
     if (result.ok) setSecret(result.document.token);
     return result;
   };
+
   const body = JSON.stringify({ sensor: device.id, kind: "temperature", value: 21.5 });
   const command =
     `curl ${origin}/v1/readings -H 'Authorization: Bearer ${secret}' ` +

@@ -1,3 +1,6 @@
+// The Devices page. It shows the discovered devices that haven't been added yet, followed by the
+// table of all added devices.
+
 import { isBatteryLow } from "#office/devices/shared/battery";
 import { addDeviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -8,7 +11,6 @@ import { useTexts } from "../texts/locale.ts";
 import { type DeviceRow, DeviceTable, needsAttention, useDeviceRows } from "./device-list.tsx";
 import { DiscoveredDevices } from "./discovered-devices.tsx";
 
-/** The devices that a Pi reaches but nobody uses yet, then all others. */
 export function DevicesView({ office }: { office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");

@@ -1,3 +1,6 @@
+// Lists the devices that the Pis have discovered but that haven't been added yet, each with a short
+// form for adding it. Only administrators see the list.
+
 import type { TFunction } from "i18next";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
@@ -29,18 +32,18 @@ import { HeatingWarning } from "./heating-warning.tsx";
 import { RoomChoice, roomOfName } from "./room-choice.tsx";
 import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
 
-/** More new devices would hide the ones in use. */
+/** How many devices to show at first. More would push the added devices out of view. */
 const SHOWN_FIRST = 5;
 
 interface Props {
   readonly office: LiveOffice;
-  /** The key of the room to propose. Missing: the room of the Pi that has found the device. */
+  /** The key of the room to suggest. Defaults to the room of the Pi that discovered the device. */
   readonly room?: string | undefined;
 }
 
 type ListProps = Props & { readonly whenNone?: string };
 
-/** The devices that a Pi reaches but nobody uses yet. Without any, it needs `whenNone` to show. */
+/** Shows the list. If it is empty, it shows the text `whenNone`, or nothing without that text. */
 export function DiscoveredDevices(props: ListProps) {
   return may(useUser(), "administer") ? <ScannedDevices {...props} /> : null;
 }
@@ -59,15 +62,19 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
   useScan();
   const locale = useLocale();
   const t = useTexts("devices");
+
   const [found] = usePolled<DiscoveredDeviceDocument[]>("/v1/discovered-devices", REFRESH_MS, []);
-  const usable = useSteadyList(found);
+  const usable = useStableList(found);
   const unusable = found.filter(({ settings }) => settings === null);
-  const missing = (one: DiscoveredDeviceDocument) =>
-    one.needs_password ? t("locked") : (climateNoun(one.settings, t) ?? t("noValues"));
-  const broker = useProblems().all.filter((one) => isOfType(one, "broker-unreachable"));
+  const noValuesText = (device: DiscoveredDeviceDocument) =>
+    device.needs_password ? t("locked") : (climateNoun(device.settings, t) ?? t("noValues"));
+  const brokerProblems = useProblems().all.filter((problem) =>
+    isOfType(problem, "broker-unreachable"),
+  );
   const [openId, setOpenId] = useState<string>();
-  const [shown, setShown] = useState(SHOWN_FIRST);
-  if (usable.length + unusable.length + broker.length === 0 && whenNone === undefined) return null;
+  const [shownCount, setShownCount] = useState(SHOWN_FIRST);
+  if (usable.length + unusable.length + brokerProblems.length === 0 && whenNone === undefined)
+    return null;
 
   return (
     <section
@@ -75,34 +82,38 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
       aria-labelledby="new-title"
     >
       <h3 id="new-title">{t("newDevices")}</h3>
-      <ProblemNotes problems={broker} />
+      <ProblemNotes problems={brokerProblems} />
       {usable.length === 0 && whenNone && <p class="muted">{whenNone}</p>}
-      {usable.slice(0, shown).map(({ one, settings, isGone }) => (
+      {usable.slice(0, shownCount).map(({ one: device, settings, isGone }) => (
         <details
-          key={one.id}
+          key={device.id}
           class="new-device"
-          open={one.id === openId}
+          open={device.id === openId}
           onToggle={({ currentTarget: { open } }) => {
-            if (open) setOpenId(one.id);
-            else setOpenId((id) => (id === one.id ? undefined : id));
+            if (open) setOpenId(device.id);
+            else setOpenId((id) => (id === device.id ? undefined : id));
           }}
         >
           <summary>
-            <b>{diagnosisIn(locale.settings.language, one.what)}</b>
-            <span>{isGone ? t("gone") : valuesText(one.values, locale) || missing(one)}</span>
-            <span class="muted">
-              {[piName(one.pi, office), signalText(one.signal, t)].filter(Boolean).join(" · ")}
+            <b>{diagnosisIn(locale.settings.language, device.what)}</b>
+            <span>
+              {isGone ? t("gone") : valuesText(device.values, locale) || noValuesText(device)}
             </span>
-            <span class="muted device-address">{one.where}</span>
+            <span class="muted">
+              {[piName(device.pi, office), signalText(device.signal, t)]
+                .filter(Boolean)
+                .join(" · ")}
+            </span>
+            <span class="muted device-address">{device.where}</span>
             <span class="small">{t("setUp")}</span>
           </summary>
-          {one.id === openId && (
-            <Adopt office={office} room={room} found={one} settings={settings} />
+          {device.id === openId && (
+            <AddDiscoveredForm office={office} room={room} found={device} settings={settings} />
           )}
         </details>
       ))}
-      {usable.length > shown && (
-        <SmallButton onClick={() => setShown(Number.POSITIVE_INFINITY)}>
+      {usable.length > shownCount && (
+        <SmallButton onClick={() => setShownCount(Number.POSITIVE_INFINITY)}>
           {t("showAll", { count: usable.length })}
         </SmallButton>
       )}
@@ -134,16 +145,19 @@ interface Listed {
 }
 
 /**
- * The usable discovered devices. Each keeps its place, also when it is gone, so that no tap hits
- * another.
+ * Returns the usable discovered devices in a stable order. A device keeps its row even after it has
+ * disappeared, so that the rows don't shift just as the user taps one.
  */
-function useSteadyList(found: readonly DiscoveredDeviceDocument[]): readonly Listed[] {
+function useStableList(found: readonly DiscoveredDeviceDocument[]): readonly Listed[] {
   const listed = useRef(new Map<string, Listed>()).current;
   return useMemo(() => {
     for (const [id, old] of listed) listed.set(id, { ...old, isGone: true });
-    // The neighbours' devices have the weakest signals.
-    for (const one of [...found].sort((left, right) => (right.signal ?? 0) - (left.signal ?? 0))) {
-      if (one.settings) listed.set(one.id, { one, settings: one.settings, isGone: false });
+    // List strong signals first, because weak ones often come from the neighbours' devices.
+    for (const device of [...found].sort(
+      (left, right) => (right.signal ?? 0) - (left.signal ?? 0),
+    )) {
+      if (device.settings)
+        listed.set(device.id, { one: device, settings: device.settings, isGone: false });
     }
     return [...listed.values()];
   }, [found]);
@@ -154,44 +168,47 @@ interface AdoptProps extends Props {
   readonly settings: DeviceSettings;
 }
 
-/** A model or an address, such as "H5075" or "0x00158d", and no name that a person chose. */
+/** Matches a model or an address, such as "H5075" or "0x00158d", as opposed to a chosen name. */
 const TECHNICAL_NAME = /[a-z]\d|\d[a-z]|\d{4}/i;
-/** The first of these that a sensor measures names it. */
+/** A sensor with a technical name is renamed after the first of these kinds that it measures. */
 const NAMING_KINDS = ["leak", "co2", "pm25", "motion", "temperature", "power"] as const;
 
-/** Asks only what the discovered device can't know. The tap on a room adopts the device. */
-function Adopt({ office, room: chosen, found, settings }: AdoptProps) {
+/** Asks only for the details that discovery can't provide. Tapping a room adds the device. */
+function AddDiscoveredForm({ office, room: chosen, found, settings }: AdoptProps) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
-  // Another Pi may become the nearest, but the buttons must stay where they are.
+  // Keep the first suggestion, so that the buttons don't move if another Pi becomes the nearest.
   const [proposed] = useState(chosen ?? office.nodes.get(found.pi)?.room ?? office.self.room);
-  const measures = (kind: string) => found.values.some((one) => one.kind === kind);
-  const adopt = async ({ room: typed = "", ...answers }: Fields) => {
-    const all = await send<AllSettings>("GET", SETTINGS_PATH);
-    if (!all.ok) return all;
+  const measures = (kind: string) => found.values.some((value) => value.kind === kind);
+
+  const addDevice = async ({ room: typed = "", ...answers }: Fields) => {
+    const existing = await send<AllSettings>("GET", SETTINGS_PATH);
+    if (!existing.ok) return existing;
 
     const room = roomOfName(typed, office);
-    const use = answers.mounted_on ?? answers.kind ?? settings.kind;
+    const purpose = answers.mounted_on ?? answers.kind ?? settings.kind;
     const noun =
       climateNoun(settings, t) ??
-      optionalText(t, "nouns", String(use ?? NAMING_KINDS.find(measures)));
+      optionalText(t, "nouns", String(purpose ?? NAMING_KINDS.find(measures)));
     const isTechnical = settings.platform === "bluetooth" || TECHNICAL_NAME.test(settings.name);
-    const name = noun && isTechnical ? numbered(noun, roomKey(room), all.document) : settings.name;
+    const name =
+      noun && isTechnical ? findUnusedName(noun, roomKey(room), existing.document) : settings.name;
     const device = { ...settings, ...answers, name, room };
 
-    // A thermometer that was moved to another Pi keeps its id. All other devices are new.
-    const moved = settings.platform === "w1" && all.document[found.id];
+    // A 1-Wire thermometer keeps its ID when it moves to another Pi, so update the existing device.
+    const moved = settings.platform === "w1" && existing.document[found.id];
     const result = await (moved
       ? send("PATCH", `/v1/devices/${found.id}`, patchBetween(moved, { ...moved, ...device }) ?? {})
       : send("POST", "/v1/devices", { ...device, device_id: found.id }));
     if (result.ok) location.hash = deviceHref(found.id);
     return result;
   };
+
   const places = (["window", "door"] as const).map(
-    (one) => [one, tCommon(`contacts.${one}`)] as const,
+    (place) => [place, tCommon(`contacts.${place}`)] as const,
   );
   return (
-    <Form button={t("useDevice")} submit={adopt}>
+    <Form button={t("useDevice")} submit={addDevice}>
       {found.role === "actuator" && (settings.kind ?? "switch") === "switch" && (
         <KindChoice settings={settings} />
       )}
@@ -236,15 +253,20 @@ function KindChoice({ settings }: Pick<AdoptProps, "settings">) {
   );
 }
 
-/** Only valves and air conditioners are found with these kinds. They have no values to show. */
+/**
+ * Returns the word for a radiator valve or an air conditioner, or undefined for other devices. Only
+ * these two are discovered with the kinds "heating" and "cooling", and they have no values to show.
+ */
 function climateNoun(settings: DeviceSettings | null, t: TFunction<"devices">) {
   if (settings?.kind === "heating") return t("platforms.mqtt_valve");
   return settings?.kind === "cooling" ? t("platforms.mqtt_climate") : undefined;
 }
 
-/** "Thermometer", or "Thermometer 2" if the room has one already. */
-function numbered(noun: string, room: string, all: AllSettings): string {
-  const taken = Object.values(all).flatMap((one) => (one.room === room ? one.name : []));
+/** Returns a name such as "Thermometer", or "Thermometer 2" if the room already has one. */
+function findUnusedName(noun: string, room: string, devices: AllSettings): string {
+  const taken = Object.values(devices).flatMap((device) =>
+    device.room === room ? device.name : [],
+  );
   let name = noun;
   for (let count = 2; taken.includes(name); count++) name = `${noun} ${count}`;
   return name;

@@ -25,22 +25,22 @@ interface Props {
   readonly zone: string;
 }
 
-/** The exclusions of a device. Everybody sees the list, because it explains gaps in the chart. */
+/** Lists a device's exclusions. Everyone sees the list, because it explains gaps in the chart. */
 export function Exclusions({ device, kinds, zone }: Props) {
   const t = useTexts("devices");
   const isAdministrator = may(useUser(), "administer");
-  const [all] = usePolled<ExclusionDocument[]>(PATH, REFRESH_MS, []);
-  const own = all.filter((one) => one.device === device.id);
-  if (own.length === 0 && !isAdministrator) return null;
+  const [allExclusions] = usePolled<ExclusionDocument[]>(PATH, REFRESH_MS, []);
+  const exclusions = allExclusions.filter((exclusion) => exclusion.device === device.id);
+  if (exclusions.length === 0 && !isAdministrator) return null;
 
   return (
     <section class="panel device-actions" aria-labelledby="exclusions-title">
       <h3 id="exclusions-title">{t("exclusions.title")}</h3>
       <p class="muted">{t("exclusions.about")}</p>
-      {own.length > 0 && (
+      {exclusions.length > 0 && (
         <ul class="rows">
-          {own.map((one) => (
-            <ExclusionRow key={one.id} exclusion={one} />
+          {exclusions.map((exclusion) => (
+            <ExclusionRow key={exclusion.id} exclusion={exclusion} />
           ))}
         </ul>
       )}
@@ -59,7 +59,7 @@ function ExclusionRow({ exclusion }: { readonly exclusion: ExclusionDocument }) 
   const { id, kind, from, to, time_zone, note } = exclusion;
   const title = [from, to].map((time) => zonedText(time_zone, Date.parse(time))).join(" – ");
   const facts = [kind === null ? t("exclusions.allKinds") : tKinds(`${kind}.title`), note];
-  const undo = () => reloadingCharts(send("DELETE", `${PATH}/${id}`));
+  const undo = () => reloadChartsAfter(send("DELETE", `${PATH}/${id}`));
   return (
     <li>
       <RowText row={{ id, title, facts }} />
@@ -75,8 +75,9 @@ function ExclusionForm({ device, kinds, zone }: Props) {
   const submit = (fields: Fields) => {
     const filled = Object.entries(fields).filter(([, text]) => text !== "");
     const body = { device: device.id, ...Object.fromEntries(filled) };
-    return reloadingCharts(send("POST", PATH, body));
+    return reloadChartsAfter(send("POST", PATH, body));
   };
+
   return (
     <Form button={t("exclusions.exclude")} success={t("exclusions.done")} submit={submit}>
       <Choice
@@ -101,7 +102,7 @@ function ExclusionForm({ device, kinds, zone }: Props) {
   );
 }
 
-async function reloadingCharts(request: Promise<WriteResult>): Promise<WriteResult> {
+async function reloadChartsAfter(request: Promise<WriteResult>): Promise<WriteResult> {
   const result = await request;
   if (result.ok) historyRevision.set(historyRevision.value + 1);
   return result;

@@ -1,6 +1,7 @@
+// A safety warning for a device that would leave its heater on if all Pis failed.
+
 import { useTexts } from "../texts/locale.ts";
 
-/** Warns that a heater would stay on if all Pis failed. */
 export function HeatingWarning() {
   const t = useTexts("devices");
   return (

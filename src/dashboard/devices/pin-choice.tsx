@@ -1,3 +1,6 @@
+// A form field for choosing a GPIO pin on a diagram of the Pi's header. It disables the pins that
+// are in use, and warns about pins that a bus needs or that would switch a relay on during boot.
+
 import "./pin-choice.css";
 import { useState } from "preact/hooks";
 import type { PinDocument } from "#office/devices/schemas";
@@ -9,26 +12,28 @@ import { Mistake } from "../forms/settings-form.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { REFRESH_MS } from "./use-devices.ts";
 
-/** `device`: the id of the device, whose own pins count as free. */
+/** `device` is the ID of the device being edited, whose own pins count as free. */
 type Props = FieldProps & { readonly device: string | undefined };
 
-/** The 40-pin header of the chosen Pi, as on the board: odd pins left, even pins right. */
+/** Draws the 40 pins as they are on the board, with the odd numbers on the left. */
 export function PinChoice({ device, path, value, around, change }: Props) {
   const t = useTexts("add-device");
   const { title } = useForm().texts.field(path, "");
   const [pins] = usePolled<PinDocument[]>(`/v1/pins/${around.pi}`, REFRESH_MS, []);
   const [isOpen] = useState(value === undefined);
+
   const onLevel = isYes(around.inverted) ? "low" : "high";
   const mustBeOff = around.platform === "relay" && around.safe !== "on";
   const marked = pins.map((pin) => {
-    const user = pin.used_by?.id === device ? undefined : pin.used_by?.name;
+    const usedBy = pin.used_by?.id === device ? undefined : pin.used_by?.name;
     const bus = pin.bus === null ? undefined : t("neededFor", { bus: pin.bus });
     const warning = mustBeOff && pin.at_start === onLevel ? t("onAtStart") : bus;
     const reserved = pin.bus === "EEPROM" ? bus : undefined;
-    const taken = user === undefined ? reserved : t("usedBy", { device: user });
+    const taken = usedBy === undefined ? reserved : t("usedBy", { device: usedBy });
     return { ...pin, taken, warning };
   });
   const chosen = marked.find(({ gpio }) => gpio === value);
+
   return (
     <div class="pin-choice">
       <details open={isOpen}>
@@ -39,7 +44,7 @@ export function PinChoice({ device, path, value, around, change }: Props) {
         <p class="note">{t("headerHelp")}</p>
         <fieldset aria-label={title}>
           {marked.map(({ position, gpio, label, taken, warning }) => (
-            <label key={position} data-pin={lookOf(label, taken, warning)}>
+            <label key={position} data-pin={choosePinStyle(label, taken, warning)}>
               <input
                 type="radio"
                 name={path}
@@ -66,8 +71,12 @@ export function PinChoice({ device, path, value, around, change }: Props) {
   );
 }
 
-/** The value that the style sheet uses to colour a pin. */
-function lookOf(label: string, taken: string | undefined, warning: string | undefined): string {
+/** Returns the value that the style sheet uses to colour a pin. */
+function choosePinStyle(
+  label: string,
+  taken: string | undefined,
+  warning: string | undefined,
+): string {
   if (taken) return "used";
   return warning ? "unsafe" : label;
 }

@@ -1,3 +1,5 @@
+// Form controls for choosing a room, either by tapping an existing room or by typing a name.
+
 import { useRef, useState } from "preact/hooks";
 import { ROOM_NAME_LENGTH_MAX, roomKey } from "#base/text/room-name";
 import type { LiveOffice } from "../connection/office.ts";
@@ -5,18 +7,22 @@ import type { FieldTexts } from "../forms/conflict-dialog.tsx";
 import { roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 
-/** More buttons would fill a phone's screen. The other rooms are typed. */
+/** More buttons would fill a phone's screen. The user can type the name of any other room. */
 const BUTTONS_MAX = 12;
 
-/** The key of the room with this name. An unknown name is returned as it is: the Pi adds it. */
+/**
+ * Returns the key of the room with this name. An unknown name is returned unchanged, and the Pi
+ * then creates that room.
+ */
 export function roomOfName(name: string, { rooms }: LiveOffice): string {
   const keys = [...rooms.keys()];
   const exact = keys.find((key) => roomName(key) === name);
-  // The Pi would take "sales" for a key, which a renamed room may still have.
+  // Match "sales" to the room named "Sales" here. The Pi would treat it as a key, which may belong
+  // to a room that has since been renamed.
   return exact ?? keys.find((key) => roomKey(roomName(key)) === name) ?? name;
 }
 
-/** Suggestions for a field whose `list` is this `id`. */
+/** Suggests the rooms' names in any input whose `list` attribute is this `id`. */
 export function RoomNames({ office, id }: { office: LiveOffice; id: string }) {
   return (
     <datalist id={id}>
@@ -27,18 +33,20 @@ export function RoomNames({ office, id }: { office: LiveOffice; id: string }) {
   );
 }
 
-/** The field `room` of a form, with a room's name. A room's button also sends the form. */
+/** Sets the form's `room` field to a room's name. Tapping a room also submits the form. */
 export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed: string }) {
   const t = useTexts("devices");
   const [typed, setTyped] = useState("");
   const [tapped, setTapped] = useState(proposed);
   const rooms = [...new Set([proposed, ...[...office.rooms.keys()].sort()])].slice(0, BUTTONS_MAX);
   const field = useRef<HTMLInputElement>(null);
+
   const tap = (room: string) => {
     setTapped(room);
-    // The form is sent before the next rendering.
+    // Set the value directly, because the form is submitted before the next render.
     if (field.current !== null) field.current.value = roomName(room);
   };
+
   return (
     <>
       <input ref={field} type="hidden" name="room" value={typed.trim() || roomName(tapped)} />
@@ -69,7 +77,7 @@ export function RoomChoice({ office, proposed }: { office: LiveOffice; proposed:
   );
 }
 
-/** Presents the fields `name` and `room` of a device or a Pi. */
+/** Returns the texts with which the conflict dialog shows the name and room of a device or Pi. */
 export function useNameAndRoomTexts(): FieldTexts {
   const t = useTexts("common");
   return {

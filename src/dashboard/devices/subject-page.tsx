@@ -1,3 +1,5 @@
+// The layout that the pages of a device and of a Pi share: the main content and a panel of facts.
+
 import "./subject-page.css";
 import type { ComponentChildren } from "preact";
 
@@ -8,7 +10,7 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-/** The body of the page of one device or Pi. A wide screen shows the facts beside it. */
+/** Shows the content and the facts, side by side on a wide screen. */
 export function SubjectPage({ facts, children }: Props) {
   return (
     <div class="subject-page">
@@ -20,7 +22,7 @@ export function SubjectPage({ facts, children }: Props) {
   );
 }
 
-/** Names with their values. Empty values are left out. */
+/** Lists labelled values, leaving out the empty ones. */
 export function Facts({ facts }: Pick<Props, "facts">) {
   return (
     <dl class="panel facts">

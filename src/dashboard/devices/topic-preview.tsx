@@ -1,3 +1,6 @@
+// A live preview in the form for an MQTT sensor, which lets the user check the topic and the other
+// settings before saving them.
+
 import "./topic-preview.css";
 import { useEffect, useState } from "preact/hooks";
 import { diagnosisIn } from "#base/problems/diagnoses";
@@ -28,7 +31,7 @@ export function TopicPreview({ settings }: { readonly settings: Values }) {
       {values.length > 0 && (
         <>
           <b>{t("preview.values")}</b>
-          <p>{values.map((one) => valuesText([one], locale)).join(" · ")}</p>
+          <p>{values.map((value) => valuesText([value], locale)).join(" · ")}</p>
         </>
       )}
       {problem && <p class="note poor">{diagnosisIn(locale.settings.language, problem)}</p>}

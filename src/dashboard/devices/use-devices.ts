@@ -1,3 +1,5 @@
+// Polls the devices and their individual readings, which the live socket doesn't provide.
+
 import { useMemo } from "preact/hooks";
 import { groupBy } from "#base/group-by";
 import { KIND_NAMES } from "#base/readings/kind";
@@ -6,24 +8,31 @@ import type { ReadingDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
 
-/** Short, because people watch the values while they connect a sensor. */
+/** The polling interval is short, because people watch the values while they connect a sensor. */
 export const REFRESH_MS = 2_000;
-/** A larger office asks less often, by this much for each 20 rooms. Its lists are long. */
+/** The interval grows by `REFRESH_MS` for every 20 rooms, because a large office has long lists. */
 const ROOMS_PER_REFRESH = 20;
 export const SETTINGS_PATH = "/v1/device-settings";
 
+/** The settings of all devices, by device ID. */
 export type AllSettings = Readonly<Record<string, DeviceSettings>>;
 
-/** All devices, and by their ids the readings that match a query of `/v1/readings`. */
+/**
+ * Returns all devices (undefined while they load), and the readings grouped by device ID. `query`
+ * filters only the readings, as in "?room=lab".
+ */
 export function useDevices({ rooms }: LiveOffice, query = "") {
   const everyMs = REFRESH_MS * Math.ceil((rooms.size + 1) / ROOMS_PER_REFRESH);
   const [devices] = usePolled<DeviceDocument[] | undefined>("/v1/devices", everyMs, undefined);
-  const [all] = usePolled<ReadingDocument[]>(`/v1/readings${query}`, everyMs, []);
-  const readings = useMemo(() => groupBy([...all].sort(byKind), ({ device }) => device), [all]);
+  const [unsorted] = usePolled<ReadingDocument[]>(`/v1/readings${query}`, everyMs, []);
+  const readings = useMemo(
+    () => groupBy([...unsorted].sort(byKind), ({ device }) => device),
+    [unsorted],
+  );
   return { devices, readings };
 }
 
-/** The Pi sends the newest first, so values would change places all the time. */
+/** Gives readings a fixed order. The Pi sends the newest first, so they would keep moving. */
 function byKind(left: ReadingDocument, right: ReadingDocument): number {
   const order = KIND_NAMES.indexOf(left.kind) - KIND_NAMES.indexOf(right.kind);
   return order || (left.channel < right.channel ? -1 : 1);

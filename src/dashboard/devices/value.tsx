@@ -1,3 +1,5 @@
+// Shows one reading with its unit and age, and marks it if it is stale.
+
 import type { RoomReadingDocument } from "#office/rooms/schemas";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -9,7 +11,7 @@ interface ValueProps {
   readonly note?: string | undefined;
 }
 
-/** A value with its age, as an item of a `dl`. */
+/** Renders a term and its descriptions, so it must be placed inside a `dl` element. */
 export function Value({ title, kind, reading, note }: ValueProps) {
   const { value, unit, stale, age_s, mounted_on } = reading;
   const { format } = useLocale();

@@ -1,3 +1,5 @@
+// Groups rooms by building and floor, for headings and table filters.
+
 import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -6,12 +8,12 @@ import type { Received } from "../connection/office.ts";
 import type { RowFilter } from "../table/columns.ts";
 import { compareNames, roomName } from "../texts/format.ts";
 
-/** Stands for the rooms without a floor in an address, where an empty value means all rooms. */
+/** The URL's filter value for rooms without a floor. An empty value would mean all rooms. */
 const NO_FLOOR = "/";
 
 type Room = Received<RoomDocument>;
 
-/** The rooms of one floor. Without floors, all rooms, and no title. */
+/** The rooms on one floor. An office without floors has a single group with an empty title. */
 export interface Floor {
   /** See `floorKey`. */
   readonly key: string;
@@ -19,9 +21,9 @@ export interface Floor {
   readonly rooms: readonly Room[];
 }
 
-/** All rooms by building, floor and name. Rooms without a floor come last. */
-export function floorsOf(all: Iterable<Room>, t: TFunction<"common">): readonly Floor[] {
-  const floors = groupBy(all, floorKey);
+/** Groups rooms by floor, sorted by building, floor and name. Rooms without a floor come last. */
+export function floorsOf(allRooms: Iterable<Room>, t: TFunction<"common">): readonly Floor[] {
+  const floors = groupBy(allRooms, floorKey);
   const byName = (left: Room, right: Room) =>
     compareNames(roomName(left.room), roomName(right.room));
   return [...floors]
@@ -35,7 +37,7 @@ export function floorsOf(all: Iterable<Room>, t: TFunction<"common">): readonly 
     }));
 }
 
-/** For example "Annex, Floor 2". Empty for a room without building and floor. */
+/** Returns a title such as "Annex, Floor 2", or "" if the room has no building and no floor. */
 export function floorTitle(
   room: Pick<RoomDocument, "floor" | "building"> | undefined,
   t: TFunction<"common">,
@@ -45,24 +47,24 @@ export function floorTitle(
     .join(", ");
 }
 
-/** Filters a table by floor, or by a building that has several, as in `?floor=Annex/*`. */
+/** Returns a table filter for one floor, or for a whole building, as in `?floor=Annex/*`. */
 export function floorFilter<Row extends { readonly room: RoomDocument }>(
   floors: readonly Floor[],
   t: TFunction<"common">,
 ): RowFilter<Row> {
   const buildings = groupBy(floors, ({ rooms }) => rooms[0]?.building ?? "");
-  const options = [...buildings].flatMap(([building, some]) => {
-    const single = some.map(({ key, title }) => ({
+  const options = [...buildings].flatMap(([building, buildingFloors]) => {
+    const floorOptions = buildingFloors.map(({ key, title }) => ({
       value: key || NO_FLOOR,
       title,
       matches: ({ room }: Row) => floorKey(room) === key,
     }));
-    if (building === "" || some.length === 1 || buildings.size === 1) return single;
+    if (building === "" || buildingFloors.length === 1 || buildings.size === 1) return floorOptions;
 
     const matches = ({ room }: Row) => room.building === building;
-    return [{ value: `${building}/*`, title: building, matches }, ...single];
+    return [{ value: `${building}/*`, title: building, matches }, ...floorOptions];
   });
 
-  const all = { value: "", title: t("allFloors"), matches: () => true };
-  return { key: "floor", title: t("floors"), options: [all, ...options] };
+  const allFloors = { value: "", title: t("allFloors"), matches: () => true };
+  return { key: "floor", title: t("floors"), options: [allFloors, ...options] };
 }

@@ -1,3 +1,5 @@
+// Hides the controls that the user isn't allowed to use, and explains how to get access instead.
+
 import type { ComponentChildren } from "preact";
 import { askToSignIn, isSignedIn } from "../connection/credential.ts";
 import { may, type Right, useUser } from "../connection/user.ts";
@@ -9,28 +11,29 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-/** Shows a control to people who may use it. Others read what they need. */
+/** Shows its children if the user has the right, and otherwise a note on how to get it. */
 export function Allowed({ to, children }: Props) {
   return may(useUser(), to) ? children : <HowToGetPermission to={to} />;
 }
 
-/** Follows an error message, and offers to sign in if that is what the message asks for. */
+/** Shows a sign-in button after an error message, if that message asks the user to sign in. */
 export function SignInAfter({ error }: { readonly error: string | undefined }) {
   const t = useTexts("common");
   if (error !== t("signInFirst") || isSignedIn()) return null;
   return <SmallButton onClick={askToSignIn}>{t("signIn")}</SmallButton>;
 }
 
-/** Says who may do something. The reader may be an administrator who has not signed in yet. */
+/** Explains who has a right. It offers to sign in, because the user may be an administrator. */
 export function HowToGetPermission({ to }: { readonly to: Right }) {
   const t = useTexts("common");
   const user = useUser();
   if (user === undefined) return null;
+
   const isOutside = to === "use" && user.visitors === "use" && user.visitor.kind === "stranger";
   return <SignInNote text={isOutside ? t("joinOfficeNetwork") : t(`whoMay.${to}`)} />;
 }
 
-/** A sentence about what needs more rights, with a button to sign in. */
+/** Shows a note about missing rights, followed by a sign-in button. */
 export function SignInNote({ text }: { readonly text: string }) {
   const t = useTexts("common");
   return (

@@ -1,3 +1,6 @@
+// The dialog that appears when the user saves a form, but someone else has changed the same fields
+// in the meantime.
+
 import "./conflict-dialog.css";
 import { useRef } from "preact/hooks";
 import { SecondaryButton, submitting } from "../parts/controls.tsx";
@@ -7,10 +10,10 @@ import type { FieldConflict, FieldPath } from "./three-way-merge.ts";
 
 const SIDES = ["theirs", "mine"] as const;
 
-/** How a form presents its fields to the user. */
+/** Tells the dialog how to label a form's fields and format their values. */
 export interface FieldTexts {
   labelOf(path: FieldPath): string;
-  /** By default, a value is shown as it is. This isn't called for a missing value. */
+  /** Formats a value, and defaults to `String`. It isn't called for a missing value. */
   textOf?(path: FieldPath, value: unknown): string;
 }
 

@@ -1,3 +1,5 @@
+// Saves small changes to a device's settings from controls outside its settings form.
+
 import { patchBetween } from "#base/settings/values";
 import type { DeviceDetailsDocument, DeviceSettings } from "#office/devices/schemas";
 import { withCounting } from "#office/devices/shared/counting";
@@ -16,7 +18,7 @@ export function editDevice(
   );
 }
 
-/** Reverses whether a reading counts, without affecting the other `channels` of its device. */
+/** Toggles whether a reading counts for its room, leaving the device's other `channels` alone. */
 export function toggleCounting(reading: ReadingDocument, channels: readonly string[]) {
   const { device, channel, counts_for_room: counts } = reading;
   return editDevice(device, (settings) => ({

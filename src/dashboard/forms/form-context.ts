@@ -1,3 +1,6 @@
+// The context through which a generated settings form passes texts, errors and the office's data to
+// its fields.
+
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { InputMistake } from "#base/settings/mistake";
@@ -6,8 +9,9 @@ import type { SettingsTexts } from "./settings-texts.ts";
 
 export interface FormContext {
   readonly texts: SettingsTexts;
-  /** The mistake in each wrong setting, by its path such as `rules.hot.say`. */
+  /** The error of each invalid setting, by its path, such as `rules.hot.say`. */
   readonly mistakes: ReadonlyMap<string, InputMistake>;
+  /** Whether the form has unsaved changes. */
   readonly hasDraft?: boolean;
   readonly defaultZone?: string | undefined;
   readonly office: LiveOffice;

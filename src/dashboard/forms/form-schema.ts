@@ -1,12 +1,15 @@
+// Interprets the JSON Schemas from which the settings forms are generated, for example to choose
+// the right control for each setting.
+
 import { SECRET_NAME, secretHint, type Values } from "#base/settings/values";
 
-/** The part of JSON Schema that describes the settings. */
+/** The subset of JSON Schema that the settings use. */
 export interface FormSchema {
   readonly type?: string;
   readonly description?: string;
   readonly default?: unknown;
   readonly examples?: readonly unknown[];
-  /** Not in JSON Schema: texts that a person can choose instead of typing one. */
+  /** Our own extension to JSON Schema: values that the user can choose instead of typing. */
   readonly suggestions?: readonly string[];
   readonly enum?: readonly string[];
   readonly const?: string;
@@ -20,6 +23,10 @@ export interface FormSchema {
   readonly anyOf?: readonly FormSchema[];
 }
 
+/**
+ * The types of control. "span" is for a duration, "clock" for a time of day and "hours" for a time
+ * range. "words" is for a list of plain values, and "list" for a list of objects.
+ */
 type Control =
   | "switch"
   | "choice"
@@ -33,7 +40,7 @@ type Control =
   | "group"
   | "list";
 
-/** Few people need these, so they are folded as long as they are not set. */
+/** Few people need these settings, so they are collapsed unless they have a value. */
 const RARE = /^(?:topic|discovery\w*|ca)$/;
 
 export function isRare(name: string): boolean {
@@ -44,14 +51,17 @@ export function isYes(value: unknown): boolean {
   return value === true || value === "yes" || value === "on";
 }
 
+/** Chooses the control for a setting, based on its schema, its key and its current value. */
 export function controlFor(schema: FormSchema, name: string, value: unknown): Control {
   const { type, anyOf = [], items, properties, pattern = "" } = schema;
   if (schema.enum !== undefined) return "choice";
-  if (type === "boolean" || anyOf.some((one) => one.type === "boolean")) return "switch";
+  if (type === "boolean" || anyOf.some((option) => option.type === "boolean")) return "switch";
   if (type === "number" || type === "integer") return "number";
   if (type === "array") return items?.properties || items?.oneOf ? "list" : "words";
   if (properties !== undefined) return "group";
   if (SECRET_NAME.test(name) || secretHint(value) !== undefined) return "secret";
+
+  // Durations and times are strings in the schema, so recognise them by their patterns.
   if (pattern.endsWith("(ms|s|sec|m|min|h|d|y)$")) return "span";
   if (pattern === "" || accepts(pattern, "x")) return "text";
   if (accepts(pattern, "22:00-07:00")) return "hours";
@@ -62,23 +72,24 @@ function accepts(pattern: string, text: string): boolean {
   return new RegExp(pattern).test(text);
 }
 
-/** The schemas that the items of a list can have. */
+/** Returns the schemas that the items of a list can have. */
 export function itemTypes({ items = {} }: FormSchema): readonly FormSchema[] {
   return items.oneOf ?? [items];
 }
 
-/** The values that tell an item of this type from others, such as `to: slack`. */
+/** Returns the constant values that distinguish this type of item, such as `to: slack`. */
 export function fixedValues({ properties = {} }: FormSchema): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    Object.entries(properties).flatMap(([key, { const: only }]) =>
-      only === undefined ? [] : [[key, only]],
+    Object.entries(properties).flatMap(([key, { const: constant }]) =>
+      constant === undefined ? [] : [[key, constant]],
     ),
   );
 }
 
+/** Returns the schema whose constant values match a list's item, or else the first schema. */
 export function typeOfItem(list: FormSchema, item: Values): FormSchema {
   const types = itemTypes(list);
-  const isOf = (type: FormSchema) =>
-    Object.entries(fixedValues(type)).every(([key, only]) => item[key] === only);
-  return types.find(isOf) ?? types[0] ?? {};
+  const matches = (type: FormSchema) =>
+    Object.entries(fixedValues(type)).every(([key, constant]) => item[key] === constant);
+  return types.find(matches) ?? types[0] ?? {};
 }

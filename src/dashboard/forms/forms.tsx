@@ -1,4 +1,5 @@
-// The parts that forms share.
+// The building blocks of hand-written forms: a form that handles submitting and errors, a labelled
+// dropdown, copyable text and QR codes.
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -8,7 +9,10 @@ import { type Option, SecondaryButton, Select, SmallButton } from "../parts/cont
 import { useTexts } from "../texts/locale.ts";
 import { SignInAfter } from "./allowed.tsx";
 
-/** A document for administrators. It is loaded again after each form that succeeds. */
+/**
+ * Fetches a document, and again whenever the user is refreshed, which every successful form does.
+ * Returns undefined while it first loads, and after a failure.
+ */
 export function useDocument<T>(path: string): T | undefined {
   const [document, setDocument] = useState<T>();
   useEffect(() => {
@@ -22,39 +26,46 @@ export type Fields = Readonly<Record<string, string>>;
 
 interface FormProps {
   readonly button: string;
-  /** Makes the form one small button, which asks this before it acts. */
+  /** A question that the user must confirm before submitting. It also makes the button small. */
   readonly question?: string;
-  /** Makes the button a small one. */
+  /** Uses a small, secondary button. */
   readonly isMinor?: boolean;
   submit(fields: Fields): Promise<WriteResult>;
-  /** Shown after success, for a form that stays. */
+  /** The message to show after a successful submission, for a form that stays on screen. */
   readonly success?: string;
   readonly cancel?: () => void;
   readonly children?: ComponentChildren;
 }
 
-/** A form that shows that it is busy, shows its error, and keeps what was typed. */
+/**
+ * A form that indicates when it is busy. After a failure, it shows the error and keeps the input.
+ */
 export function Form(props: FormProps) {
   const { button, question, isMinor, submit, success, cancel, children } = props;
   const t = useTexts("common");
   const [isBusy, setBusy] = useState(false);
-  // Empty after success.
+  // Undefined while there is no result, and "" after a success.
   const [error, setError] = useState<string>();
-  const run = async (event: Event & { readonly currentTarget: HTMLFormElement }) => {
+
+  const handleSubmit = async (event: Event & { readonly currentTarget: HTMLFormElement }) => {
     event.preventDefault();
     if (isBusy || (question !== undefined && !confirm(question))) return;
+
     setError(undefined);
     setBusy(true);
     const fields = Object.fromEntries(new FormData(event.currentTarget)) as Fields;
     const result = await submit(fields).catch(() => undefined);
     setBusy(false);
+
     if (!result) return setError(t("noAnswer"));
     if (!result.ok) return setError(errorText(result, t));
+
     setError("");
     await refreshUser();
   };
+
   return (
-    <form class="fields" method="post" onSubmit={run} onInput={() => setError(undefined)}>
+    <form class="fields" method="post" onSubmit={handleSubmit} onInput={() => setError(undefined)}>
       {children}
       {error && (
         <p role="alert">
@@ -79,9 +90,9 @@ export function Form(props: FormProps) {
 interface ChoiceProps {
   readonly label: string;
   readonly name: string;
-  /** The first one is chosen. */
+  /** The first option is selected initially. */
   readonly options: readonly Option[];
-  /** Refuses the value "". */
+  /** Prevents submitting while the selected value is "". */
   readonly required?: boolean;
 }
 
@@ -94,7 +105,7 @@ export function Choice({ label, name, options, required }: ChoiceProps) {
   );
 }
 
-/** A text with a button that copies it. Plain HTTP has no `navigator.clipboard`. */
+/** Shows text with a copy button. It avoids `navigator.clipboard`, which requires HTTPS. */
 export function Copyable({ text }: { readonly text: string }) {
   const tAccess = useTexts("access");
   const code = useRef<HTMLElement>(null);
@@ -103,6 +114,7 @@ export function Copyable({ text }: { readonly text: string }) {
     if (code.current !== null) getSelection()?.selectAllChildren(code.current);
     if (document.execCommand("copy")) setCopied(text);
   };
+
   return (
     <p class="copyable">
       <code ref={code}>{text}</code>
@@ -113,7 +125,7 @@ export function Copyable({ text }: { readonly text: string }) {
   );
 }
 
-/** A QR code. Its code is loaded when one is shown. */
+/** Draws a QR code. The encoder is loaded on demand. */
 export function QrCode({ text }: { readonly text: string }) {
   const [path, setPath] = useState({ size: 1, shape: "" });
   useEffect(() => {
@@ -125,6 +137,7 @@ export function QrCode({ text }: { readonly text: string }) {
       setPath({ size, shape: dark.join("") });
     });
   }, [text]);
+
   return (
     <svg class="qr" viewBox={`0 0 ${path.size} ${path.size}`} aria-hidden="true">
       <path d={path.shape} />

@@ -1,3 +1,6 @@
+// Optimistic concurrency for forms, so that two people who edit the same resource don't overwrite
+// each other's changes.
+
 import type { Values } from "#base/settings/values";
 import { CHANGED_MEANWHILE, send, type WriteResult } from "../connection/requests.ts";
 

@@ -1,3 +1,5 @@
+// The button that sends a test notification to a destination, and shows the response.
+
 import { useState } from "preact/hooks";
 import { diagnosisIn } from "#base/problems/diagnoses";
 import type { TestResultDocument } from "#integrations/schemas";
@@ -6,23 +8,27 @@ import { SecondaryButton } from "../parts/controls.tsx";
 import { useLocale } from "../texts/locale.ts";
 import { useForm } from "./form-context.ts";
 
-/** Sends a test to a saved destination, and shows its answer. */
+/** Tests the saved destination with this name, so it asks the user to save any changes first. */
 export function SendTest({ name }: { readonly name: string }) {
   const { texts, hasDraft } = useForm();
   const locale = useLocale();
   const [result, setResult] = useState("");
-  const test = async () => {
+
+  const sendTest = async () => {
     if (hasDraft) return setResult(texts.t("test.saveFirst"));
+
     setResult(texts.t("test.sending"));
     const reply = await send("POST", `/v1/notifications/${name}/test`);
     if (!reply.ok) return setResult(errorText(reply, locale.t));
+
     const { delivered, answer: english } = reply.document as TestResultDocument;
     const answer = diagnosisIn(locale.settings.language, english);
     setResult(delivered ? texts.t("test.sent", { answer }) : texts.t("test.failed", { answer }));
   };
+
   return (
     <p class="actions">
-      <SecondaryButton onClick={() => void test()}>{texts.t("test.send")}</SecondaryButton>
+      <SecondaryButton onClick={() => void sendTest()}>{texts.t("test.send")}</SecondaryButton>
       <span aria-live="polite">{result}</span>
     </p>
   );

@@ -1,3 +1,6 @@
+// The inputs of the generated settings forms, one for each type of control in `form-schema.ts`. A
+// value of undefined means that the setting isn't stored, so its default applies.
+
 import { useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { unitOf } from "#base/readings/kind";
@@ -15,7 +18,7 @@ export interface FieldProps {
   readonly path: string;
   readonly isRequired: boolean;
   readonly value: unknown;
-  /** The mapping that has this setting. */
+  /** All values of the mapping that contains this setting. */
   readonly around: Values;
   change(value: unknown): void;
 }
@@ -25,7 +28,7 @@ interface ControlProps extends FieldProps {
   readonly control: ReturnType<typeof controlFor>;
 }
 
-/** A setting for an input: its title, its value as a text, and the attributes of the input. */
+/** Adds the setting's title, its value as text, and the HTML attributes that all inputs share. */
 interface InputProps extends ControlProps {
   readonly title: string;
   readonly common: { readonly id: string; readonly required: boolean };
@@ -33,7 +36,7 @@ interface InputProps extends ControlProps {
   changeText(text: string): void;
 }
 
-/** The control for a setting, such as a choice or a time. */
+/** Renders the input for one setting, without its label and help text. */
 export function Control(props: ControlProps) {
   const { schema, name, path, control, id, isRequired, value, change } = props;
   const { texts, mistakes, defaultZone = "UTC" } = useForm();
@@ -43,7 +46,8 @@ export function Control(props: ControlProps) {
     "aria-invalid": mistakes.has(path) || undefined,
     required: isRequired,
   };
-  const { default: standard, suggestions } = schema;
+
+  const { default: defaultValue, suggestions } = schema;
   const text = typeof value === "string" ? value : "";
   const changeText = (next: string) => change(next === "" ? undefined : next);
   const input: InputProps = {
@@ -53,6 +57,7 @@ export function Control(props: ControlProps) {
     text,
     changeText,
   };
+
   switch (control) {
     case "switch": {
       return (
@@ -60,42 +65,42 @@ export function Control(props: ControlProps) {
           {...common}
           required={false}
           type="checkbox"
-          checked={isYes(value ?? standard)}
+          checked={isYes(value ?? defaultValue)}
           onChange={({ currentTarget: { checked } }) =>
-            change(checked === standard ? undefined : checked)
+            change(checked === defaultValue ? undefined : checked)
           }
         />
       );
     }
     case "choice": {
-      const none =
-        standard === undefined
+      const emptyLabel =
+        defaultValue === undefined
           ? texts.t("choose")
-          : texts.t("standard", { value: texts.word(standard) });
-      // The choices can be numbers, and stay numbers.
+          : texts.t("standard", { value: texts.word(defaultValue) });
+      // Despite their type, the choices can be numbers, which must not be converted to strings.
       const words = (schema.enum ?? []).map(
         (word): Option => [word, texts.word(word).replaceAll("_", " ")],
       );
-      const options: Option[] = [["", none], ...words];
+      const options: Option[] = [["", emptyLabel], ...words];
       return (
         <Select {...common} value={String(value ?? "")} options={options} choose={changeText} />
       );
     }
     case "span":
-      return <Span {...input} />;
+      return <DurationInput {...input} />;
     case "clock":
       return (
         <input
           {...common}
           type="time"
-          value={typeof value === "string" ? value : String(standard ?? "")}
+          value={typeof value === "string" ? value : String(defaultValue ?? "")}
           onChange={({ currentTarget }) =>
-            change(currentTarget.value === standard ? undefined : currentTarget.value)
+            change(currentTarget.value === defaultValue ? undefined : currentTarget.value)
           }
         />
       );
     case "hours":
-      return <Hours {...input} />;
+      return <TimeRangeInput {...input} />;
     case "number":
       return <Amount {...input} />;
     case "secret":
@@ -113,14 +118,14 @@ export function Control(props: ControlProps) {
           <input
             {...common}
             value={text}
-            placeholder={texts.example(String(standard || schema.examples?.[0] || ""))}
+            placeholder={texts.example(String(defaultValue || schema.examples?.[0] || ""))}
             autocomplete="off"
             list={suggestions && `${id}-list`}
             onInput={({ currentTarget }) => changeText(currentTarget.value)}
           />
           <datalist id={`${id}-list`}>
-            {suggestions?.map((one) => (
-              <option key={one} value={one} />
+            {suggestions?.map((suggestion) => (
+              <option key={suggestion} value={suggestion} />
             ))}
           </datalist>
         </>
@@ -128,14 +133,15 @@ export function Control(props: ControlProps) {
   }
 }
 
-const SPAN = /^([\d.]+) ?([a-z]+)$/;
+const DURATION = /^([\d.]+) ?([a-z]+)$/;
 const UNITS = ["s", "min", "h", "d", "y"];
 
-/** A time span: a number and its unit. */
-function Span({ common, title, text, changeText, schema }: InputProps) {
+/** Edits a duration such as `15min`, as a number and a unit. */
+function DurationInput({ common, title, text, changeText, schema }: InputProps) {
   const { texts } = useForm();
-  const [, preset = "", presetUnit = "min"] = SPAN.exec(String(schema.default ?? "")) ?? [];
-  const [, amount = "", unit = presetUnit] = SPAN.exec(text) ?? [];
+  const [, defaultAmount = "", defaultUnit = "min"] =
+    DURATION.exec(String(schema.default ?? "")) ?? [];
+  const [, amount = "", unit = defaultUnit] = DURATION.exec(text) ?? [];
   return (
     <span class="span">
       <input
@@ -144,24 +150,24 @@ function Span({ common, title, text, changeText, schema }: InputProps) {
         min={0}
         step="any"
         value={amount}
-        placeholder={preset}
+        placeholder={defaultAmount}
         onInput={({ currentTarget: { value } }) => changeText(value === "" ? "" : value + unit)}
       />
       <Select
         aria-label={`${title}: ${texts.t("unit")}`}
         value={unit}
-        options={[...new Set([...UNITS, unit])].map((one) => [
-          one,
-          optionalText(texts.t, "units", one) ?? one,
+        options={[...new Set([...UNITS, unit])].map((symbol) => [
+          symbol,
+          optionalText(texts.t, "units", symbol) ?? symbol,
         ])}
-        choose={(next) => changeText((amount || preset || "1") + next)}
+        choose={(next) => changeText((amount || defaultAmount || "1") + next)}
       />
     </span>
   );
 }
 
-/** A part of the day, such as `22:00-07:00`. */
-function Hours({ common, title, text, changeText }: InputProps) {
+/** Edits a time range such as `22:00-07:00`. */
+function TimeRangeInput({ common, title, text, changeText }: InputProps) {
   const { texts } = useForm();
   const [from = "", to = ""] = text.split("-");
   const change = (begin: string, end: string) => {
@@ -186,39 +192,42 @@ function Hours({ common, title, text, changeText }: InputProps) {
   );
 }
 
-/** Numbers that are added to another value. */
+/** These settings are differences, so converting them to °F must not add 32. */
 const DIFFERENCES = ["above_target", "below_target", "hysteresis", "temperature_offset"];
 
 type AmountProps = Omit<FieldProps, "isRequired"> & Pick<InputProps, "common">;
 
-/** A number of a measured kind. Temperatures are stored in °C, and typed in the page's unit. */
+/** Edits a number with its unit. Temperatures are stored in °C, but typed in the user's unit. */
 export function Amount({ common, schema, name, path, around, value, change }: AmountProps) {
   const { kind = kindOfSetting(path) } = around as { readonly kind?: ReadingKind };
   const { format } = useLocale();
   const [typed, setTyped] = useState("");
+
   const isDegrees = kind === "temperature";
   const zero = isDegrees && DIFFERENCES.includes(name) ? format.toUserUnit(kind, 0) : 0;
-  const shownOf = (stored: unknown) =>
+  const toDisplayed = (stored: unknown) =>
     isDegrees && typeof stored === "number"
       ? rounded(format.toUserUnit(kind, stored) - zero, 1)
       : stored;
-  const storedOf = (text: string) =>
+  const toStored = (text: string) =>
     isDegrees ? format.toCelsius(Number(text) + zero) : Number(text);
-  // The typed text stays as it is, also "1.0".
-  const shown = typed !== "" && storedOf(typed) === value ? typed : String(shownOf(value) ?? "");
+
+  // Keep the text as typed while it matches the value, so that "1.0" doesn't turn into "1".
+  const shown =
+    typed !== "" && toStored(typed) === value ? typed : String(toDisplayed(value) ?? "");
   return (
     <span class="span">
       <input
         {...common}
         type="number"
         step={schema.type === "integer" ? 1 : "any"}
-        min={shownOf(schema.minimum) as number | undefined}
-        max={shownOf(schema.maximum) as number | undefined}
+        min={toDisplayed(schema.minimum) as number | undefined}
+        max={toDisplayed(schema.maximum) as number | undefined}
         value={shown}
-        placeholder={String(shownOf(schema.default) ?? "")}
+        placeholder={String(toDisplayed(schema.default) ?? "")}
         onInput={({ currentTarget }) => {
           setTyped(currentTarget.value);
-          change(currentTarget.value === "" ? undefined : storedOf(currentTarget.value));
+          change(currentTarget.value === "" ? undefined : toStored(currentTarget.value));
         }}
       />
       {kind && format.unit(unitOf(kind))}
@@ -230,11 +239,12 @@ function rounded(value: number, decimals: number): number {
   return Number(value.toFixed(decimals));
 }
 
-/** A secret can be replaced or removed. Nobody can read it. */
+/** Lets the user set, replace or remove a secret. A stored secret can never be read back. */
 function Secret({ common, title, value, change }: InputProps) {
   const { texts } = useForm();
   const [isOpen, setOpen] = useState(false);
   const hint = secretHint(value);
+
   const button = (text: string, press: () => void) => (
     <SecondaryButton onClick={press}>
       {text}
@@ -245,6 +255,7 @@ function Secret({ common, title, value, change }: InputProps) {
     setOpen(true);
     if (hint !== undefined) change("");
   };
+
   if (hint !== undefined) {
     return (
       <span class="span">
@@ -254,7 +265,8 @@ function Secret({ common, title, value, change }: InputProps) {
       </span>
     );
   }
-  // Password managers fill in such a field as soon as there is one.
+
+  // Only show the password field on request, because password managers would autofill it.
   if (!isOpen && value === undefined) {
     return (
       <span class="span">
@@ -263,6 +275,7 @@ function Secret({ common, title, value, change }: InputProps) {
       </span>
     );
   }
+
   return (
     <input
       {...common}
@@ -275,14 +288,14 @@ function Secret({ common, title, value, change }: InputProps) {
   );
 }
 
-function wordsIn(text: string): readonly string[] {
+function splitAtCommas(text: string): readonly string[] {
   return text
     .trim()
     .split(/\s*,\s*/)
     .filter(Boolean);
 }
 
-/** Several words: a box for each if they are known, else one text with commas. */
+/** Edits a list with checkboxes if the choices are known, or else as comma-separated text. */
 function Words({ schema, name, path, id, value, change }: ControlProps) {
   const { texts, rooms } = useForm();
   const [typed, setTyped] = useState("");
@@ -291,23 +304,25 @@ function Words({ schema, name, path, id, value, change }: ControlProps) {
   const known = schema.items?.enum?.map((word) => ({ key: word, name: texts.word(word) }));
   const options = name.endsWith("rooms") ? rooms : known;
   const changeWords = (words: readonly string[]) => change(words.length === 0 ? undefined : words);
+
   if (options === undefined) {
     return (
       <input
         id={id}
         aria-describedby={`${id}-help`}
         autocapitalize="off"
-        value={wordsIn(typed).join() === chosen.join() ? typed : chosen.join(", ")}
+        value={splitAtCommas(typed).join() === chosen.join() ? typed : chosen.join(", ")}
         onInput={({ currentTarget }) => {
           setTyped(currentTarget.value);
-          changeWords(wordsIn(currentTarget.value));
+          changeWords(splitAtCommas(currentTarget.value));
         }}
       />
     );
   }
+
   const toggle = (key: string) =>
-    chosen.includes(key) ? chosen.filter((one) => one !== key) : [...chosen, key];
-  // In some lists, choosing nothing means everything. They get a box that says so.
+    chosen.includes(key) ? chosen.filter((other) => other !== key) : [...chosen, key];
+  // In some lists, selecting nothing means everything. An extra checkbox makes that visible.
   const everything = optionalText(texts.t, "unrestricted", `${path.split(".")[0]}/${name}`);
   return (
     <fieldset class={options === rooms ? "words in-columns" : "words"} id={id}>
@@ -317,7 +332,7 @@ function Words({ schema, name, path, id, value, change }: ControlProps) {
             type="checkbox"
             checked={chosen.length === 0}
             onChange={({ currentTarget }) => {
-              // Only choosing another box clears this one.
+              // This checkbox can only be cleared by ticking one of the others.
               currentTarget.checked = true;
               if (chosen.length > 0) changeWords([]);
             }}

@@ -1,3 +1,7 @@
+// Generates a settings form from a JSON Schema. `Fields` renders the settings of a mapping, and
+// `Field` renders one setting, which can itself be a mapping or a list. The inputs are in
+// `settings-controls.tsx`.
+
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { mappingOf, type Values, withValue } from "#base/settings/values";
@@ -15,15 +19,15 @@ import {
 import { SendTest } from "./send-test.tsx";
 import { Control, type FieldProps } from "./settings-controls.tsx";
 
-/** A section with up to this many settings is not folded. */
-const SHORT = 4;
+/** A section with at most this many settings shows all of them, even the rarely used ones. */
+const SHORT_SECTION_MAX = 4;
 
 interface FieldsProps {
   readonly schema: FormSchema;
-  /** Such as `rules.hot`. */
+  /** The mapping's path in the settings, such as `rules.hot`. */
   readonly path: string;
   readonly values: Values;
-  /** An optional mapping may be empty, also if it has required settings. */
+  /** An optional mapping may be left completely empty, even if it has required settings. */
   readonly isOptional: boolean;
   change(values: Values): void;
 }
@@ -31,16 +35,19 @@ interface FieldsProps {
 export function Fields({ schema, path, values, isOptional, change }: FieldsProps) {
   const { texts, mistakes } = useForm();
   const fields = Object.entries(schema.properties ?? {}).filter(
-    ([, { const: only }]) => only === undefined,
+    ([, { const: constant }]) => constant === undefined,
   );
   const isEmpty = isOptional && Object.keys(values).length === 0;
+
   const isFolded = (name: string) =>
-    fields.length > SHORT &&
+    fields.length > SHORT_SECTION_MAX &&
     isRare(name) &&
     values[name] === undefined &&
     !mistakes.has(`${path}.${name}`);
+  // Decide this only once, so that a field doesn't move when the user fills it in.
   const [rare] = useState(() => fields.map(([name]) => name).filter(isFolded));
-  const show = ([name, field]: (typeof fields)[number]) => (
+
+  const renderField = ([name, field]: (typeof fields)[number]) => (
     <Field
       key={name}
       schema={field}
@@ -54,21 +61,23 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
   );
   return (
     <>
-      {fields.filter(([name]) => !rare.includes(name)).map(show)}
+      {fields.filter(([name]) => !rare.includes(name)).map(renderField)}
       {rare.length > 0 && (
         <details class="more">
           <summary class="small">{texts.t("more")}</summary>
-          {fields.filter(([name]) => rare.includes(name)).map(show)}
+          {fields.filter(([name]) => rare.includes(name)).map(renderField)}
         </details>
       )}
     </>
   );
 }
 
+/** Renders one setting with its label, help text, default value and any error. */
 export function Field(props: FieldProps) {
   const { schema, name, path, value, around, change } = props;
   const form = useForm();
   const { title, help } = form.texts.field(path, schema.description, around.to?.toString());
+
   const control = controlFor(schema, name, value);
   if (control === "list") return <List {...props} />;
   if (control === "group") {
@@ -81,23 +90,26 @@ export function Field(props: FieldProps) {
       </fieldset>
     );
   }
+
   const id = `setting-${path}`;
   const isDefault = value === undefined;
-  // A choice and a list show their default themselves.
+  // An unset dropdown and a list of values already display their default.
   const hasOwnDefault = control === "words" || (control === "choice" && isDefault);
-  const standard = hasOwnDefault ? "" : form.texts.value(schema, path, schema.default);
-  // A mistake in a list of words is at the place of one word, such as `access.networks.0`.
-  const place = [...form.mistakes.keys()].find((key) => key.replace(/\.\d+$/, "") === path) ?? path;
+  const defaultText = hasOwnDefault ? "" : form.texts.value(schema, path, schema.default);
+
+  // An error in a list of values has the path of one item, such as `access.networks.0`.
+  const mistakePath =
+    [...form.mistakes.keys()].find((key) => key.replace(/\.\d+$/, "") === path) ?? path;
   return (
-    <div class={`field${form.mistakes.has(place) ? " wrong" : ""}`}>
+    <div class={`field${form.mistakes.has(mistakePath) ? " wrong" : ""}`}>
       <label for={id}>{title}</label>
       <Control {...props} control={control} id={id} />
       <div class="help" id={`${id}-help`}>
-        <Mistake path={place} />
+        <Mistake path={mistakePath} />
         {help !== "" && <p>{help}</p>}
-        {standard !== "" && (
+        {defaultText !== "" && (
           <p>
-            {form.texts.t("standard", { value: standard })}{" "}
+            {form.texts.t("standard", { value: defaultText })}{" "}
             {!isDefault && control !== "secret" && (
               <SmallButton onClick={() => change(undefined)}>
                 {form.texts.t("useStandard")}
@@ -111,10 +123,12 @@ export function Field(props: FieldProps) {
   );
 }
 
+/** Shows the error of the setting at a path, if it has one. */
 export function Mistake({ path }: { readonly path: string }) {
   const { texts, mistakes } = useForm();
   const mistake = mistakes.get(path);
   if (mistake === undefined) return null;
+
   return (
     <p class="mistake" role="alert">
       {texts.mistake(mistake)}
@@ -124,43 +138,43 @@ export function Mistake({ path }: { readonly path: string }) {
 
 export type ListProps = Pick<FieldProps, "schema" | "path" | "value" | "change">;
 
-/** Items by their names, such as the destinations of alerts. */
+/** Edits a list of objects, such as notification destinations. The items are stored by ID. */
 export function List({ schema, path, value, change }: ListProps) {
   const { texts } = useForm();
   const items = mappingOf(value);
-  const replace = (at: string, item: Values) => change({ ...items, [at]: item });
+  const replace = (id: string, item: Values) => change({ ...items, [id]: item });
   return (
     <div class="list">
-      {Object.entries(items).map(([at, values]) => {
+      {Object.entries(items).map(([id, values]) => {
         const item = mappingOf(values);
-        const itemPath = `${path}.${at}`;
+        const itemPath = `${path}.${id}`;
         const type = typeOfItem(schema, item);
         const isNew = Object.keys(item).length === Object.keys(fixedValues(type)).length;
         const title = texts.value(type, itemPath, item) || texts.t("newItem");
-        const remove = () => change(withValue(items, [at], undefined));
+        const remove = () => change(withValue(items, [id], undefined));
         return (
-          <Item key={at} path={itemPath} title={title} isNew={isNew} remove={remove}>
+          <Item key={id} path={itemPath} title={title} isNew={isNew} remove={remove}>
             <Fields
               schema={type}
               path={itemPath}
               values={item}
               isOptional={false}
-              change={(next) => replace(at, next)}
+              change={(next) => replace(id, next)}
             />
-            {path === "notifications" && <SendTest name={at} />}
+            {path === "notifications" && <SendTest name={id} />}
           </Item>
         );
       })}
       <p class="actions">
         {itemTypes(schema).map((type) => {
           const fixed = fixedValues(type);
-          const [what] = Object.values(fixed);
+          const [typeName] = Object.values(fixed);
           return (
             <SecondaryButton
-              key={what ?? ""}
+              key={typeName ?? ""}
               onClick={() => replace(newItemId(fixed, items, { next: Math.random }), fixed)}
             >
-              {texts.t("add", { what: what ? texts.word(what) : "" })}
+              {texts.t("add", { what: typeName ? texts.word(typeName) : "" })}
             </SecondaryButton>
           );
         })}
@@ -177,12 +191,12 @@ interface ItemProps {
   remove(): void;
 }
 
-/** An item of a list. It is folded, except if it was just added or is wrong. */
+/** Shows one item of a list. It starts collapsed, unless it was just added or has an error. */
 export function Item({ path, title, isNew, children, remove }: ItemProps) {
   const { texts, mistakes } = useForm();
   const [wasNew] = useState(isNew);
   const [isOpen, setOpen] = useState(isNew);
-  const isWrong = [...mistakes.keys()].some((one) => `${one}.`.startsWith(`${path}.`));
+  const isWrong = [...mistakes.keys()].some((key) => `${key}.`.startsWith(`${path}.`));
   return (
     <details
       class="item"

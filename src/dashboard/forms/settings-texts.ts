@@ -1,3 +1,6 @@
+// Provides the settings forms with labels, help texts, error messages and formatted values, in the
+// user's language and units.
+
 import type { TFunction } from "i18next";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { optionalText } from "#base/language/optional-text";
@@ -12,39 +15,42 @@ import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
 import { controlFor, type FormSchema, isYes } from "./form-schema.ts";
 
-/** The catalogue of the settings, and texts for what the schema describes. */
 export interface SettingsTexts {
   readonly t: TFunction<"settings">;
   readonly names: SettingNames;
-  /** A setting that has no text yet shows its name and description in the schema. */
+  /** Returns a setting's label and help. Without a translation, they come from the schema. */
   field(
     path: string,
     description: string | undefined,
     type?: string,
   ): { readonly title: string; readonly help: string };
-  /** The text for a mistake that a node found. */
+  /** Translates a validation error that a Pi has reported. */
   mistake(mistake: InputMistake): string;
+  /** Translates a choice, such as a weekday or a measurement. Unknown values stay unchanged. */
   word(word: unknown): string;
-  /** An example of the schema. Only a rule's message is translated. */
+  /** Translates an example from the schema if it is a rule's message, and keeps any other. */
   example(text: string): string;
-  /** A value as people read it. "" if there is none. */
+  /** Formats a setting's value for display. Returns "" if there is no value. */
   value(schema: FormSchema, path: string, value: unknown): string;
 }
 
 export function settingsTexts({ settings, format }: Locale): SettingsTexts {
   const t = textsIn(settings.language, "settings");
   const names = new SettingNames(format.formats, settings.degrees);
+
   const field: SettingsTexts["field"] = (path, description = "", type) => ({
     title: names.title(path),
     help: names.help(path, type) ?? description.replaceAll("`", ""),
   });
+
   const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
     const text = optionalText(t, "mistakeTexts", type, figures);
     if (text !== undefined) return text;
     return figures.allowed === undefined ? detail : t("allowed", { values: figures.allowed });
   };
-  const word = (one: unknown) => {
-    const text = String(one);
+
+  const word = (choice: unknown) => {
+    const text = String(choice);
     const day = (RULE_DAYS as readonly string[]).indexOf(text);
     if (day >= 0) return format.formats.weekday(day, "short");
 
@@ -53,6 +59,7 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
     if (Object.hasOwn(KINDS, text)) return t(`${text as Kind}.title`, { ns: "kinds" });
     return optionalText(t, "words", text) ?? text;
   };
+
   const valueText: SettingsTexts["value"] = (schema, path, value) => {
     const name = path.split(".").at(-1) ?? "";
     if (value === undefined || value === null) return "";
@@ -63,9 +70,11 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
       );
       return parts.filter(Boolean).join(" · ");
     }
+
     const kind = kindOfSetting(path);
     if (kind && typeof value === "number") return format.mean(kind, format.toUserUnit(kind, value));
     if (/^\d\d?:\d\d(-\d\d?:\d\d)?$/.test(String(value))) return format.hours(String(value));
+
     switch (controlFor(schema, name, value)) {
       case "switch":
         return isYes(value) ? t("yes") : t("no");
@@ -77,6 +86,7 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
         return word(value);
     }
   };
+
   const example = (text: string) => messageIn(settings.language, text);
   return { t, names, field, mistake, word, example, value: valueText };
 }

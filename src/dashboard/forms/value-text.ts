@@ -1,8 +1,10 @@
+// Formats the values of settings for views that don't have their schema, such as the audit log.
+
 import { optionalText } from "#base/language/optional-text";
 import { roomName } from "../texts/format.ts";
 import type { SettingsTexts } from "./settings-texts.ts";
 
-/** Formats any stored value without its schema. `key` names the setting, as in `mqtt.url`. */
+/** Formats any stored value. `key` is the setting's full key, such as `mqtt.url`. */
 export function valueText(key: string, value: unknown, texts: SettingsTexts): string {
   if (typeof value === "boolean") return value ? texts.t("yes") : texts.t("no");
   if (typeof value !== "object" || value === null || Array.isArray(value)) {

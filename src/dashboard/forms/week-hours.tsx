@@ -1,3 +1,5 @@
+// The editor for the weekly working hours of the office or of one room.
+
 import "./week-hours.css";
 import { WEEKDAYS, type Weekday, type WrittenHours } from "#base/time/week";
 import { type Locale, useLocale } from "../texts/locale.ts";
@@ -9,17 +11,20 @@ interface Props {
   change(days: WrittenHours): void;
 }
 
-/** Edits the working hours of the seven days, for the office or for one room. */
+/** Shows a row for each day. A day that is switched on gets the hours of the first open day. */
 export function WeekHours({ days, change }: Props) {
   const locale = useLocale();
   const texts = settingsTexts(locale);
-  const usual = WEEKDAYS.map((day) => days[day]).find((one) => one !== "closed") ?? "08:00-18:00";
-  const rows = WEEKDAYS.map((day, at) => {
-    // The year 2024 began on a Monday.
-    const name = locale.format.formats.weekday(at, "long");
+  const usualHours =
+    WEEKDAYS.map((day) => days[day]).find((hours) => hours !== "closed") ?? "08:00-18:00";
+
+  const rows = WEEKDAYS.map((day, dayIndex) => {
+    const name = locale.format.formats.weekday(dayIndex, "long");
     const isOpen = days[day] !== "closed";
     const set = (hours: string) => change({ ...days, [day]: hours });
-    // A time input has no 24:00, and is empty while somebody types.
+
+    // A time input can't show 24:00, so it shows 00:00. Its value is empty until a time is
+    // complete.
     const times = days[day].split("-").map((time) => time.padStart(5, "0").replace("24:", "00:"));
     const timeInput = (index: number, label: string) => (
       <input
@@ -27,15 +32,20 @@ export function WeekHours({ days, change }: Props) {
         aria-label={`${name}: ${label}`}
         value={times[index]}
         onChange={({ currentTarget: { value } }) => {
-          const [from, to] = times.map((time, one) => (one === index ? value : time));
+          const [from, to] = times.map((time, position) => (position === index ? value : time));
           if (value !== "") set(`${from}-${to === "00:00" ? "24:00" : to}`);
         }}
       />
     );
+
     return (
       <div class="week-day" key={day}>
         <label>
-          <input type="checkbox" checked={isOpen} onChange={() => set(isOpen ? "closed" : usual)} />
+          <input
+            type="checkbox"
+            checked={isOpen}
+            onChange={() => set(isOpen ? "closed" : usualHours)}
+          />
           {name}
         </label>
         <span>
@@ -49,7 +59,7 @@ export function WeekHours({ days, change }: Props) {
   return <div>{rows}</div>;
 }
 
-/** Presents a field whose last key is a weekday, and whose value is that day's hours. */
+/** Returns the conflict dialog's texts for working hours, whose paths end with a weekday. */
 export function dayTexts(locale: Locale): Required<FieldTexts> {
   const { format } = locale;
   return {

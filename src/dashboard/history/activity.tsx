@@ -1,3 +1,6 @@
+// Loads a room's past activity, and shows it as bars below the room's chart: when the room was
+// heated, cooled and in use.
+
 import { useEffect, useState } from "preact/hooks";
 import type { ActivityDocument } from "#office/report/schemas";
 import { useShared } from "../browser/shared.ts";
@@ -12,19 +15,27 @@ import type { ChartPeriod } from "./period.tsx";
 const ICONS = { heating: "heating", cooling: "cooling", use: "people" } as const;
 const BANDS = ["heating", "cooling", "use"] as const;
 
-/** A night counts as measured if at most this share of it has no data. */
+/** Missing data is only mentioned if it makes up more than this fraction of a period. */
 const GAP_SHARE_MAX = 0.05;
 
 type Times = NonNullable<ActivityDocument["heating"]>;
 type Period = Times["on"][number];
 
-/** A room's targets, comfort range, heating, cooling and use. Undefined until they are loaded. */
+/**
+ * Loads a room's past targets, comfort range, heating, cooling and use, and loads them again when
+ * `reloads` changes. Returns undefined until they have loaded, or if there is no room.
+ */
 export function useActivity(room: string | undefined, period: ChartPeriod, reloads: number) {
   const [loaded, setLoaded] = useState<{ path: string; document: ActivityDocument }>();
   const revision = useShared(historyRevision);
+
   const { spanS } = PERIODS[period.length];
-  const askedS = period.endS === undefined ? Math.max(spanS, NIGHT_AGO_S_MAX) : spanS;
-  const query = new URLSearchParams({ room: room ?? "", ...spanParameters(askedS, period.endS) });
+  // A chart that ends now also reports on last night, so the request must reach back that far.
+  const requestedSpanS = period.endS === undefined ? Math.max(spanS, NIGHT_AGO_S_MAX) : spanS;
+  const query = new URLSearchParams({
+    room: room ?? "",
+    ...spanParameters(requestedSpanS, period.endS),
+  });
   const path = `/v1/history/activity?${query}`;
 
   useEffect(() => {
@@ -42,8 +53,8 @@ export function useActivity(room: string | undefined, period: ChartPeriod, reloa
   return loaded?.path === path ? loaded.document : undefined;
 }
 
-/** The parts of some periods that lie in a span. */
-export function partsIn<T extends Period>(periods: readonly T[], [startS, endS]: ChartSpan) {
+/** Clips periods to a span and drops those outside it. `fromS` and `toS` are Unix seconds. */
+export function clipToSpan<T extends Period>(periods: readonly T[], [startS, endS]: ChartSpan) {
   return periods
     .map((period) => ({
       ...period,
@@ -54,10 +65,10 @@ export function partsIn<T extends Period>(periods: readonly T[], [startS, endS]:
 }
 
 function secondsIn(periods: readonly Period[], span: ChartSpan): number {
-  return partsIn(periods, span).reduce((sum, { fromS, toS }) => sum + toS - fromS, 0);
+  return clipToSpan(periods, span).reduce((sum, { fromS, toS }) => sum + toS - fromS, 0);
 }
 
-/** For example "3 h 40 min". */
+/** Formats a duration, such as "3 h 40 min". */
 function durationText(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   const hours = `${Math.floor(minutes / 60)}\u00a0h`;
@@ -69,16 +80,16 @@ function durationText(seconds: number): string {
 interface BandsProps {
   readonly activity: ActivityDocument;
   readonly span: ChartSpan;
-  /** Whether the chart ends now. Only then it says what happened last night. */
+  /** Whether the chart ends now. Only then do the bands say what happened last night. */
   readonly isLive: boolean;
 }
 
-/** The times in which a room was heated, cooled and in use, on the time axis of its chart. */
+/** Draws a bar each for heating, cooling and use, aligned with the chart's time axis. */
 export function Bands({ activity, span, isLive }: BandsProps) {
   const t = useTexts("chart");
   const [fromS, toS] = span;
   const path = (periods: readonly Period[]) =>
-    partsIn(periods, span)
+    clipToSpan(periods, span)
       .map((part) => `M${part.fromS - fromS} 0H${part.toS - fromS}V1H${part.fromS - fromS}Z`)
       .join("");
 

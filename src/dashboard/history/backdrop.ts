@@ -6,7 +6,7 @@ import { KINDS } from "#base/readings/kind";
 import { DEFAULT_COMFORT } from "#config/shared/comfort-range";
 import type { ActivityDocument } from "#office/report/schemas";
 import type { LocaleFormat, ReadingKind } from "../texts/format.ts";
-import { partsIn } from "./activity.tsx";
+import { clipToSpan } from "./activity.tsx";
 import { type ChartSpan, DAY_S, roundTimes } from "./office-time.ts";
 
 export const TARGET_DASH = [5, 4];
@@ -15,7 +15,7 @@ const MARKED_DAYS_MAX = 32;
 const LABEL_PX = 12;
 const LABEL_GAP_PX = 6;
 
-/** Values are in the user's unit. */
+/** The comfort ranges and targets over time, in Unix seconds and in the user's unit. */
 export interface Backdrop {
   /** Without `low`, everything below `high` is comfortable. */
   readonly comfort: readonly { fromS: number; toS: number; low?: number; high: number }[];
@@ -33,12 +33,13 @@ export interface Canvas {
   colour(variable: string): string;
 }
 
-export function backdropOf(
+/** Extracts the comfort ranges and targets that apply to a chart from the room's activity. */
+export function buildBackdrop(
   activity: ActivityDocument | undefined,
   { kind, span, format }: Pick<Canvas, "kind" | "span" | "format">,
 ): Backdrop {
   const convert = (value: number) => format.toUserUnit(kind, value);
-  const comfort = partsIn(activity?.limits ?? [], span).flatMap((limits) => {
+  const comfort = clipToSpan(activity?.limits ?? [], span).flatMap((limits) => {
     const { fromS, toS, too_cold_degc: cold, too_warm_degc: warm, co2_ppm } = limits;
     if (kind === "temperature") return { fromS, toS, low: convert(cold), high: convert(warm) };
     if (kind === "co2") return { fromS, toS, high: co2_ppm };
@@ -48,11 +49,14 @@ export function backdropOf(
     return { fromS, toS, low, high: limits.too_humid_percent ?? DEFAULT_COMFORT.humidity_high };
   });
 
-  const targets = kind === "temperature" ? partsIn(activity?.targets ?? [], span) : [];
-  return { comfort, targets: targets.map((one) => ({ ...one, value: convert(one.degc) })) };
+  const targets = kind === "temperature" ? clipToSpan(activity?.targets ?? [], span) : [];
+  return {
+    comfort,
+    targets: targets.map((target) => ({ ...target, value: convert(target.degc) })),
+  };
 }
 
-/** For example "Comfortable: 19–25 °C", by the limits at the end of the chart. */
+/** Describes the comfort range at the end of the chart, such as "Comfortable: 19–25 °C". */
 export function comfortText(canvas: Pick<Canvas, "backdrop" | "kind" | "format" | "t">) {
   const { backdrop, kind, format, t } = canvas;
   const last = backdrop.comfort.at(-1);
@@ -63,7 +67,7 @@ export function comfortText(canvas: Pick<Canvas, "backdrop" | "kind" | "format" 
   return t("comfortable", { low: format.formats.number(last.low, 1), high });
 }
 
-/** Draws behind the lines. */
+/** Draws the comfort range, a line at each midnight and the target, all behind the data. */
 export function drawBackdrop(plot: uPlot, canvas: Canvas): void {
   const { backdrop, span, format, colour } = canvas;
   const { ctx, bbox } = plot;
@@ -84,8 +88,8 @@ export function drawBackdrop(plot: uPlot, canvas: Canvas): void {
   }
 
   ctx.beginPath();
-  for (const [at, { fromS, toS, value }] of backdrop.targets.entries()) {
-    if (backdrop.targets[at - 1]?.toS === fromS) ctx.lineTo(x(fromS), y(value));
+  for (const [index, { fromS, toS, value }] of backdrop.targets.entries()) {
+    if (backdrop.targets[index - 1]?.toS === fromS) ctx.lineTo(x(fromS), y(value));
     else ctx.moveTo(x(fromS), y(value));
     ctx.lineTo(x(toS), y(value));
   }
@@ -96,7 +100,7 @@ export function drawBackdrop(plot: uPlot, canvas: Canvas): void {
   ctx.restore();
 }
 
-/** Names the comfort range at its upper edge, in front of the lines. */
+/** Labels the comfort range at its upper edge, in front of the data. */
 export function drawComfortLabel(plot: uPlot, canvas: Canvas): void {
   const { backdrop, font, colour } = canvas;
   const comfort = backdrop.comfort.at(-1);
@@ -119,13 +123,13 @@ export function drawComfortLabel(plot: uPlot, canvas: Canvas): void {
   const places = [rightmost];
   for (let left = plot.bbox.left + gap; left < rightmost; left += width / 2) places.push(left);
 
-  // The label moves along the edge until it hides neither a peak nor, if possible, the target.
+  // Choose a position along the edge that hides neither a peak nor, if possible, the target.
   const clear = places.filter((left) => !crossesLine(plot, left, left + width, bottom));
   const hidesTarget = (left: number) =>
     backdrop.targets.some(
       ({ fromS, toS, value }) => x(fromS) <= left + width && x(toS) >= left && y(value) < bottom,
     );
-  const left = clear.find((one) => !hidesTarget(one)) ?? clear[0] ?? rightmost;
+  const left = clear.find((candidate) => !hidesTarget(candidate)) ?? clear[0] ?? rightmost;
 
   ctx.fillStyle = colour("--surface");
   ctx.fillRect(left - gap / 2, top - gap / 3, width + gap, height + gap / 2);
@@ -138,13 +142,13 @@ export function drawComfortLabel(plot: uPlot, canvas: Canvas): void {
 function crossesLine(plot: uPlot, left: number, right: number, bottom: number): boolean {
   const { x, y } = positions(plot);
   const [times = [], values = []] = plot.data;
-  return Array.from(times).some((atS, at) => {
-    const value = values[at];
+  return Array.from(times).some((atS, index) => {
+    const value = values[index];
     return typeof value === "number" && x(atS) >= left && x(atS) <= right && y(value) < bottom;
   });
 }
 
-/** Converts times and values to pixels of the canvas. */
+/** Returns functions that convert a time and a value to canvas pixels. */
 function positions(plot: uPlot) {
   return {
     x: (atS: number) => Math.round(plot.valToPos(atS, "x", true)),

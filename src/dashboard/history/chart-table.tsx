@@ -1,3 +1,5 @@
+// Shows a chart's data as tables, one for each line, for people who can't see the chart.
+
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import type { ChartLine } from "./chart.tsx";
@@ -7,7 +9,6 @@ interface Props {
   readonly kind: ReadingKind;
 }
 
-/** The chart's data for people who can't see the chart. */
 export function ChartTable({ lines, kind }: Props) {
   const { format } = useLocale();
   const t = useTexts("common");
@@ -30,9 +31,9 @@ export function ChartTable({ lines, kind }: Props) {
             </tr>
           </thead>
           <tbody>
-            {series.points.map(([at, mean, lowest, highest]) => (
-              <tr key={at}>
-                <th scope="row">{format.dateTime(new Date(at * 1_000).toISOString())}</th>
+            {series.points.map(([atS, mean, lowest, highest]) => (
+              <tr key={atS}>
+                <th scope="row">{format.dateTime(new Date(atS * 1_000).toISOString())}</th>
                 <td>{text(mean)}</td>
                 <td>{text(lowest)}</td>
                 <td>{text(highest)}</td>

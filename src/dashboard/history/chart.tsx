@@ -1,3 +1,6 @@
+// Draws the history of a measurement with the uPlot library, which is loaded on demand. The data
+// comes from `history-view.tsx`, and `backdrop.ts` adds the comfort range and the target.
+
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type uPlot from "uplot";
 import { isBooleanKind } from "#base/readings/kind";
@@ -6,7 +9,7 @@ import { Shared, useShared } from "../browser/shared.ts";
 import type { LocaleFormat, ReadingKind } from "../texts/format.ts";
 import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 import {
-  backdropOf,
+  buildBackdrop,
   type Canvas,
   comfortText,
   drawBackdrop,
@@ -18,11 +21,14 @@ import { type ChartSpan, DAY_S, labelStep, roundTimes } from "./office-time.ts";
 
 const DARK_SYSTEM = matchMedia("(prefers-color-scheme: dark)");
 
-/** A canvas keeps its colours, so a chart is drawn again when this changes. */
+/** A canvas doesn't follow the theme by itself, so the chart is redrawn when this changes. */
 const isSystemDark = new Shared(DARK_SYSTEM.matches);
 DARK_SYSTEM.addEventListener("change", ({ matches }) => isSystemDark.set(matches));
 
-/** Red and blue are left out, because they mean too warm and too cold. The dashes differ too. */
+/**
+ * The styles of the lines, which differ in colour or dashes. Red and blue aren't used, because they
+ * mean too warm and too cold.
+ */
 const STROKES = [
   { stroke: "--accent", dash: [] },
   { stroke: "#a468c9", dash: [] },
@@ -33,15 +39,15 @@ const STROKES = [
 export const LINES_MAX = STROKES.length;
 
 const HEIGHT = 280;
-/** The width of the value axis, and the space after the plot. chart.css has the same. */
+/** The width of the value axis, and the space after the plot. Keep them in sync with chart.css. */
 const AXIS_PX = 44;
 const END_PX = 20;
 /** The width that a label of the time axis needs. */
 const LABEL_PX = { short: 50, long: 66 };
-/** A shorter drag is a click. */
+/** A drag that is shorter than this counts as a click, and doesn't zoom. */
 const DRAG_PX_MIN = 8;
 const BAND_ALPHA = "30";
-/** The space above and below the values, as a share of their range. */
+/** The space above and below the values, as a fraction of their range. */
 const MARGIN = 0.08;
 
 export interface ChartLine {
@@ -53,13 +59,13 @@ interface Props {
   readonly kind: ReadingKind;
   readonly lines: readonly ChartLine[];
   readonly span: ChartSpan;
-  /** For a room: its past targets and its comfort range. */
+  /** The past targets and comfort range. Only a room's chart has them. */
   readonly activity: ActivityDocument | undefined;
-  /** Called with the time that somebody has dragged over. */
+  /** Called with the time span that the user has selected by dragging. */
   zoom(span: ChartSpan): void;
 }
 
-/** A line for the average of each series. A single line also shows its lowest and highest. */
+/** Draws each series' average. If there is only one, it also shades its minimum to maximum. */
 export function Chart({ kind, lines, span, activity, zoom }: Props) {
   const locale = useLocale();
   const { format } = locale;
@@ -67,7 +73,7 @@ export function Chart({ kind, lines, span, activity, zoom }: Props) {
   const isDark = useShared(isSystemDark);
   const container = useRef<HTMLDivElement>(null);
   const backdrop = useMemo(
-    () => backdropOf(activity, { kind, span, format }),
+    () => buildBackdrop(activity, { kind, span, format }),
     [activity, kind, span, format],
   );
 
@@ -87,8 +93,12 @@ export function Chart({ kind, lines, span, activity, zoom }: Props) {
       const colour = (name: string) => style.getPropertyValue(name).trim() || name;
       const canvas = { backdrop, kind, span, format, t, colour, font: style.fontFamily };
       const bars = isBooleanKind(kind) ? Plot.paths.bars?.({ size: [1], align: 1 }) : undefined;
-      const { data, ...drawn } = chartSeries(lines, canvas, locale, bars);
-      const options = { ...drawn, ...chartFrame(canvas, Plot, zoom), width: element.clientWidth };
+      const { data, ...drawn } = buildSeries(lines, canvas, locale, bars);
+      const options = {
+        ...drawn,
+        ...buildFrameOptions(canvas, Plot, zoom),
+        width: element.clientWidth,
+      };
       plot = new Plot(options, data as uPlot.AlignedData, element);
     });
 
@@ -111,8 +121,11 @@ export function Chart({ kind, lines, span, activity, zoom }: Props) {
   );
 }
 
-/** `bars` is for motion and contacts, whose averages are shares of the time. */
-function chartSeries(
+/**
+ * Builds uPlot's data, series and shaded bands. With `bars`, it draws bars instead of lines. That
+ * suits motion and contacts, whose averages are fractions of the time.
+ */
+function buildSeries(
   lines: readonly ChartLine[],
   canvas: Canvas,
   { t }: Locale,
@@ -121,19 +134,22 @@ function chartSeries(
   const { kind, format, backdrop, colour } = canvas;
   const text = (raw?: number | null) => (typeof raw === "number" ? format.mean(kind, raw) : "–");
   const value = (_: uPlot, raw: number | null) => text(raw);
-  // While nobody points at the chart, these are the extremes of the whole period.
-  const extreme = (pick: typeof Math.min) => (plot: uPlot, raw: number | null, at: number) => {
-    const all = [...(plot.data[at] ?? [])].flatMap((one) => one ?? []);
-    return text(isPointedAt(plot) || all.length === 0 ? raw : pick(...all));
-  };
+
+  // Unless the user is pointing at the chart, the legend shows the extremes of the whole period.
+  const extreme =
+    (pick: typeof Math.min) => (plot: uPlot, raw: number | null, seriesIndex: number) => {
+      const values = [...(plot.data[seriesIndex] ?? [])].flatMap((point) => point ?? []);
+      return text(isPointedAt(plot) || values.length === 0 ? raw : pick(...values));
+    };
   const time = (_: uPlot, atS?: number | null) =>
     atS ? format.dateTime(new Date(atS * 1_000).toISOString()) : "–";
   const noPoints = { points: { show: false } };
 
-  const [times = [], ...columns] = chartColumns(lines, (one) => format.toUserUnit(kind, one));
+  const [times = [], ...columns] = chartColumns(lines, (raw) => format.toUserUnit(kind, raw));
   const data = [times];
   const series: uPlot.Series[] = [{ label: t("time"), value: time, class: "unmarked" }];
   const bands: uPlot.Band[] = [];
+
   for (const [index, { name }] of lines.entries()) {
     const { stroke, dash } = STROKES[index % STROKES.length] ?? STROKES[0];
     const line = { label: name, stroke: colour(stroke), value };
@@ -155,13 +171,14 @@ function chartSeries(
   }
 
   if (backdrop.targets.length > 0) {
-    // This series is only for the legend. The backdrop draws the target to the minute.
+    // This series is only for the legend. The backdrop draws the target, accurate to the minute.
     const look = { stroke: colour("--warm"), dash: TARGET_DASH, paths: () => null };
     const targetAt = (atS: number) =>
       backdrop.targets.find(({ fromS, toS }) => fromS <= atS && atS <= toS)?.value ?? null;
+
     const stepS = lines[0]?.series.stepS ?? 0;
     const lastS = backdrop.targets.at(-1)?.toS ?? 0;
-    // Each step has the target at its end, so that the last step has the present one.
+    // Use the target at the end of each step, so that the last step shows the current target.
     const endOf = (atS: number) => Math.max(atS, Math.min(atS + stepS - 1, lastS));
     data.push(times.map((atS) => targetAt(endOf(atS ?? 0))));
     series.push({ ...look, ...noPoints, label: canvas.t("target"), value });
@@ -169,8 +186,8 @@ function chartSeries(
   return { data, series, bands };
 }
 
-/** The axes, the scales and the legend. */
-function chartFrame(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom"]) {
+/** Builds uPlot's options for the axes, the scales, the legend and zooming. */
+function buildFrameOptions(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom"]) {
   const { kind, span, format, backdrop, colour } = canvas;
   const { formats } = format;
   const isShare = isBooleanKind(kind);
@@ -192,19 +209,20 @@ function chartFrame(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom"]) {
     size: AXIS_PX,
     space: 36,
     grid: { stroke: colour("--border"), width: 1 },
-    values: (_, all) =>
-      all.map((one) => (isShare ? format.mean(kind, one) : formats.number(one, 3) + sign)),
+    values: (_, ticks) =>
+      ticks.map((tick) => (isShare ? format.mean(kind, tick) : formats.number(tick, 3) + sign)),
   };
 
+  // The value axis must also cover the comfort range and the targets.
   const marks = [
     ...backdrop.comfort.flatMap(({ low, high }) => [low ?? high, high]),
     ...backdrop.targets.map(({ value }) => value),
   ];
   const range = (_: uPlot, min: number | null, max: number | null): uPlot.Range.MinMax => {
-    const all = [...marks, min ?? [], max ?? []].flat();
-    const low = Math.min(...all);
-    const high = Math.max(...all);
-    if (isShare || all.length === 0) return [0, 1];
+    const extremes = [...marks, min ?? [], max ?? []].flat();
+    const low = Math.min(...extremes);
+    const high = Math.max(...extremes);
+    if (isShare || extremes.length === 0) return [0, 1];
     if (marks.length === 0 || low === high) return Plot.rangeNum(low, high, MARGIN, true);
     return [low - MARGIN * (high - low), high + (MARGIN / 2) * (high - low)];
   };
@@ -214,7 +232,7 @@ function chartFrame(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom"]) {
     padding: [10, END_PX, 0, 0],
     axes: [timeAxis, valueAxis],
     scales: { x: { time: false, range: [...span] }, y: { range } },
-    // uPlot's own zoom would leave out the bands below the plot.
+    // Turn off uPlot's own zoom, which wouldn't apply to the activity bands below the plot.
     cursor: { y: false, drag: { setScale: false } },
     legend: { markers: { width: 0, fill: lineSample } },
     hooks: {
@@ -231,14 +249,14 @@ function chartFrame(canvas: Canvas, Plot: typeof uPlot, zoom: Props["zoom"]) {
   } satisfies Omit<uPlot.Options, "width" | "series">;
 }
 
-/** The CSS background of a line's sample in the legend, with the line's colour and dashes. */
-function lineSample(plot: uPlot, at: number): string {
-  const { stroke, dash: [on = 1, off = 0] = [] } = plot.series[at] ?? {};
-  const colour = typeof stroke === "function" ? stroke(plot, at) : stroke;
+/** Returns the CSS background that shows a line's colour and dashes in the legend. */
+function lineSample(plot: uPlot, seriesIndex: number): string {
+  const { stroke, dash: [on = 1, off = 0] = [] } = plot.series[seriesIndex] ?? {};
+  const colour = typeof stroke === "function" ? stroke(plot, seriesIndex) : stroke;
   return `repeating-linear-gradient(90deg, ${colour} 0 ${on}px, transparent 0 ${on + off}px)`;
 }
 
-/** Midnight has the name of the day that begins, such as "Wed 30". */
+/** Labels a tick on the time axis. Midnight is labelled with the new day, such as "Wed 30". */
 function timeLabel(atS: number, stepS: number, { formats, inOffice }: LocaleFormat): string {
   const local = inOffice(atS * 1_000);
   if (stepS > DAY_S) return formats.date(local);
@@ -246,7 +264,7 @@ function timeLabel(atS: number, stepS: number, { formats, inOffice }: LocaleForm
   return `${formats.weekday((local.getUTCDay() + 6) % 7, "short")} ${local.getUTCDate()}`;
 }
 
-/** While nobody points at the chart, its legend has the latest values. */
+/** Shows the latest values in the legend, unless the user is pointing at the chart. */
 function showLatest(plot: uPlot): void {
   if (!isPointedAt(plot)) plot.setLegend({ idx: plot.data[0].length - 1 }, false);
 }
@@ -257,16 +275,20 @@ function isPointedAt(plot: uPlot): boolean {
 
 type Column = (number | null)[];
 
-/** The times, then the average, lowest and highest values of each line. Null means a gap. */
+/**
+ * Aligns the lines on a common time axis. Returns a column of times, followed by three columns for
+ * each line: its average, lowest and highest values. Null marks a gap.
+ */
 function chartColumns(lines: readonly ChartLine[], convert: (value: number) => number): Column[] {
-  const times = [...new Set(lines.flatMap(({ series }) => series.points.map(([at]) => at)))];
+  const times = [...new Set(lines.flatMap(({ series }) => series.points.map(([atS]) => atS)))];
   times.sort((left, right) => left - right);
-  const rows = new Map(times.map((at, row) => [at, row]));
+  const rows = new Map(times.map((atS, row) => [atS, row]));
+
   const columns: Column[] = [times];
   for (const { series } of lines) {
     const values: Column[] = [1, 2, 3].map(() => new Array<number | null>(times.length).fill(null));
-    for (const [at, ...point] of series.points) {
-      const row = rows.get(at);
+    for (const [atS, ...point] of series.points) {
+      const row = rows.get(atS);
       if (row === undefined) continue;
       for (const [index, value] of point.entries()) {
         const column = values[index];

@@ -1,3 +1,6 @@
+// The History page, which compares one measurement across all rooms. It also offers a CSV download,
+// and lets administrators import past readings.
+
 import "./compare.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { ROOM_KINDS, type RoomKind } from "#base/readings/kind";
@@ -21,23 +24,27 @@ import { SpaceNote } from "./space-note.tsx";
 
 const ImportDialog = lazy(async () => (await import("./import/import-dialog.tsx")).ImportDialog);
 
-/** Quick clicks on "earlier" become one request. */
+/** Requests are delayed by this long, so that quick clicks on "earlier" cause only one request. */
 const SETTLE_MS = 200;
-/** When to ask again after a complete answer, and after another one. */
+/** How long to wait before reloading a complete history. */
 const REFRESH_MS = 300_000;
+/** How long to wait after a failed request or an incomplete history. */
 const RETRY_MS = 5_000;
 
-/** The history of all rooms for one kind of reading. */
 export function CompareView({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("common");
   const tCompare = useTexts("compare");
+
   const rooms = [...office.rooms.values()];
-  const measured = ROOM_KINDS.filter((one) => rooms.some(({ readings }) => readings[one]));
+  const measured = ROOM_KINDS.filter((candidate) =>
+    rooms.some(({ readings }) => readings[candidate]),
+  );
   const [kind, setKind] = useQueryChoice("kind", ROOM_KINDS, measured[0] ?? "temperature");
-  // An import can have kinds that no sensor measures now, so they are offered as well.
+  // Also offer the kinds that no sensor measures now, because an import may contain them.
   const kinds = [...new Set([...measured, ...ROOM_KINDS])];
   const floors = [...new Set(rooms.flatMap(({ floor }) => floor ?? []))].sort(compareNames);
   const [floor, setFloor] = useQueryChoice("floor", floors, "");
+
   const [period, setPeriod] = useChartPeriod("week");
   const mayImport = may(useUser(), "administer");
   const [isImporting, setImporting] = useState(false);
@@ -59,16 +66,16 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
       <div class="toolbar">
         <Select<RoomKind>
           aria-label={t("measurement")}
-          options={kinds.map((one) => [one, t(`${one}.title`, { ns: "kinds" })])}
+          options={kinds.map((option) => [option, t(`${option}.title`, { ns: "kinds" })])}
           value={kind}
           choose={setKind}
         />
         {floors.length > 1 && (
           <Select
             aria-label={t("floorLabel")}
-            options={["", ...floors].map((one) => [
-              one,
-              one === "" ? t("allFloors") : t("floor", { floor: one }),
+            options={["", ...floors].map((option) => [
+              option,
+              option === "" ? t("allFloors") : t("floor", { floor: option }),
             ])}
             value={floor}
             choose={setFloor}
@@ -96,7 +103,7 @@ function Rooms({ office, history, floor }: RoomsProps) {
   const rooms = history.rooms.filter(
     ({ room }) => floor === "" || office.rooms.get(room)?.floor === floor,
   );
-  // The office changes every second, and its past does not.
+  // Don't redraw the strips on every live update, which arrives each second but can't affect them.
   const strips = useMemo(() => <RoomStrips history={{ ...history, rooms }} />, [history, floor]);
 
   if (rooms.length === 0) {
@@ -113,22 +120,24 @@ function Rooms({ office, history, floor }: RoomsProps) {
 
 type Answer = WriteResult<OfficeHistoryDocument>;
 
-/** Undefined before the first answer for this path. */
+/** Loads the history and keeps it up to date. Returns undefined until this path has a result. */
 function useOfficeHistory(path: string): Answer | undefined {
   const [answer, setAnswer] = useState<Answer>();
   const revision = useShared(historyRevision);
   useEffect(() => {
     const abort = new AbortController();
     const { signal } = abort;
-    const ask = async () => {
+    const load = async () => {
       if (signal.aborted) return;
-      const found = (await resultOf(apiFetch(path, { method: "GET", signal }))) as Answer;
+
+      const result = (await resultOf(apiFetch(path, { method: "GET", signal }))) as Answer;
       if (signal.aborted) return;
-      setAnswer(found);
-      setTimeout(ask, found.ok && found.document.complete ? REFRESH_MS : RETRY_MS);
+
+      setAnswer(result);
+      setTimeout(load, result.ok && result.document.complete ? REFRESH_MS : RETRY_MS);
     };
 
-    setTimeout(ask, SETTLE_MS);
+    setTimeout(load, SETTLE_MS);
     setAnswer(undefined);
     return () => abort.abort();
   }, [path, revision]);

@@ -1,14 +1,21 @@
+// Downloads data from the API as a CSV file, with temperatures in the user's unit. The file is
+// fetched by script, because a plain link can't send the user's token.
+
 import { useState } from "preact/hooks";
 import { apiFetch, errorText, resultOf } from "../connection/requests.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** Saves a file with the reader's unit of temperatures. `path` has a query, `name` no ending. */
+/**
+ * Returns a `save` function and its state. The `path` to save must already have a query string, and
+ * `name` is the file name without an extension.
+ */
 export function useCsvDownload() {
   const t = useTexts("common");
   const { degrees } = useLocale().settings;
   const [error, setError] = useState("");
   const [isBusy, setBusy] = useState(false);
+
   const save = async (path: string, name: string) => {
     setError("");
     setBusy(true);
@@ -17,6 +24,7 @@ export function useCsvDownload() {
       .then((reply) => (reply.ok ? reply.blob() : undefined))
       .catch(() => undefined);
     setBusy(false);
+
     if (file === undefined) {
       const result = await resultOf(request);
       return setError(result.ok ? t("noAnswer") : errorText(result, t));
@@ -28,10 +36,11 @@ export function useCsvDownload() {
     link.click();
     URL.revokeObjectURL(link.href);
   };
+
   return { save, isBusy, error };
 }
 
-/** See `useCsvDownload`. The button shows an error in place of its text. */
+/** A button that calls `useCsvDownload`. After a failure, it shows the error instead of `text`. */
 export function CsvButton({ path, name, text }: { path: string; name: string; text: string }) {
   const { save, isBusy, error } = useCsvDownload();
   return (

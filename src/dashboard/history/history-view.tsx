@@ -1,3 +1,7 @@
+// The history panel on the page of a room or a device. It loads the data for a chart, and provides
+// the controls for its period, its interval and the rooms to compare with. These choices are kept
+// in the URL.
+
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
@@ -22,7 +26,7 @@ import {
   historyHref,
   historyRevision,
   loadSeries,
-  sinceFirstPoint,
+  refineSparseQuery,
 } from "./history.ts";
 import type { ChartSpan } from "./office-time.ts";
 import { PeriodChoice, useChartPeriod } from "./period.tsx";
@@ -30,7 +34,7 @@ import { SpaceNote } from "./space-note.tsx";
 import { WrongReadings } from "./wrong-readings.tsx";
 
 const INTERVALS_S = [60, 300, 600, 3_600, 14_400, 86_400] as const;
-/** A screen can't show more. */
+/** Intervals that would give more points than this aren't offered, as a screen can't show them. */
 const POINTS_MAX = 800;
 const POINTS_MIN = 6;
 /** How often to reload the chart. */
@@ -40,8 +44,9 @@ const REFRESH_MS = 60_000;
 type Source = Pick<ChartQuery, "of" | "key" | "channel"> & { readonly name: string };
 type Steps = Omit<ChartQuery, keyof Source>;
 
+/** A measurement that the chart can show. */
 export interface ChartSubject {
-  /** Unique among those of one chart. */
+  /** The title must be unique among the measurements of one chart. */
   readonly title: string;
   readonly kind: ReadingKind;
   readonly source: Source;
@@ -49,7 +54,7 @@ export interface ChartSubject {
 
 interface Props {
   readonly measurements: readonly [ChartSubject, ...ChartSubject[]];
-  /** The keys of the rooms to compare with. */
+  /** The keys of the rooms that the user can add for comparison. */
   readonly others: readonly string[];
 }
 
@@ -63,36 +68,40 @@ function keyOf({ kind, source }: ChartSubject): string {
   return source.channel ?? kind;
 }
 
-/** The measurement that the address names, as in `?chart=co2`, or else the first one. */
+/** Returns the measurement in the URL (as in `?chart=co2`) or else the first, and a setter. */
 export function useChartSubject(measurements: Props["measurements"]) {
   const [key, choose] = useQueryChoice("chart", measurements.map(keyOf), keyOf(measurements[0]));
-  return [measurements.find((one) => keyOf(one) === key) ?? measurements[0], choose] as const;
+  return [
+    measurements.find((subject) => keyOf(subject) === key) ?? measurements[0],
+    choose,
+  ] as const;
 }
 
-/** The other choices in the address. Those that don't fit the period or the office are ignored. */
+/** Reads the chart's other options from the URL, ignoring unsuitable steps and unknown rooms. */
 function useChartChoices(others: Props["others"]) {
   const address = useQuery();
   const [period, setPeriod] = useChartPeriod();
-  const { spanS, stepS: usualS } = PERIODS[period.length];
+  const { spanS, stepS: defaultStepS } = PERIODS[period.length];
   const intervals = INTERVALS_S.filter(
     (interval) => spanS / interval <= POINTS_MAX && spanS / interval >= POINTS_MIN,
   );
   const compared = [...new Set(address.get("compare")?.split(","))]
     .filter((room) => others.includes(room))
     .slice(0, LINES_MAX - 1);
+
   return {
     period,
     setPeriod,
     intervals,
-    stepS: intervals.find((one) => String(one) === address.get("step")) ?? usualS,
-    setStep: (stepS: number) => setQuery({ step: stepS === usualS ? "" : String(stepS) }),
+    stepS: intervals.find((interval) => String(interval) === address.get("step")) ?? defaultStepS,
+    setStep: (stepS: number) => setQuery({ step: stepS === defaultStepS ? "" : String(stepS) }),
     compared,
     compare: (rooms: readonly string[]) => setQuery({ compare: rooms.join() }),
     hasTable: address.get("table") === "yes",
   };
 }
 
-/** A chart of one of the measurements, with its controls. In a room, its tiles choose which. */
+/** Shows one of the measurements. On a room's page, the tiles with its readings select which. */
 export function History({ measurements, others }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("chart");
@@ -109,13 +118,13 @@ export function History({ measurements, others }: Props) {
   useInterval(REFRESH_MS, () => setReloads((count) => count + 1));
   const query = { kind, spanS: PERIODS[period.length].spanS, stepS, endS: period.endS };
   const sources = [source, ...compared.map(roomSource)];
-  const { loaded, span: whole } = useLines(sources, query, reloads);
+  const { loaded, span: fullSpan } = useLines(sources, query, reloads);
   const activity = useActivity(room, period, reloads);
 
   // A zoom ends when the period changes.
   const [zoom, setZoom] = useState<ChartSpan>();
   useEffect(() => setZoom(undefined), [period]);
-  const span = zoom ?? whole;
+  const span = zoom ?? fullSpan;
 
   return (
     <section class="panel history" aria-label={tCommon("history")}>
@@ -128,12 +137,12 @@ export function History({ measurements, others }: Props) {
           <MenuItem onClick={() => setQuery({ table: hasTable ? "" : "yes" })}>
             {hasTable ? t("hideTable") : tCommon("asTable")}
           </MenuItem>
-          {sources.map((one) => (
+          {sources.map((line) => (
             <MenuItem
-              key={`${one.of} ${one.key}`}
-              onClick={() => csv.save(historyHref({ ...query, ...one }), `${one.key}-${kind}`)}
+              key={`${line.of} ${line.key}`}
+              onClick={() => csv.save(historyHref({ ...query, ...line }), `${line.key}-${kind}`)}
             >
-              {tCommon("downloadCsv", { room: one.name })}
+              {tCommon("downloadCsv", { room: line.name })}
             </MenuItem>
           ))}
           {others.length > 0 && <a href="#/compare">{tCommon("compareRooms")}</a>}
@@ -148,7 +157,7 @@ export function History({ measurements, others }: Props) {
         {room === undefined && measurements.length > 1 && (
           <Segmented
             title={tCommon("measurement")}
-            options={measurements.map((one) => [keyOf(one), one.title])}
+            options={measurements.map((measurement) => [keyOf(measurement), measurement.title])}
             selected={keyOf(subject)}
             onSelect={choose}
           />
@@ -157,7 +166,7 @@ export function History({ measurements, others }: Props) {
           <SmallButton
             key={other}
             aria-label={tCommon("removeRoom", { room: roomName(other) })}
-            onClick={() => choices.compare(compared.filter((one) => one !== other))}
+            onClick={() => choices.compare(compared.filter((key) => key !== other))}
           >
             {roomName(other)} <Icon name="close" />
           </SmallButton>
@@ -192,7 +201,7 @@ interface OptionsProps extends Pick<Props, "others"> {
   readonly choices: ReturnType<typeof useChartChoices>;
 }
 
-/** The fields in a chart's menu: another room to compare with, and the length of a step. */
+/** The fields in a chart's menu, for adding a room to compare with and choosing the interval. */
 function ChartOptions({ choices, others }: OptionsProps) {
   const tCommon = useTexts("common");
   const t = useTexts("chart");
@@ -200,7 +209,7 @@ function ChartOptions({ choices, others }: OptionsProps) {
   const available = others
     .filter((room) => !compared.includes(room))
     .map((room) => [room, roomName(room)] as const)
-    .sort(([, one], [, other]) => compareNames(one, other));
+    .sort(([, left], [, right]) => compareNames(left, right));
   return (
     <>
       {compared.length < LINES_MAX - 1 && available.length > 0 && (
@@ -225,11 +234,15 @@ function ChartOptions({ choices, others }: OptionsProps) {
   );
 }
 
-/** Loads the series, and loads them again when `reloads` changes. */
+/**
+ * Loads the lines, and reloads them when `reloads` changes. It also returns the time span to draw.
+ * If the chart ends now, that span doesn't start much earlier than the data.
+ */
 function useLines(sources: readonly Source[], query: Steps, reloads: number) {
   const { kind, spanS, stepS, endS } = query;
   const [last, setLast] = useState<{ kind: ReadingKind; loaded: Loaded }>();
   const revision = useShared(historyRevision);
+
   useEffect(() => {
     let unmounted = false;
     void loadLines(sources, query).then((loaded) => {
@@ -240,7 +253,7 @@ function useLines(sources: readonly Source[], query: Steps, reloads: number) {
     };
   }, [JSON.stringify(sources), kind, spanS, stepS, endS, reloads, revision]);
 
-  // The lines of another kind must not appear with this kind's unit.
+  // Hide the previous measurement's lines while loading, because they would have the wrong unit.
   const loaded = last?.kind === kind ? last.loaded : "loading";
   const span = useMemo((): ChartSpan => {
     if (endS !== undefined) return [endS - spanS, endS];
@@ -256,15 +269,16 @@ function useLines(sources: readonly Source[], query: Steps, reloads: number) {
 
 /** Loads one line for each source, all with the same steps. */
 async function loadLines(sources: readonly Source[], query: Steps): Promise<Loaded> {
-  const all = await Promise.all(sources.map((source) => loadSeries({ ...query, ...source })));
-  if (all.includes("failed")) return "failed";
-  const lines = all.flatMap((series, index) =>
+  const results = await Promise.all(sources.map((source) => loadSeries({ ...query, ...source })));
+  if (results.includes("failed")) return "failed";
+
+  const lines = results.flatMap((series, index) =>
     typeof series === "string" ? [] : [{ name: sources[index]?.name ?? "", series }],
   );
   if (query.endS !== undefined)
     return lines.some(({ series }) => series.points.length > 0) ? lines : "empty";
 
-  const finer = sinceFirstPoint(
+  const finer = refineSparseQuery(
     query,
     lines.map(({ series }) => series),
   );

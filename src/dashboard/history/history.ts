@@ -1,10 +1,13 @@
+// Fetches the time series for charts and sparklines. Requests go through a queue, so that a page
+// with many charts doesn't overload the Pi.
+
 import type { HistoryDocument } from "#office/history/schemas";
-import { nodeNowMs, readTime } from "../browser/node-clock.ts";
+import { nodeNowMs, syncNodeClock } from "../browser/node-clock.ts";
 import { Shared } from "../browser/shared.ts";
 import { apiFetch } from "../connection/requests.ts";
 import type { ReadingKind } from "../texts/format.ts";
 
-/** Seconds since 1970, then average, lowest and highest value. Null means no data. */
+/** The time in Unix seconds, then the average, lowest and highest value. Null means no data. */
 export type SeriesPoint = readonly [number, number | null, number | null, number | null];
 
 export interface RoomSeries {
@@ -14,36 +17,38 @@ export interface RoomSeries {
 
 export interface ChartQuery {
   readonly of: "room" | "device";
-  /** The key of the room, or the id of the device. */
+  /** The room's key, or the device's ID. */
   readonly key: string;
   readonly channel?: string;
   readonly kind: ReadingKind;
   readonly spanS: number;
-  /** Seconds since 1970. Default: now. */
+  /** The end of the span in Unix seconds. Defaults to now. */
   readonly endS?: number | undefined;
   readonly stepS: number;
 }
 
-/** Rises when this page has changed the past readings, so that its charts load again. */
+/** Increment this after changing past readings, to make all charts on the page reload. */
 export const historyRevision = new Shared(0);
 
-/** With fewer points, a chart shows nothing. */
+/** A chart with fewer points than this isn't useful. */
 const POINTS_MIN = 12;
-/** The steps for data that begins late, and how many of them to show at least. */
+/** The finer steps to try for a short history. We use the first that gives `FINE_POINTS_MIN`. */
 const FINE_STEPS_S = [600, 300, 60, 10] as const;
 const FINE_POINTS_MIN = 40;
 
 /**
- * A shorter span with finer steps, if the data begins so late that there are only a few points.
- * Without it, a new office has empty charts for hours.
+ * Returns a query with a shorter span and finer steps, if the data starts so late that it has only
+ * a few points. Otherwise, it returns undefined. Without this, a new office would have empty charts
+ * for hours.
  */
-export function sinceFirstPoint<T extends Pick<ChartQuery, "spanS" | "stepS">>(
+export function refineSparseQuery<T extends Pick<ChartQuery, "spanS" | "stepS">>(
   query: T,
   series: readonly RoomSeries[],
 ): T | undefined {
   const startS = Math.min(...series.flatMap(({ points: [first] }) => first?.[0] ?? []));
   const isEnough = series.some(({ points }) => points.length >= POINTS_MIN);
   if (isEnough || !Number.isFinite(startS)) return undefined;
+
   const spanS = Math.max(60, Math.ceil(nodeNowMs() / 1_000 - startS));
   const stepS = FINE_STEPS_S.find((step) => spanS / step >= FINE_POINTS_MIN) ?? 10;
   return stepS < query.stepS ? { ...query, spanS, stepS } : undefined;
@@ -51,22 +56,22 @@ export function sinceFirstPoint<T extends Pick<ChartQuery, "spanS" | "stepS">>(
 
 type HistoryAnswer = RoomSeries | "failed";
 
-/** Requests at the same time. More would slow down the Pi. */
+/** The most requests that can run at once. More would slow the Pi down. */
 const REQUESTS_MAX = 2;
-/** A Pi without power never answers, and would block the queue. A busy one takes a tenth. */
+/** Without a timeout, an offline Pi would block the queue. A busy Pi needs a tenth of this. */
 const ANSWER_MS_MAX = 20_000;
 
-/** Each function lets a waiting request begin. */
+/** The waiting requests. Calling a function starts its request. */
 const queue: (() => void)[] = [];
 let running = 0;
 
-/** The parameters `from` and `to` of a request for the history. */
+/** Returns the `from` and `to` parameters of a history request. */
 export function spanParameters(spanS: number, endS?: number): Record<string, string> {
   const from = `-${spanS}s`;
   return endS === undefined ? { from } : { from, to: new Date(endS * 1_000).toISOString() };
 }
 
-/** The address of a series, as JSON or CSV. */
+/** Returns the API path of a series, which is the same for JSON and CSV. */
 export function historyHref({ of, key, channel, kind, spanS, endS, stepS }: ChartQuery): string {
   const query = new URLSearchParams({
     [of]: key,
@@ -78,11 +83,14 @@ export function historyHref({ of, key, channel, kind, spanS, endS, stepS }: Char
   return `/v1/history?${query}`;
 }
 
-/** Loads a series from this node. Requests wait in a queue. */
+/** Waits for a turn in the queue, and then loads a series. Returns "failed" on any error. */
 export async function loadSeries(query: ChartQuery): Promise<HistoryAnswer> {
   if (running < REQUESTS_MAX) running += 1;
   else await new Promise<void>((begin) => queue.push(begin));
+
   const answer = await fetchSeries(query);
+
+  // Hand this request's slot directly to the next one, if any is waiting.
   const next = queue.shift();
   if (next === undefined) running -= 1;
   else next();
@@ -94,7 +102,7 @@ async function fetchSeries(query: ChartQuery): Promise<HistoryAnswer> {
   const timer = setTimeout(() => abort.abort(), ANSWER_MS_MAX);
   try {
     const reply = await apiFetch(historyHref(query), { method: "GET", signal: abort.signal });
-    readTime(reply);
+    syncNodeClock(reply);
     return reply.ok ? withGaps(await reply.json()) : "failed";
   } catch {
     return "failed";
@@ -106,11 +114,11 @@ async function fetchSeries(query: ChartQuery): Promise<HistoryAnswer> {
 /** There is a gap between two points that are more than this many steps apart. */
 const GAP_STEPS = 1.5;
 
-/** The node leaves out steps without data. This adds an empty point for each gap. */
+/** The Pi omits steps without data. This inserts an empty point in each gap, to break the line. */
 function withGaps({ step_s, points }: HistoryDocument): RoomSeries {
   const series: SeriesPoint[] = [];
-  for (const [at, mean, lowest, highest] of points) {
-    const atS = Date.parse(at) / 1_000;
+  for (const [time, mean, lowest, highest] of points) {
+    const atS = Date.parse(time) / 1_000;
     const [previousS = atS] = series.at(-1) ?? [];
     if (atS - previousS > step_s * GAP_STEPS) series.push([previousS + step_s, null, null, null]);
     series.push([atS, mean, lowest, highest]);

@@ -1,3 +1,5 @@
+// The period that a chart shows, and the control for choosing it. The period is kept in the URL.
+
 import { PERIODS } from "../parts/period-lengths.ts";
 import "./period.css";
 import { useMemo } from "preact/hooks";
@@ -7,29 +9,28 @@ import { Segmented } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** The time that a chart shows. */
 export interface ChartPeriod {
   readonly length: keyof typeof PERIODS;
-  /** Seconds since 1970. Without it, the chart ends now and moves on. */
+  /** The end in Unix seconds. If it is undefined, the chart ends now and keeps moving. */
   readonly endS?: number | undefined;
 }
 
-/** While somebody types a year, the field has the years 2, 20 and 202. */
+/** Earlier dates are ignored, because the field reports the years 2, 20 and 202 during typing. */
 const FIRST_DAY = "2000-01-01";
 
 const LENGTHS = Object.keys(PERIODS) as readonly ChartPeriod["length"][];
 
-/** The period in the address, as in `?period=week&until=2026-12-21T23:00:00Z`. */
-export function useChartPeriod(usual: ChartPeriod["length"] = "day") {
+/** Returns the URL's period, as in `?period=week&until=2026-12-21T23:00:00Z`, and its setter. */
+export function useChartPeriod(defaultLength: ChartPeriod["length"] = "day") {
   const query = useQuery();
-  const length = LENGTHS.find((one) => one === query.get("period")) ?? usual;
+  const length = LENGTHS.find((candidate) => candidate === query.get("period")) ?? defaultLength;
   const endMs = Date.parse(query.get("until") ?? "");
   const endS = endMs >= Date.parse(FIRST_DAY) && endMs < nodeNowMs() ? endMs / 1_000 : undefined;
   const period = useMemo((): ChartPeriod => ({ length, endS }), [length, endS]);
 
   const choose = (next: ChartPeriod) =>
     setQuery({
-      period: next.length === usual ? "" : next.length,
+      period: next.length === defaultLength ? "" : next.length,
       until: next.endS ? new Date(next.endS * 1_000).toISOString().replace(".000", "") : "",
     });
   return [period, choose] as const;
@@ -40,18 +41,20 @@ interface Props {
   onChange(period: ChartPeriod): void;
 }
 
-/** The length of a period, and its last day with buttons for earlier and later. */
+/** Lets the user choose the period's length and last day, or step to the previous or next one. */
 export function PeriodChoice({ period, onChange }: Props) {
   const t = useTexts("common");
   const { format } = useLocale();
+
   const { spanS, stepS } = PERIODS[period.length];
   const nowS = nodeNowMs() / 1_000;
   const endS = period.endS ?? Math.ceil(nowS / stepS) * stepS;
   const endAt = (atS: number) => onChange({ ...period, endS: atS < nowS ? atS : undefined });
   const lastMs = Math.min(nowS, endS - 1) * 1_000;
   const lastDay = format.inOffice(lastMs).toISOString().slice(0, FIRST_DAY.length);
-  // The page renders with each reading, which must not reset a date that is half typed.
-  const field = useMemo(
+
+  // Memoise the field, as each new reading re-renders the page and would reset a half-typed date.
+  const dateField = useMemo(
     () => (
       <input
         type="date"
@@ -71,7 +74,7 @@ export function PeriodChoice({ period, onChange }: Props) {
     <div class="period-choice">
       <Segmented
         title={t("period")}
-        options={LENGTHS.map((one) => [one, t(`periods.${one}`)])}
+        options={LENGTHS.map((option) => [option, t(`periods.${option}`)])}
         selected={period.length}
         onSelect={(length) => onChange({ ...period, length })}
       />
@@ -84,7 +87,7 @@ export function PeriodChoice({ period, onChange }: Props) {
         >
           <Icon name="previous" />
         </button>
-        {field}
+        {dateField}
         <button
           type="button"
           class="secondary icon-button"

@@ -1,4 +1,5 @@
-// A hundred lines in one chart can't be told apart, so each room has a strip of its own.
+// The table on the History page. A hundred lines in one chart would be impossible to tell apart, so
+// each room gets its own row with a small chart, called a strip. All strips share one time axis.
 
 import { useMemo, useState } from "preact/hooks";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
@@ -12,9 +13,9 @@ import { useHoursOutOfRange } from "./out-of-range.ts";
 import {
   type ComfortRange,
   type ComfortSide,
+  drawStrips,
   type Strip,
   sideOf,
-  stripsOf,
 } from "./strip-pictures.tsx";
 import { type TimeMark, timeMarks } from "./time-marks.ts";
 
@@ -27,7 +28,7 @@ interface HoursOutside {
   readonly hours: number | undefined;
 }
 
-/** Each order puts the most remarkable rooms first. */
+/** The sort key for each order. Each key puts the most extreme rooms first. */
 const RANKS: Readonly<Record<Order, (row: Strip & HoursOutside) => number>> = {
   name: () => 0,
   lowest: ({ figures }) => figures.lowest,
@@ -41,20 +42,20 @@ const SIGNS = {
   below: { tone: "tone-cold", icon: "down" },
 } as const;
 
-/** A mark after this share of the axis has no room for a label. */
+/** A tick that lies beyond this fraction of the axis has no room for its label. */
 const LABEL_SHARE_MAX = { weekday: 0.97, time: 0.88, date: 0.88 };
 
 interface Props {
   readonly history: OfficeHistoryDocument;
 }
 
-/** A row for each room. Pointing at a time shows the values of all rooms at that time. */
+/** Shows a row for each room. Pointing at a time shows the values of all rooms at that time. */
 export function RoomStrips({ history }: Props) {
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("compare");
-  const [pointed, setPointed] = useState<number>();
-  const { strips, ranges, steps, timeOf } = useMemo(() => stripsOf(history), [history, t]);
+  const [pointedStep, setPointedStep] = useState<number>();
+  const { strips, ranges, steps, timeOf } = useMemo(() => drawStrips(history), [history, t]);
   const marks = useMemo(
     () => timeMarks(Date.parse(history.from), Date.parse(history.to), format),
     [history, format],
@@ -67,12 +68,14 @@ export function RoomStrips({ history }: Props) {
   const sorted = strips
     .map((strip) => ({ ...strip, hours: hoursIn?.(strip.room) }))
     .sort((a, b) => rank(a) - rank(b) || compareNames(a.name, b.name));
+
   const text = (value: number) => format.mean(history.kind, format.toUserUnit(history.kind, value));
-  const point = ({ currentTarget, clientX }: PointerEvent) => {
+  const trackPointer = ({ currentTarget, clientX }: PointerEvent) => {
     const { left, width } = (currentTarget as Element).getBoundingClientRect();
     const step = Math.floor((steps * (clientX - left)) / width);
-    setPointed(Math.max(0, Math.min(Math.ceil(steps) - 1, step)));
+    setPointedStep(Math.max(0, Math.min(Math.ceil(steps) - 1, step)));
   };
+
   const titleOf = (key: Order) => {
     if (key === "name") return tCommon("roomColumn");
     return key === "outside" ? t("outside") : tCommon(key);
@@ -80,6 +83,7 @@ export function RoomStrips({ history }: Props) {
   const orders = ORDERS.filter((key) => hasRange || key !== "outside").map(
     (key): Option<Order> => [key, titleOf(key)],
   );
+
   const heading = (key: Order) => {
     const direction = key === "name" || key === "lowest" ? "ascending" : "descending";
     return (
@@ -90,7 +94,9 @@ export function RoomStrips({ history }: Props) {
       </th>
     );
   };
-  const lines = marks.map(({ atMs, share }) => <i key={atMs} style={{ left: percent(share) }} />);
+  const gridLines = marks.map(({ atMs, share }) => (
+    <i key={atMs} style={{ left: percent(share) }} />
+  ));
 
   return (
     <>
@@ -104,35 +110,38 @@ export function RoomStrips({ history }: Props) {
             {heading("name")}
             <th scope="col" class="times">
               <span class="visually-hidden">{tCommon("time")}</span>
-              {pointed === undefined ? (
+              {pointedStep === undefined ? (
                 marks.map((mark) => <MarkLabel key={mark.atMs} mark={mark} />)
               ) : (
-                <b>{format.dateTime(timeOf(pointed))}</b>
+                <b>{format.dateTime(timeOf(pointedStep))}</b>
               )}
             </th>
             {FIGURES.map(heading)}
             {hasRange && heading("outside")}
           </tr>
         </thead>
-        <tbody onPointerLeave={() => setPointed(undefined)}>
+        <tbody onPointerLeave={() => setPointedStep(undefined)}>
           {sorted.map(({ room, name, range, picture, figures, figuresAt, hours }) => {
-            const shown = pointed === undefined ? figures : figuresAt(pointed);
+            const shown = pointedStep === undefined ? figures : figuresAt(pointedStep);
             return (
               <tr key={room}>
                 <th scope="row">
                   <a href={roomHref(room)}>{name}</a>
                 </th>
-                <td class="strip" onPointerDown={point} onPointerMove={point}>
+                <td class="strip" onPointerDown={trackPointer} onPointerMove={trackPointer}>
                   {picture}
-                  {lines}
-                  {pointed !== undefined && (
-                    <i class="pointed" style={{ left: percent((pointed + 0.5) / steps) }} />
+                  {gridLines}
+                  {pointedStep !== undefined && (
+                    <i class="pointed" style={{ left: percent((pointedStep + 0.5) / steps) }} />
                   )}
                 </td>
-                {FIGURES.map((one) => (
-                  <td key={one} data-label={tCommon(one)}>
+                {FIGURES.map((figure) => (
+                  <td key={figure} data-label={tCommon(figure)}>
                     {shown ? (
-                      <Signed side={sideOf(shown[one], range)} text={text(shown[one])} />
+                      <ComfortValue
+                        side={sideOf(shown[figure], range)}
+                        text={text(shown[figure])}
+                      />
                     ) : (
                       "–"
                     )}
@@ -161,7 +170,7 @@ function MarkLabel({ mark: { atMs, share, names } }: { readonly mark: TimeMark }
   if (share > LABEL_SHARE_MAX[names]) return null;
 
   const local = inOffice(atMs);
-  // Some languages have no short names of days.
+  // Truncate the name, because some languages have no short names for weekdays.
   const weekday = formats.weekday((local.getUTCDay() + 6) % 7, "short").slice(0, 3);
   return (
     <span class="mark" style={{ left: percent(share) }}>
@@ -173,8 +182,8 @@ function MarkLabel({ mark: { atMs, share, names } }: { readonly mark: TimeMark }
   );
 }
 
-/** A value outside the comfort range has an arrow as well as a colour. */
-function Signed({ side, text }: { side: ComfortSide; text: string }) {
+/** Shows a value. If it is outside the comfort range, it gets an arrow as well as a colour. */
+function ComfortValue({ side, text }: { side: ComfortSide; text: string }) {
   const t = useTexts("compare");
   if (side === "within") return <>{text}</>;
 
@@ -201,7 +210,7 @@ interface LegendProps {
   text(value: number): string;
 }
 
-/** It names the limits if all rooms have the same. */
+/** Explains the colours. It only states a limit's value if all rooms have the same limit. */
 function Legend({ ranges, text }: LegendProps) {
   const tCommon = useTexts("common");
   const t = useTexts("compare");
@@ -215,6 +224,7 @@ function Legend({ ranges, text }: LegendProps) {
       </li>
     );
   };
+
   const above = entry(
     "above",
     ranges.map(({ high }) => high),

@@ -1,18 +1,20 @@
+// A note that says how far back the serving Pi's history goes, and how long its disk space will
+// last.
+
 import type { HistorySpaceDocument } from "#office/history/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** The Pi measures its space once an hour. */
+/** Polling can be slow, because the Pi only measures its disk space once an hour. */
 const REFRESH_MS = 600_000;
 
-/** How far back this Pi's history reaches, and how long its space will last. */
 export function SpaceNote() {
   const { formats, inOffice } = useLocale().format;
   const t = useTexts("history-space");
   const [space] = usePolled<HistorySpaceDocument | null>("/v1/history/space", REFRESH_MS, null);
   if (space === null) return null;
 
-  const dateOf = (at: string) => formats.date(inOffice(at), "dayAndYear");
+  const dateOf = (time: string) => formats.date(inOffice(time), "dayAndYear");
   const { since, minutes_since: minutes, outlook } = space;
   const count = space.days_left ?? 0;
   const sentences = [

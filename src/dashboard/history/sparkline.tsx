@@ -1,3 +1,6 @@
+// A tiny chart of a room's last 24 hours, as shown on its card. To limit the load on the Pi, a
+// series is cached, and only fetched while its sparkline is visible.
+
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -5,17 +8,20 @@ import {
   historyRevision,
   loadSeries,
   type RoomSeries,
+  refineSparseQuery,
   type SeriesPoint,
-  sinceFirstPoint,
 } from "./history.ts";
 
 const DAY_S = 86_400;
 const STEP_S = 1_200;
 /** How soon to ask again after a failure. */
 const RETRY_MS = 60_000;
-/** The last step is not complete, and the series was loaded up to one step ago. */
+/**
+ * How many steps old the last point can be before a gap is drawn. Some delay is normal, because the
+ * last step is incomplete and the series was loaded up to one step ago.
+ */
 const GAP_STEPS = 3;
-/** Cached rooms. A day of one room takes about 3 kB. */
+/** The most series to cache. A day of one room takes about 3 kB. */
 const CACHE_ROOMS_MAX = 350;
 /** The size of the SVG's view box. */
 const WIDTH = 240;
@@ -26,7 +32,7 @@ const RANGE_MIN = 2;
 
 interface CachedSeries {
   readonly series: RoomSeries | undefined;
-  /** When to load it again, as `performance.now()`. */
+  /** When to reload the series, on the clock of `performance.now()`. */
   readonly dueMs: number;
 }
 
@@ -36,24 +42,26 @@ historyRevision.listen(() => cache.clear());
 interface Props {
   readonly room: string;
   readonly kind: "temperature" | "co2";
-  /** The end of the line. */
+  /** The live value, at which the line ends. */
   readonly current: number | undefined;
   readonly target?: number | undefined;
 }
 
 type Subject = Pick<Props, "room" | "kind">;
 
-/** The last 24 hours of a room's values, or less where the data begins later. */
+/** Draws the last 24 hours of a room's readings, or less if its history is shorter. */
 export function Sparkline({ room, kind, current, target }: Props) {
   const container = useRef<HTMLDivElement>(null);
   const series = useRecentSeries({ room, kind }, container);
   const { format } = useLocale();
   const t = useTexts("common");
+
   const nowS = nodeNowMs() / 1_000;
   const past = (series?.points ?? []).filter(([atS]) => atS > nowS - DAY_S && atS < nowS);
   const points = current === undefined ? past : withCurrent(past, series, nowS, current);
   const values = points.flatMap(([, mean]) => mean ?? []);
   const text = (value: number) => format.quantity(kind, value);
+
   return (
     <div class="sparkline" ref={container}>
       {past.length > 1 && values.length > 1 && (
@@ -74,8 +82,8 @@ export function Sparkline({ room, kind, current, target }: Props) {
 }
 
 /**
- * Loads a room's series while the element can be seen, and again whenever it can have a new point.
- * A screen on the wall shows the same cards for months.
+ * Loads a room's series while the element is visible. It reloads the series whenever a new point is
+ * due, because a wall screen shows the same cards for months.
  */
 function useRecentSeries(
   { room, kind }: Subject,
@@ -83,28 +91,33 @@ function useRecentSeries(
 ) {
   const key = `${room} ${kind}`;
   const [series, setSeries] = useState(cache.get(key)?.series);
+
   useEffect(() => {
     const element = container.current;
     if (element === null) return;
+
     let timer: number | undefined;
     let isVisible = false;
     let isLoading = false;
+
     const refresh = async () => {
       clearTimeout(timer);
       if (!isVisible || isLoading) return;
 
-      // Another element may have loaded this series since this one was created.
+      // Another sparkline may have loaded the same series in the meantime.
       setSeries((shown) => cache.get(key)?.series ?? shown);
       const waitMs = (cache.get(key)?.dueMs ?? 0) - performance.now();
       if (waitMs > 0) {
         timer = window.setTimeout(() => void refresh(), waitMs);
         return;
       }
+
       isLoading = true;
       await load(key, { room, kind });
       isLoading = false;
       void refresh();
     };
+
     const observer = new IntersectionObserver((entries) => {
       isVisible = entries.at(-1)?.isIntersecting === true;
       void refresh();
@@ -119,12 +132,13 @@ function useRecentSeries(
   return series;
 }
 
-/** Loads a room's series into the cache. After a failure, the old one stays. */
+/** Loads a room's series into the cache. If that fails, the previous series is kept. */
 async function load(key: string, { room, kind }: Subject): Promise<void> {
   const query = { of: "room", key: room, kind, spanS: DAY_S, stepS: STEP_S } as const;
   let series = await loadSeries(query);
-  const finer = typeof series === "string" ? undefined : sinceFirstPoint(query, [series]);
+  const finer = typeof series === "string" ? undefined : refineSparseQuery(query, [series]);
   if (finer !== undefined) series = await loadSeries(finer);
+
   if (typeof series === "string") {
     addToCache(key, { series: cache.get(key)?.series, dueMs: performance.now() + RETRY_MS });
   } else {
@@ -132,7 +146,7 @@ async function load(key: string, { room, kind }: Subject): Promise<void> {
   }
 }
 
-/** Adds the current value. There is a gap before it if the sensor was offline. */
+/** Appends the current value, with a gap before it if the sensor was offline. */
 function withCurrent(
   past: readonly SeriesPoint[],
   series: RoomSeries | undefined,
@@ -153,16 +167,18 @@ interface LinesProps {
 
 function Lines({ points, nowS, target }: LinesProps) {
   const values = points.flatMap(([, ...parts]) => parts.filter((value) => value !== null));
-  const all = target === undefined ? values : [...values, target];
-  const low = Math.min(...all);
-  const high = Math.max(...all);
+  const valuesToFit = target === undefined ? values : [...values, target];
+  const low = Math.min(...valuesToFit);
+  const high = Math.max(...valuesToFit);
   const middle = (low + high) / 2;
   const range = Math.max(RANGE_MIN, high - low);
-  const startS = Math.min(...points.map(([at]) => at));
+
+  const startS = Math.min(...points.map(([atS]) => atS));
   const x = (atS: number) => (((atS - startS) / (nowS - startS)) * (WIDTH - MARGIN)).toFixed(1);
   const y = (value: number) =>
     (HEIGHT / 2 - ((value - middle) / range) * (HEIGHT - 2 * MARGIN)).toFixed(1);
   const [endS, end] = points.at(-1) ?? [nowS, null];
+
   return (
     <>
       {target !== undefined && (
@@ -197,6 +213,7 @@ function splitAtGaps(points: readonly SeriesPoint[]): readonly (readonly SeriesP
 function addToCache(key: string, cached: CachedSeries): void {
   cache.delete(key);
   cache.set(key, cached);
+
   const [oldest] = cache.keys();
   if (cache.size > CACHE_ROOMS_MAX && oldest !== undefined) cache.delete(oldest);
 }

@@ -1,25 +1,27 @@
-// Draws the history of each room as a low bar chart. All rooms share one scale for the height.
-// The colour only says whether a value is outside that room's comfort range.
+// Draws the history of each room as a "strip", which is a low bar chart with one bar per time step.
+// All rooms share one scale for the height of the bars, so that they can be compared. A bar's
+// colour only shows whether its value is outside that room's comfort range.
 
 import { groupBy } from "#base/group-by";
 import { isBooleanKind } from "#base/readings/kind";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
-import { figuresOfPoints } from "#office/history/shared/point-figures";
+import { summarisePoints } from "#office/history/shared/point-figures";
 import { roomText } from "../texts/format.ts";
 
-/** A side without a limit is infinite. */
+/** A room's comfort range. A side that has no limit is `-Infinity` or `Infinity`. */
 export interface ComfortRange {
   readonly low: number;
   readonly high: number;
 }
 
 export type ComfortSide = "below" | "within" | "above";
-export type Strip = ReturnType<typeof stripsOf>["strips"][number];
+export type Strip = ReturnType<typeof drawStrips>["strips"][number];
 
-/** This share of the values lies beyond each end of the scale, so that a spike can't flatten it. */
+/** The share of values ignored at each end of the scale, so that a spike can't flatten the bars. */
 const OUTLIERS = 0.01;
-/** The height of a strip in the units of its picture, and that of its lowest bar. */
+/** The height of a strip, in SVG units. */
 const HEIGHT = 100;
+/** The height of the bar for the lowest value, in SVG units. */
 const BAR_MIN = 15;
 
 export function sideOf(value: number, { low, high }: ComfortRange): ComfortSide {
@@ -31,38 +33,44 @@ function rangeOf({ comfort }: OfficeHistoryDocument["rooms"][number]): ComfortRa
   return { low: comfort?.low ?? -Infinity, high: comfort?.high ?? Infinity };
 }
 
-/** The picture and the figures of each room, and the steps of their common time axis. */
-export function stripsOf(history: OfficeHistoryDocument) {
+/**
+ * Returns each room's picture and figures, along with the time axis that they share. `steps` is the
+ * number of steps on that axis, and `timeOf` converts a step to an ISO time.
+ */
+export function drawStrips(history: OfficeHistoryDocument) {
   const fromMs = Date.parse(history.from);
   const stepMs = history.step_s * 1_000;
   const stepOf = (at: string) => (Date.parse(at) - fromMs) / stepMs;
   const timeOf = (step: number) => new Date(fromMs + step * stepMs).toISOString();
   const steps = stepOf(history.to);
-  const ranges = history.rooms.map(rangeOf);
-  const heightOf = scaleOf(history, ranges);
 
-  const strips = history.rooms.map((one) => {
-    const { room, name, points } = one;
-    const range = rangeOf(one);
+  const ranges = history.rooms.map(rangeOf);
+  const heightOf = createScale(history, ranges);
+
+  const strips = history.rooms.map((roomHistory) => {
+    const { room, name, points } = roomHistory;
+    const range = rangeOf(roomHistory);
     const byStep = groupBy(points, ([time]) => stepOf(time));
     const bySide = groupBy(points, ([, mean]) => sideOf(mean, range));
+
     const figuresAt = (step: number) => {
       const found = byStep.get(step);
-      return found && figuresOfPoints(found);
+      return found && summarisePoints(found);
     };
-    const bars = (some: typeof points, height: (mean: number) => number) =>
-      some
+    const bars = (barPoints: typeof points, height: (mean: number) => number) =>
+      barPoints
         .map(([time, mean]) => `M${stepOf(time)} ${HEIGHT}v-${height(mean)}h1V${HEIGHT}z`)
         .join("");
 
-    // Two paths for each colour keep 300 rooms fast.
+    // Draw at most two paths per colour instead of one element per bar, so that the page stays fast
+    // with 300 rooms.
     const picture = (
       <svg viewBox={`0 0 ${steps} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
         <path class="measured" d={bars(points, () => HEIGHT)} />
-        {[...bySide].map(([side, some]) => (
+        {[...bySide].map(([side, sidePoints]) => (
           <g key={side} class={side}>
-            {side !== "within" && <path class="tint" d={bars(some, () => HEIGHT)} />}
-            <path d={bars(some, heightOf)} />
+            {side !== "within" && <path class="tint" d={bars(sidePoints, () => HEIGHT)} />}
+            <path d={bars(sidePoints, heightOf)} />
           </g>
         ))}
       </svg>
@@ -72,24 +80,27 @@ export function stripsOf(history: OfficeHistoryDocument) {
       name: roomText(room, name),
       range,
       picture,
-      figures: figuresOfPoints(points),
+      figures: summarisePoints(points),
       figuresAt,
     };
   });
   return { strips, ranges, steps, timeOf };
 }
 
-/** The height of a value's bar. The scale includes the comfort range, so calm rooms look calm. */
-function scaleOf({ kind, rooms }: OfficeHistoryDocument, ranges: readonly ComfortRange[]) {
+/**
+ * Returns a function that converts a value to the height of its bar. The scale always includes the
+ * comfort range, so that small variations don't look dramatic.
+ */
+function createScale({ kind, rooms }: OfficeHistoryDocument, ranges: readonly ComfortRange[]) {
   if (isBooleanKind(kind)) return (share: number) => Math.round(share * HEIGHT);
 
   const means = Float64Array.from(
     rooms.flatMap(({ points }) => points.map(([, mean]) => mean)),
   ).sort();
-  const beyond = Math.floor(means.length * OUTLIERS);
+  const outlierCount = Math.floor(means.length * OUTLIERS);
   const limits = ranges.flatMap(({ low, high }) => [low, high]).filter(Number.isFinite);
-  const low = Math.min(means[beyond] ?? 0, ...limits);
-  const high = Math.max(means[means.length - 1 - beyond] ?? 0, ...limits);
+  const low = Math.min(means[outlierCount] ?? 0, ...limits);
+  const high = Math.max(means[means.length - 1 - outlierCount] ?? 0, ...limits);
 
   return (value: number) => {
     const share = Math.max(0, Math.min(1, (value - low) / (high - low || 1)));

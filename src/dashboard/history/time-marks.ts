@@ -5,15 +5,15 @@ import type { LocaleFormat } from "../texts/format.ts";
 
 export interface TimeMark {
   readonly atMs: number;
-  /** Its place on the axis, from 0 to 1. */
+  /** The mark's position on the axis, from 0 to 1. */
   readonly share: number;
-  /** The part of the time that its label should name. */
+  /** The part of the time that the mark's label should show. */
   readonly names: "time" | "weekday" | "date";
 }
 
 const QUARTER_HOUR_MS = 15 * MINUTE_MS;
 
-/** The marks between two times, on the office's clock. There are about four to seven of them. */
+/** Returns about four to seven marks between two times, aligned to the office's time zone. */
 export function timeMarks(fromMs: number, toMs: number, format: LocaleFormat): TimeMark[] {
   const spanMs = toMs - fromMs;
   const markAt = (atMs: number, names: TimeMark["names"]): TimeMark => ({
@@ -32,6 +32,8 @@ export function timeMarks(fromMs: number, toMs: number, format: LocaleFormat): T
   }
 
   const isWeek = spanMs <= 10 * DAY_MS;
+
+  // Mark every day of a week, every Monday of up to 60 days, and otherwise every other month.
   const isMarked = (day: Date) => {
     if (isWeek) return true;
     if (spanMs <= 60 * DAY_MS) return day.getUTCDay() === 1;
@@ -45,8 +47,11 @@ export function timeMarks(fromMs: number, toMs: number, format: LocaleFormat): T
     });
 }
 
-/** The multiples of a step from one time up to, but not including, another. */
+/** Returns the multiples of `stepMs` from `fromMs` up to, but not including, `toMs`. */
 function multiples(stepMs: number, fromMs: number, toMs: number): number[] {
   const first = Math.ceil(fromMs / stepMs);
-  return Array.from({ length: Math.ceil(toMs / stepMs) - first }, (_, at) => (first + at) * stepMs);
+  return Array.from(
+    { length: Math.ceil(toMs / stepMs) - first },
+    (_, index) => (first + index) * stepMs,
+  );
 }

@@ -1,10 +1,12 @@
+// Helps an administrator who has noticed wrong readings in a room's chart. Readings are excluded on
+// the page of their device, so this panel links to each device in the room.
+
 import type { DeviceDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import { useDocument } from "../forms/forms.tsx";
 import { focusOnOpen } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 
-/** Leads an administrator from a room's chart to the pages where readings can be excluded. */
 export function WrongReadings({ room }: { readonly room: string }) {
   const t = useTexts("chart");
   const devices = useDocument<DeviceDocument[]>("/v1/devices") ?? [];

@@ -8,6 +8,7 @@ const WIDE_SCREEN = "(min-width: 72rem)";
 /** A heading counts as the current one when it is at most this far from the top, in pixels. */
 const CURRENT_HEADING_PX = 120;
 
+/** Makes the menu button work, and scrolls the sidebar so that the current page is visible. */
 function startMenu(): void {
   const button = document.querySelector("button.menu");
   button?.addEventListener("click", () => {
@@ -22,6 +23,7 @@ function startMenu(): void {
   }
 }
 
+/** Expands "On this page" on wide screens, and highlights the section that is being read. */
 function startOutline(outline: HTMLDetailsElement): void {
   const wide = matchMedia(WIDE_SCREEN);
   const fitToScreen = () => outline.toggleAttribute("open", wide.matches);

@@ -1,8 +1,11 @@
+// The search box on the manual's pages. The search library and the index are only downloaded when
+// someone first uses the box.
+
 import type { loadIndex, ManualSection } from "./search-index.ts";
 
 let index: ReturnType<typeof loadIndex> | undefined;
 
-/** Loads the library and the index at first use. Undefined if the Pi doesn't answer. */
+/** Returns the sections that match a query, or undefined if the index couldn't be loaded. */
 async function find(query: string): Promise<readonly ManualSection[] | undefined> {
   index ??= import("./search-index.ts").then((module) => module.loadIndex());
   try {
@@ -13,7 +16,7 @@ async function find(query: string): Promise<readonly ManualSection[] | undefined
   }
 }
 
-function element(tag: string, ...children: readonly (Node | string)[]): HTMLElement {
+function createElement(tag: string, ...children: readonly (Node | string)[]): HTMLElement {
   const created = document.createElement(tag);
   created.append(...children);
   return created;
@@ -21,12 +24,12 @@ function element(tag: string, ...children: readonly (Node | string)[]): HTMLElem
 
 function resultItem({ id, title, heading, text }: ManualSection): HTMLElement {
   const name = heading === title ? title : `${title} › ${heading}`;
-  const link = element("a", element("b", name), " ", element("span", text));
+  const link = createElement("a", createElement("b", name), " ", createElement("span", text));
   link.setAttribute("href", id);
-  return element("li", link);
+  return createElement("li", link);
 }
 
-function summaryOf(found: readonly ManualSection[] | undefined): string {
+function summariseResults(found: readonly ManualSection[] | undefined): string {
   if (found === undefined) return "The search couldn't be loaded. Reload the page and try again.";
   return found.length === 0 ? "No results. Try different words." : "Best matches";
 }
@@ -46,7 +49,7 @@ export function startSearch(): void {
     if (query !== input.value) return;
 
     results.hidden = query.trim() === "";
-    status.textContent = summaryOf(found);
+    status.textContent = summariseResults(found);
     list.textContent = "";
     list.append(...(found ?? []).map(resultItem));
   };

@@ -1,9 +1,12 @@
+// Full-text search of the manual, which runs in the browser with MiniSearch. search-box.ts loads
+// this module on demand.
+
 import MiniSearch from "minisearch";
 
-/** One section of the manual. Its id is its address. */
+/** One section of the manual. Its `id` is the URL of the section. */
 export interface ManualSection {
   readonly id: string;
-  /** The title of its page. */
+  /** The title of the page that contains the section. */
   readonly title: string;
   readonly heading: string;
   readonly text: string;
@@ -13,7 +16,7 @@ const RESULTS_MAX = 12;
 const EXCERPT_LENGTH = 140;
 /** How many characters an excerpt shows before the first match. */
 const EXCERPT_LEAD = 40;
-/** People who search the manual seldom look for the pages for developers. */
+/** The pages for developers rank lower, because few readers are looking for them. */
 const INTERNALS_WEIGHT = 0.3;
 
 /**
@@ -47,6 +50,7 @@ export async function loadIndex(): Promise<(query: string) => readonly ManualSec
   };
 }
 
+/** Returns a short passage around the first occurrence of the first search term. */
 function excerpt(text: string, [term = ""]: readonly string[]): string {
   const match = text.toLowerCase().indexOf(term);
   const start = match > EXCERPT_LEAD ? text.lastIndexOf(" ", match - EXCERPT_LEAD) + 1 : 0;

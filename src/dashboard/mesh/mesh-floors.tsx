@@ -1,3 +1,5 @@
+// Draws the mesh of an office that has too many Pis for the ring in mesh-ring.tsx.
+
 import type { ComponentChildren, RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { groupBy } from "#base/group-by";
@@ -17,8 +19,9 @@ interface Props {
 }
 
 /**
- * Many Pis as dots, floor by floor. Only the chosen one shows its name and connections. The dots
- * are radio buttons, so they are one stop for the Tab key, and the arrow keys move between them.
+ * Shows each Pi as a dot, grouped by floor. Only the selected Pi shows its name and connections.
+ * The dots are radio buttons, so the Tab key stops at them once, and the arrow keys move between
+ * them.
  */
 export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   const t = useTexts("common");
@@ -28,13 +31,14 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   const from = chosen?.pi.id ?? "";
   const neighbours = connections
     .filter((connection) => connection.includes(from))
-    .map(([one, other]) => (one === from ? other : one));
+    .map(([first, second]) => (first === from ? second : first));
   const field = useRef<HTMLDivElement>(null);
   const paths = useConnectionPaths(field, from, neighbours);
 
   const floors = [...groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), t))].sort(
     ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
   );
+
   const dot = (pictured: PicturedPi) => {
     const { id, name, room } = pictured.pi;
     const label = `${name}, ${roomName(room)}, ${tMesh(`looks.${pictured.look}`)}`;
@@ -56,6 +60,7 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
       </span>
     );
   };
+
   return (
     <>
       <p class="note mesh-hint">{tMesh("choosePi")}</p>
@@ -85,7 +90,10 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   );
 }
 
-/** The paths from one dot to others, in pixels. The browser places the dots, so it is asked. */
+/**
+ * Returns the SVG paths from one Pi's dot to the dots of other Pis, in pixels. CSS positions the
+ * dots, so they have to be measured after each render and resize.
+ */
 function useConnectionPaths(
   field: RefObject<HTMLElement | null>,
   from: string,
@@ -99,13 +107,15 @@ function useConnectionPaths(
       if (frame === undefined || box === undefined) return undefined;
       return { x: box.x + box.width / 2 - frame.x, y: box.y + box.height / 2 - frame.y };
     };
+
     const start = centreOf(from);
     const next = others.map(centreOf).flatMap((end) => (start && end ? arcPath(start, end) : []));
     if (next.join() !== paths.join()) setPaths(next);
   };
+
   useLayoutEffect(measure);
   useEffect(() => {
-    // It also calls once at the start, so no change of size is missed between two renderings.
+    // A new observer always fires once, so a resize between two renders can't be missed.
     const observer = new ResizeObserver(measure);
     if (field.current !== null) observer.observe(field.current);
     return () => observer.disconnect();

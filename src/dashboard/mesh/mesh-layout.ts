@@ -1,24 +1,29 @@
-// Where each Pi is in the picture, and which connections it shows. A place depends only on the
-// number of Pis and on their order, so nothing moves when a Pi is lost.
+// Computes where each Pi appears in the picture of the mesh, and which connections to draw.
+//
+// A Pi's position on the ring is called its "seat". Seats depend only on the number and order of
+// the Pis, so nothing moves when a Pi goes offline.
 
-/** With more Pis, a phone has no room for a ring with names. */
+/** The largest number of Pis whose names fit around a ring on a phone. */
 export const RING_PIS_MAX = 10;
 
-/** From the picture's top left corner. On the ring, in percent of its width and height. */
+/**
+ * A position relative to the picture's top left corner. On the ring, the coordinates are
+ * percentages of the picture's width and height.
+ */
 export interface PicturePoint {
   readonly x: number;
   readonly y: number;
 }
 
-/** A place on the ring. Its label is outside of the ring, so that no connection crosses a text. */
+/** A position on the ring. Its label is outside the ring, so that no connection crosses it. */
 interface RingSeat extends PicturePoint {
   readonly side: "top" | "right" | "bottom-right" | "bottom" | "bottom-left" | "left";
-  /** The row of its label: 0 above the ring, then the rows beside it, then the one below. */
+  /** The label's grid row. Row 0 is above the ring, and the last row is below it. */
   readonly row: number;
 }
 
 export interface RingLayout {
-  /** Clockwise. */
+  /** The seats, in clockwise order. */
   readonly seats: readonly RingSeat[];
   /** The number of rows beside the ring, at least 1. */
   readonly rows: number;
@@ -26,19 +31,19 @@ export interface RingLayout {
 
 const CENTRE = 50;
 const ARC_BEND = 0.12;
-/** The line of a partition sticks out of the ring by this share of its length. */
+/** The line that marks a partition is extended at each end by this share of its length. */
 const PARTITION_OVERHANG = 0.2;
-/** The distance from the middle of the two lowest seats, by the number of rows beside the ring. */
+/** How far the two bottom seats are from the centre, indexed by the number of seats per side. */
 const PAIR_OFFSETS = [50, 31, 25, 22];
 
-/** The seats for 0 to `RING_PIS_MAX` Pis. */
+/** Arranges `count` seats on a ring. `count` must be between 0 and `RING_PIS_MAX`. */
 export function ringLayout(count: number): RingLayout {
   const pairs = Math.max(0, Math.floor((count - 2) / 2));
   const rows = Math.max(1, pairs);
-  const right = Array.from({ length: pairs }, (_, at): RingSeat => {
-    const y = count === 5 ? 42 : (100 * (at + 0.5)) / pairs;
+  const right = Array.from({ length: pairs }, (_, index): RingSeat => {
+    const y = count === 5 ? 42 : (100 * (index + 0.5)) / pairs;
     const x = CENTRE + Math.sqrt(CENTRE ** 2 - (y - CENTRE) ** 2);
-    return { x, y, side: "right", row: at + 1 };
+    return { x, y, side: "right", row: index + 1 };
   });
   const left = right.map((seat): RingSeat => ({ ...seat, x: 100 - seat.x, side: "left" }));
 
@@ -54,7 +59,10 @@ export function ringLayout(count: number): RingLayout {
   return { seats: [top, ...right, ...bottom, ...left.reverse()].slice(0, count), rows };
 }
 
-/** The SVG path between two seats. It bends inwards where it would graze the seats between. */
+/**
+ * Returns the SVG path between the seats with these indexes. The path bends inwards if a straight
+ * line would pass too close to the seats in between.
+ */
 export function ringPath({ seats }: RingLayout, from: number, to: number): string {
   const start = seats[from];
   const end = seats[to];
@@ -62,17 +70,21 @@ export function ringPath({ seats }: RingLayout, from: number, to: number): strin
 
   const steps = Math.min(Math.abs(from - to), seats.length - Math.abs(from - to));
   const bend = steps > 1 && seats.length > 5 ? 0.7 : 0;
-  const control = (one: number, other: number) => ((one + other) / 2) * (1 - bend) + CENTRE * bend;
+  const control = (first: number, second: number) =>
+    ((first + second) / 2) * (1 - bend) + CENTRE * bend;
   const through = `${control(start.x, end.x)} ${control(start.y, end.y)}`;
   return `M${start.x} ${start.y}Q${through} ${end.x} ${end.y}`;
 }
 
-/** The SVG line between two halves, given the half of each seat. Undefined if none parts them. */
+/**
+ * Returns the SVG line that separates the two halves of a network partition, given the half that
+ * each seat is in. Returns undefined if no single line separates them.
+ */
 export function partitionLine({ seats }: RingLayout, halves: readonly (number | undefined)[]) {
-  const [start, end, ...more] = seats.flatMap((seat, at) => {
-    const nextAt = (at + 1) % seats.length;
-    const next = seats[nextAt] ?? seat;
-    if (halves[at] === halves[nextAt]) return [];
+  const [start, end, ...more] = seats.flatMap((seat, index) => {
+    const nextIndex = (index + 1) % seats.length;
+    const next = seats[nextIndex] ?? seat;
+    if (halves[index] === halves[nextIndex]) return [];
     return { x: (seat.x + next.x) / 2, y: (seat.y + next.y) / 2 };
   });
   if (start === undefined || end === undefined || more.length > 0) return undefined;
@@ -82,7 +94,7 @@ export function partitionLine({ seats }: RingLayout, halves: readonly (number | 
   return { x1: start.x - x, y1: start.y - y, x2: end.x + x, y2: end.y + y };
 }
 
-/** The SVG path of a slight arc, which does not run along a row of dots. */
+/** Returns the SVG path of a slight arc. A straight line could run through a whole row of dots. */
 export function arcPath(start: PicturePoint, end: PicturePoint): string {
   const x = (start.x + end.x) / 2 + (end.y - start.y) * ARC_BEND;
   const y = (start.y + end.y) / 2 - (end.x - start.x) * ARC_BEND;
@@ -99,9 +111,11 @@ interface ConnectedPi {
 }
 
 /**
- * The connections that work now, as far as the serving Pi knows. It is sure of its own. Another
- * connection counts if both ends report it and working connections lead there: reports from behind
- * a partition are old.
+ * Returns the connections that are working now, as far as the Pi that serves the page knows.
+ *
+ * That Pi is certain about its own connections. Any other connection only counts if both ends
+ * report it, and if it can be reached through working connections. This leaves out the outdated
+ * reports from the other side of a network partition.
  */
 export function workingConnections(
   pis: readonly ConnectedPi[],
@@ -116,6 +130,7 @@ export function workingConnections(
           (other) => other !== self && reports.get(other)?.includes(id),
         );
 
+  // This is a breadth-first search, because a loop over a set also visits newly added items.
   const connections: PiConnection[] = [];
   const reached = new Set([self]);
   for (const from of reached) {

@@ -1,3 +1,7 @@
+// The picture of the mesh on the Pis page. It shows all Pis, their connections, and whether their
+// data agrees, as seen by the Pi that serves the page. A few Pis are drawn on a ring, and a larger
+// number as dots on their floors.
+
 import { useShared } from "../browser/shared.ts";
 import { useTexts } from "../texts/locale.ts";
 import "./mesh-picture.css";
@@ -13,8 +17,8 @@ import { MeshRing } from "./mesh-ring.tsx";
 import type { PicturedPi, PiLook } from "./pictured-pi.tsx";
 
 /**
- * Both halves of a partitioned network. A Pi can't tell a partition from dead Pis, but the demo
- * can.
+ * Describes both halves of a network partition. Only the demo can provide this, because a real Pi
+ * can't tell whether other Pis are cut off or have stopped.
  */
 export interface PartitionedMesh {
   readonly title: string;
@@ -29,31 +33,31 @@ export interface PartitionedMesh {
 
 interface Props {
   readonly office: LiveOffice;
-  /** Drawn under the name of each Pi. */
+  /** Returns a control to show below a Pi's name. */
   readonly actionOf?: ((pi: NodeDocument) => ComponentChildren) | undefined;
-  /** Drawn instead of what the serving Pi knows. */
+  /** If set, this is drawn instead of the serving Pi's view of the mesh. */
   readonly partitioned: PartitionedMesh | undefined;
-  /** These connections stand out. */
+  /** The connections to highlight. */
   readonly newConnections: readonly PiConnection[];
 }
 
-/** The mesh as the serving Pi knows it now: all Pis, their connections, and whether they agree. */
 export function MeshPicture({ office, actionOf, partitioned, newConnections }: Props) {
   const { nodes, mesh } = office;
   const t = useTexts("mesh");
   const problems = useProblems();
   const isLost = useShared(isOfficeLost);
+
   const sorted = [...nodes.values()].sort(
     (left, right) => compareNames(left.name, right.name) || compareNames(left.id, right.id),
   );
   const connections = partitioned?.connections ?? workingConnections(sorted, mesh);
-  const fresh = connections.filter((connection) =>
-    newConnections.some((one) => one.join() === connection.join()),
+  const highlighted = connections.filter((connection) =>
+    newConnections.some((added) => added.join() === connection.join()),
   );
   const ends = groupBy(
-    connections.flatMap(([one, other]) => [
-      { from: one, to: other },
-      { from: other, to: one },
+    connections.flatMap(([first, second]) => [
+      { from: first, to: second },
+      { from: second, to: first },
     ]),
     ({ from }) => from,
   );
@@ -73,12 +77,14 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
       neighbours: (ends.get(pi.id) ?? []).flatMap(({ to }) => nodes.get(to)?.name ?? []).sort(),
     }),
   );
+
   const offline = pis.filter(({ look }) => look === "offline" || look === "stopped").length;
   const agreement = isLost ? "no-answer" : mesh.agreement.state;
   const agreementTitle =
     agreement === "all-agree" && mesh.agreement.agreeing === 2
       ? t("agreement.both-agree")
       : t(`agreement.${agreement}`, { count: mesh.agreement.agreeing });
+
   return (
     <section class="panel mesh-picture" aria-label={t("picture")}>
       <div class="mesh-summary">
@@ -99,13 +105,18 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
               offline,
             })}
           </span>{" "}
-          {fresh.length > 0 && (
-            <span class="mesh-new">{t("newConnections", { count: fresh.length })}</span>
+          {highlighted.length > 0 && (
+            <span class="mesh-new">{t("newConnections", { count: highlighted.length })}</span>
           )}
         </p>
       </div>
       {pis.length <= RING_PIS_MAX ? (
-        <MeshRing pis={pis} connections={connections} newConnections={fresh} actionOf={actionOf} />
+        <MeshRing
+          pis={pis}
+          connections={connections}
+          newConnections={highlighted}
+          actionOf={actionOf}
+        />
       ) : (
         <MeshFloors pis={pis} connections={connections} rooms={office.rooms} actionOf={actionOf} />
       )}

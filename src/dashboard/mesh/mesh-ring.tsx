@@ -1,3 +1,6 @@
+// Draws the mesh of a small office as a ring of Pis. The labels are cells of a CSS grid around the
+// ring, so that long names can't overlap.
+
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { NodeDocument } from "#office/nodes/schemas";
@@ -8,12 +11,11 @@ import { lookClass, type PicturedPi, PiLabel, PiSign } from "./pictured-pi.tsx";
 interface Props {
   readonly pis: readonly PicturedPi[];
   readonly connections: readonly PiConnection[];
-  /** Some of `connections`. */
+  /** The items of `connections` to highlight. They are compared by identity. */
   readonly newConnections: readonly PiConnection[];
   readonly actionOf: ((pi: NodeDocument) => ComponentChildren) | undefined;
 }
 
-/** A few Pis on a ring. The labels are cells of a grid around it, so long names can't overlap. */
 export function MeshRing({ pis, connections, newConnections, actionOf }: Props) {
   const [pointedAt, setPointedAt] = useState("");
   const layout = ringLayout(pis.length);
@@ -22,16 +24,18 @@ export function MeshRing({ pis, connections, newConnections, actionOf }: Props) 
     pis.map(({ half }) => half),
   );
   const seatOf = (id: string) => pis.findIndex(({ pi }) => pi.id === id);
-  const seated = layout.seats.flatMap((seat, at) => {
-    const pictured = pis[at];
+  const seated = layout.seats.flatMap((seat, index) => {
+    const pictured = pis[index];
     return pictured === undefined ? [] : { seat, pictured, id: pictured.pi.id };
   });
-  const pointing = (id: string) => ({
+
+  const pointerHandlers = (id: string) => ({
     onMouseEnter: () => setPointedAt(id),
     onMouseLeave: () => setPointedAt(""),
     onFocusIn: () => setPointedAt(id),
     onFocusOut: () => setPointedAt(""),
   });
+
   return (
     <div class="mesh-ring" data-pis={pis.length} style={{ "--rows": layout.rows }}>
       <div class="ring-field" aria-hidden="true" style={{ gridRow: `2 / span ${layout.rows}` }}>
@@ -58,7 +62,7 @@ export function MeshRing({ pis, connections, newConnections, actionOf }: Props) 
             style={{ left: `${seat.x}%`, top: `${seat.y}%` }}
             href={piHref(id)}
             tabindex={-1}
-            {...pointing(id)}
+            {...pointerHandlers(id)}
           >
             <PiSign look={pictured.look} />
           </a>
@@ -70,7 +74,7 @@ export function MeshRing({ pis, connections, newConnections, actionOf }: Props) 
           class={`ring-seat at-${seat.side}`}
           style={{ gridRow: `${seat.row + 1}`, "--offset": Math.abs(seat.x - 50) / 100 }}
           data-pi={pictured.pi.name}
-          {...pointing(id)}
+          {...pointerHandlers(id)}
         >
           <PiLabel pictured={pictured} />
           {actionOf?.(pictured.pi)}

@@ -1,3 +1,5 @@
+// The label and the status icon of a single Pi, which both layouts of the mesh picture share.
+
 import type { NodeDocument } from "#office/nodes/schemas";
 import { piHref } from "../browser/route.ts";
 import { roomName } from "../texts/format.ts";
@@ -5,17 +7,19 @@ import { useTexts } from "../texts/locale.ts";
 
 export type PiLook = "working" | "attention" | "offline" | "stopped";
 
-/** A Pi with all that the picture says about it. */
+/** A Pi, with everything that the picture shows about it. */
 export interface PicturedPi {
   readonly pi: NodeDocument;
   readonly look: PiLook;
-  /** 1 or 2, while the network is known to be partitioned. */
+  /** The side of a known network partition that the Pi is on, which is 1 or 2. */
   readonly half: number | undefined;
+  /** Whether the dashboard gets its data from this Pi. */
   readonly isServing: boolean;
-  /** The names of the Pis to which it has a working connection. */
+  /** The names of the Pis to which this Pi has a working connection. */
   readonly neighbours: readonly string[];
 }
 
+/** Returns the CSS classes for a Pi's state. */
 export function lookClass({ look, isServing }: PicturedPi): string {
   return `is-${look}${isServing ? " is-serving" : ""}`;
 }
@@ -41,7 +45,7 @@ export function PiLabel({ pictured }: { pictured: PicturedPi }) {
 const CHIP =
   "M8 6h8a2 2 0 0 1 2 2v8a2 2 0 0 1-2 2H8a2 2 0 0 1-2-2V8a2 2 0 0 1 2-2ZM10.2 10.2h3.6v3.6h-3.6Z" +
   "M9.5 3v3M14.5 3v3M9.5 18v3M14.5 18v3M3 9.5h3M3 14.5h3M18 9.5h3M18 14.5h3";
-/** Each state has its own sign, for people who can't tell the colours apart. */
+/** Each state has its own icon, for people who can't tell the colours apart. */
 const SIGNS: Readonly<Record<PiLook, string>> = {
   working: CHIP,
   attention: "M12 3.5 2.5 20h19ZM12 10v4.5M12 17.2v.1",

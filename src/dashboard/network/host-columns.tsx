@@ -1,3 +1,5 @@
+// The columns and cells of the table of hosts on the Network page.
+
 import type { HostDocument } from "#office/network/schemas";
 import { Status } from "../parts/layout.tsx";
 import { makerOf, namesOf } from "../people/hosts.ts";
@@ -6,7 +8,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 
 const STATE_ORDER = ["here", "unknown", "gone"];
 
-/** The columns of the table of hosts, without its menu. */
+/** Returns all columns except the one for the actions menu. */
 export function useHostColumns(hosts: readonly HostDocument[]): readonly Column<HostDocument>[] {
   const { format } = useLocale();
   const tCommon = useTexts("common");
@@ -55,12 +57,15 @@ export function useHostColumns(hosts: readonly HostDocument[]): readonly Column<
     },
   ];
 
-  // The Pi tells visitors about few hosts when they were seen.
+  // Visitors aren't allowed to see the times of most hosts, so hide the column if it's empty.
   const hasTimes = hosts.some(({ first_seen }) => first_seen);
   return columns.filter(({ key }) => key !== "first-seen" || hasTimes);
 }
 
-/** Where a host's name comes from. The names of people and Pis explain themselves. */
+/**
+ * Returns where a host's name comes from, or undefined if there is nothing to explain, as with the
+ * name of a person or a Pi.
+ */
 export function nameSource({ name, device, found }: HostDocument) {
   if (name !== undefined) return "administrator";
   return device === undefined ? found?.source : "device";
@@ -87,7 +92,7 @@ function HostName({ host }: { host: HostDocument }) {
   );
 }
 
-/** The host's details list its other addresses. */
+/** Shows a host's main IP address, and counts the others. The details dialog lists them all. */
 function MainAddress({ host: { ip, ips } }: { host: HostDocument }) {
   return (
     <span class="host-ip" title={ips.join("\n")}>
@@ -97,13 +102,14 @@ function MainAddress({ host: { ip, ips } }: { host: HostDocument }) {
   );
 }
 
+/** Shows whether a host is on the network and, if it isn't, when it was last seen. */
 export function HostStatus({ host }: { host: HostDocument }) {
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("network");
   const tPeople = useTexts("people");
   const { state, reason, last_seen: seen, shared, router, watched } = host;
-  // A router counts as shared only so that nobody can register it.
+  // A router is only marked as shared to stop people from registering it, so don't mention that.
   const showsShared = shared && !router && reason !== "shared-address";
   return (
     <>

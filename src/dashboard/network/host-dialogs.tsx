@@ -12,11 +12,12 @@ import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { makerOf, namesOf } from "../people/hosts.ts";
-import { canHaveOwner, giveHost } from "../people/name-requests.tsx";
+import { assignHost, canHaveOwner } from "../people/name-requests.tsx";
 import { knownName, phonePath } from "../people/registration.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { HostStatus, nameSource } from "./host-columns.tsx";
 
+/** `label` names or watches a host, `give` assigns it to a person, and `take` unassigns it. */
 export type HostAction = "details" | "label" | "give" | "take";
 
 interface MenuProps {
@@ -69,6 +70,7 @@ export function HostDialog({ host, action, people, close }: DialogProps) {
     return result;
   };
   const formProps = { host, people, close, closing };
+
   return (
     <Dialog title={useHostTitle(host)} close={close}>
       {action === "details" && <HostDetails host={host} close={close} />}
@@ -125,6 +127,7 @@ interface FormProps extends Omit<DialogProps, "action"> {
   closing(request: Promise<WriteResult>): Promise<WriteResult>;
 }
 
+/** Edits a host's name, and whether the host is watched. A person's host can't be watched. */
 function LabelForm({ host, close, closing }: FormProps) {
   const tCommon = useTexts("common");
   const t = useTexts("network");
@@ -177,10 +180,11 @@ function hostLabel({ name, watched }: HostDocument) {
   return { name, watched: watched === true };
 }
 
+/** Assigns a host to a registered person, or to a new one. */
 function OwnerForm({ host, people, close, closing }: FormProps) {
   const t = useTexts("network");
   const listId = useId();
-  const give = ({ owner = "" }) => closing(giveHost(host.mac, knownName(owner, people) ?? owner));
+  const give = ({ owner = "" }) => closing(assignHost(host.mac, knownName(owner, people) ?? owner));
   return (
     <Form button={t("give")} submit={give} cancel={close}>
       <label>
@@ -195,8 +199,8 @@ function OwnerForm({ host, people, close, closing }: FormProps) {
         />
       </label>
       <datalist id={listId}>
-        {people.map((one) => (
-          <option key={one} value={one} />
+        {people.map((person) => (
+          <option key={person} value={person} />
         ))}
       </datalist>
       <p class="note">{t("givingHelp")}</p>

@@ -1,3 +1,6 @@
+// The Network page. It lists the hosts on the office network, along with the subnets and reporters
+// through which they were found.
+
 import "./network.css";
 import { useMemo, useState } from "preact/hooks";
 import type { HostDocument } from "#office/network/schemas";
@@ -27,7 +30,6 @@ const FILTERS: Readonly<Record<HostFilter, (host: HostDocument) => boolean>> = {
   unknown: isUnknownHost,
 };
 
-/** The hosts on the office network, and the subnets that the Pis cover. */
 export function NetworkView({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("network");
@@ -51,6 +53,7 @@ export function NetworkView({ office }: { readonly office: LiveOffice }) {
     title: t(`filters.${value}`),
     matches: FILTERS[value],
   }));
+
   return (
     <section class="network" aria-labelledby="network-title">
       <PageTitle
@@ -68,7 +71,7 @@ export function NetworkView({ office }: { readonly office: LiveOffice }) {
         rows={hosts}
         keyOf={({ mac }) => mac}
         columns={[...useHostColumns(hosts), menu]}
-        // A search puts its best matches first.
+        // Don't sort search results, because they already have the best matches first.
         defaultSort={isSearching ? "" : "ip"}
         findRows={(typed, rows) => findHosts(typed, rows, tCommon)}
         searchLabel={t("searchHelp")}

@@ -1,3 +1,6 @@
+// The Network page's list of reporters, which are the routers and access points that tell us which
+// hosts they see. The list is collapsed unless a reporter has gone silent.
+
 import type { ReporterDocument } from "#office/network/schemas";
 import { send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
@@ -5,7 +8,6 @@ import { Form } from "../forms/forms.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** The routers and access points that report hosts. The list is folded while all of them work. */
 export function Reporters({ reporters }: { reporters: readonly ReporterDocument[] }) {
   const t = useTexts("network");
   const { format } = useLocale();

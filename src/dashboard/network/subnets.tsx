@@ -1,9 +1,11 @@
+// The Network page's list of the office's subnets, and of the Pis that scan them. The list is
+// collapsed as long as every subnet that contains a Pi is fully scanned.
+
 import type { SubnetDocument } from "#office/network/schemas";
 import { subnetKey } from "../connection/office.ts";
 import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 
-/** The office's networks. The list is folded while the Pis fully scan all that they are in. */
 export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
   const t = useTexts("network");
   if (subnets.length === 0) return null;
@@ -22,12 +24,14 @@ export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
         })}
       </summary>
       <ul>
-        {sorted.map((one) => (
-          <li key={subnetKey(one)}>
-            <code>{one.subnet}</code>
-            <span class={needsAttention(one) ? "tone-warning" : undefined}>
-              {t(`subnetStates.${one.state}`, { pis: one.scanned_by ?? one.pis.join(", ") })}
-              {one.partly && isCovered(one) && ` ${t("partly")}`}
+        {sorted.map((subnet) => (
+          <li key={subnetKey(subnet)}>
+            <code>{subnet.subnet}</code>
+            <span class={needsAttention(subnet) ? "tone-warning" : undefined}>
+              {t(`subnetStates.${subnet.state}`, {
+                pis: subnet.scanned_by ?? subnet.pis.join(", "),
+              })}
+              {subnet.partly && isCovered(subnet) && ` ${t("partly")}`}
             </span>
           </li>
         ))}

@@ -1,3 +1,6 @@
+// The Pis page, which shows all Pis in a table and in a picture of the mesh, followed by the
+// settings for updates.
+
 import "./pis.css";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { useQuery } from "../browser/address.ts";
@@ -21,11 +24,12 @@ import { UpdateNews } from "../updates/update-news.tsx";
 import { UpdateSettings } from "../updates/update-settings.tsx";
 import { useUpdates } from "../updates/use-updates.ts";
 
+/** How many characters of the replica's digest to show. */
 const DIGEST_SHOWN = 8;
 
 type Pi = Received<NodeDocument>;
 
-/** All Pis, as a picture and a table. Those that need attention come first. */
+/** Lists all Pis, starting with those that need attention. */
 export function PiList({ office }: { office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("mesh");
@@ -35,7 +39,7 @@ export function PiList({ office }: { office: LiveOffice }) {
   const [updates, refreshUpdates] = useUpdates();
 
   const isOffline = ({ state }: Pi) => state !== "online";
-  // An offline Pi only gets an alert after a while, but its row says so at once.
+  // An offline Pi only raises an alert after a while, but its row should stand out immediately.
   const needsAttention = (pi: Pi) => isOffline(pi) || problems.about("pi", pi.id).length > 0;
   const pis = [...office.nodes.values()].sort(
     (left, right) =>
@@ -62,10 +66,13 @@ export function PiList({ office }: { office: LiveOffice }) {
       matches: needsAttention,
     },
   ];
+
   const isFiltered = options.slice(1).some(({ value }) => value === show);
   const picture = !isFiltered && <BreakableMesh office={office} />;
-  // The picture would push the table off the screen, but in the demo it holds the controls.
+  // The picture normally comes last, because it would push the table off the screen. In the demo it
+  // comes first, because it contains the demo's controls.
   const isPictureFirst = hasDemoData(office);
+
   const stateText = ({ state }: Pi) => tCommon(`nodeStates.${state}`);
   const roomOf = ({ room }: Pi) => roomName(room);
   const columns: readonly Column<Pi>[] = [
@@ -90,6 +97,7 @@ export function PiList({ office }: { office: LiveOffice }) {
       onPhone: "beside",
     },
   ];
+
   return (
     <div class="pi-list">
       <PageTitle
@@ -109,8 +117,8 @@ export function PiList({ office }: { office: LiveOffice }) {
         keyOf={({ id }) => id}
         columns={columns}
         details={({ id }) => {
-          const own = problems.about("pi", id);
-          return own.length > 0 && <ProblemNotes problems={own} />;
+          const piProblems = problems.about("pi", id);
+          return piProblems.length > 0 && <ProblemNotes problems={piProblems} />;
         }}
         counted={options}
         searchText={(pi) => [pi.name, roomOf(pi), stateText(pi), pi.version].join(" ")}
@@ -126,7 +134,7 @@ export function PiList({ office }: { office: LiveOffice }) {
   );
 }
 
-/** Says whether a Pi is online, or else when it was last seen. */
+/** Shows whether a Pi is online and, if it isn't, when it was last seen. */
 export function PiState({ pi: { state, age_s: ageS, receivedMs } }: { readonly pi: Pi }) {
   const { t, format } = useLocale();
   const since = useTimedText((nowMs) =>
@@ -142,7 +150,7 @@ export function PiState({ pi: { state, age_s: ageS, receivedMs } }: { readonly p
   );
 }
 
-/** For developers. */
+/** Shows the replica's digest and the office's ID, which are mainly of use to developers. */
 function Details({ office: { mesh } }: { office: LiveOffice }) {
   const t = useTexts("common");
   return (

@@ -1,3 +1,6 @@
+// The page of a single Pi, with its problems, devices, updates and system check. Any Pi can serve
+// the page of any other Pi.
+
 import { may, useUser } from "../connection/user.ts";
 import "./pis.css";
 import { useState } from "preact/hooks";
@@ -28,7 +31,7 @@ import { PiUpdate } from "../updates/pi-update.tsx";
 import { PiState } from "./pi-list.tsx";
 import { RemovePi } from "./remove-pi.tsx";
 
-/** How often to ask for the results of the checks. */
+/** How often to poll for the results of the system check. */
 const FINDINGS_MS = 10_000;
 const SIGNS = {
   ok: { icon: "fine", tone: "good" },
@@ -41,17 +44,16 @@ interface Props {
   readonly pi: NodeDocument;
 }
 
-/** One Pi, found by its id or name. Any Pi can serve this page. */
 export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: string }) {
   const { t, format } = useLocale();
   const problems = useProblems();
-  const [removal, setRemoval] = useState("");
+  const [removalMessage, setRemovalMessage] = useState("");
   const pi =
     office.nodes.get(idOrName) ?? [...office.nodes.values()].find(({ name }) => name === idOrName);
-  if (pi === undefined || removal !== "") {
+  if (pi === undefined || removalMessage !== "") {
     return (
       <div role="status">
-        <EmptyState icon="pis" title={removal || t("noSuchPi")}>
+        <EmptyState icon="pis" title={removalMessage || t("noSuchPi")}>
           <a href="#/pis">{t("allPis")}</a>
         </EmptyState>
       </div>
@@ -75,7 +77,7 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
         parent={{ title: t("tabs.pis"), href: "#/pis" }}
         summary={<PiState pi={pi} />}
       >
-        <PiActions office={office} pi={pi} removed={setRemoval} />
+        <PiActions office={office} pi={pi} removed={setRemovalMessage} />
       </PageTitle>
       <ProblemNotes problems={problems.about("pi", pi.id)} />
       <SubjectPage facts={facts}>
@@ -87,7 +89,10 @@ export function PiPage({ office, idOrName }: { office: LiveOffice; idOrName: str
   );
 }
 
-/** Removal is a rare action, except for a Pi that is offline. */
+/**
+ * Offers to rename or remove a Pi. Removal is in the menu because it's rarely needed, but gets a
+ * button of its own while the Pi is offline.
+ */
 function PiActions({ office, pi, removed }: Props & { removed(message: string): void }) {
   const t = useTexts("common");
   const tMesh = useTexts("mesh");
@@ -98,6 +103,7 @@ function PiActions({ office, pi, removed }: Props & { removed(message: string): 
     if (isSignedIn()) setAction("remove");
   };
   const isOnline = pi.state === "online";
+
   return (
     <>
       {!isOnline && <SecondaryButton onClick={askToRemove}>{t("removeOrReplace")}</SecondaryButton>}
@@ -115,7 +121,7 @@ function PiActions({ office, pi, removed }: Props & { removed(message: string): 
   );
 }
 
-/** The name and room of a Pi. They take precedence over its configuration file. */
+/** A dialog for a Pi's name and room, which take precedence over its configuration file. */
 function RenamePi({ office, pi, close }: Props & { close(): void }) {
   const t = useTexts("common");
   const texts = useNameAndRoomTexts();
@@ -135,6 +141,7 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
     if (result.ok) close();
     return result;
   };
+
   const field = { maxLength: NAME_LENGTH_MAX, autocomplete: "off" };
   return (
     <Dialog title={t("renamePi")} close={close}>

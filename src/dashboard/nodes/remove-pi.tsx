@@ -1,3 +1,6 @@
+// The dialog that permanently removes a Pi from the office. If the Pi is offline, another Pi (its
+// "successor") can take over its name, room and devices.
+
 import { useState } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { NodeDocument } from "#office/nodes/schemas";
@@ -14,11 +17,11 @@ import { useTexts } from "../texts/locale.ts";
 interface Props {
   readonly office: LiveOffice;
   readonly pi: NodeDocument;
+  /** Called after the removal, with a summary to show to the user. */
   removed(message: string): void;
   close(): void;
 }
 
-/** Removes a Pi for good. Another one can take over its name, room and devices. */
 export function RemovePi({ office, pi, removed, close }: Props) {
   const t = useTexts("common");
   const [successor, setSuccessor] = useState("");
@@ -26,9 +29,9 @@ export function RemovePi({ office, pi, removed, close }: Props) {
   const others = [...office.nodes.values()]
     .filter(({ id, state }) => id !== pi.id && state === "online")
     .sort((left, right) => left.name.localeCompare(right.name));
-  // New SD cards often share a name, such as "raspberrypi".
+  // New Pis often have the same name, such as "raspberrypi", so add an address to tell them apart.
   const labelOf = ({ id, name, addresses }: NodeDocument) =>
-    others.some((one) => one.name === name && one.id !== id)
+    others.some((other) => other.name === name && other.id !== id)
       ? `${name} (${addresses[0] ?? id})`
       : name;
   const isOffline = pi.state !== "online";
@@ -47,7 +50,7 @@ export function RemovePi({ office, pi, removed, close }: Props) {
             value={successor}
             options={[
               ["", t("noSuccessor")],
-              ...others.map((one) => [one.id, labelOf(one)] as const),
+              ...others.map((other) => [other.id, labelOf(other)] as const),
             ]}
             choose={setSuccessor}
           />
@@ -69,6 +72,7 @@ interface FormProps extends Omit<Props, "office"> {
   readonly button: string;
 }
 
+/** Confirms the removal, asks whether the Pi was stolen, and offers to revoke related access. */
 function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const t = useTexts("access");
   const [isStolen, setStolen] = useState(false);
@@ -77,7 +81,8 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const names = { name: pi.name, next: successor?.name ?? "" };
 
   const submit = async (ticked: Fields) => {
-    // The Pi goes last, because this form disappears with it and could then show no error.
+    // Revoke the selected access before removing the Pi. This form disappears along with the Pi, so
+    // it couldn't show an error afterwards.
     const ended = await endTicked(list, ticked);
     if (!ended.ok) return ended;
 
@@ -86,7 +91,7 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
     const result = await send("DELETE", `/v1/members/${pi.id}?lost=${lost}${query}`);
     if (!result.ok) return result;
 
-    const moved = devices.filter((one) => one.pi === pi.id).map(({ name }) => `“${name}”`);
+    const moved = devices.filter((device) => device.pi === pi.id).map(({ name }) => `“${name}”`);
     const sentences = [
       successor ? t("piReplaced", { ...names, room: roomName(pi.room) }) : t("piRemoved", names),
       successor && moved.length > 0 && t("devicesMoved", { devices: moved.join(", ") }),

@@ -1,8 +1,11 @@
+// The small form controls and buttons that all views share. docs/internals/dashboard.md explains
+// when to use which.
+
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useId, useState } from "preact/hooks";
 import { useTexts } from "../texts/locale.ts";
 
-/** One of the values that somebody can choose. */
+/** A value that the user can choose, with its label. */
 export type Option<T = string> = readonly [value: T, text: string];
 
 type SelectProps<T> = ComponentProps<"select"> & {
@@ -10,6 +13,7 @@ type SelectProps<T> = ComponentProps<"select"> & {
   choose?(value: NoInfer<T>): void;
 };
 
+/** A drop-down list. `choose` receives the option's original value, so numbers stay numbers. */
 export function Select<T extends string | number>({ options, choose, ...props }: SelectProps<T>) {
   const change = (chosen?: Option<T>) => chosen && choose?.(chosen[0]);
   return (
@@ -68,7 +72,7 @@ function Segments<T extends string>({ options, selected, onSelect }: RadioButton
   );
 }
 
-/** A form's `onSubmit` that runs an action instead of loading a new page. */
+/** Returns an `onSubmit` handler that runs an action instead of loading a new page. */
 export function submitting(action: () => unknown): (event: Event) => void {
   return (event) => {
     event.preventDefault();
@@ -76,13 +80,15 @@ export function submitting(action: () => unknown): (event: Event) => void {
   };
 }
 
-/** The `ref` of a field that a click has just opened, so that people can type at once. */
+/**
+ * Use this as the `ref` of a field to focus it when it appears, so that people can type at once.
+ */
 export function focusOnOpen(field: HTMLElement | null): void {
   // Preact sets the ref before the field is on the page.
   queueMicrotask(() => field?.focus());
 }
 
-/** An error that covers a room's card until it is closed. Nothing for an empty text. */
+/** Shows an error over a room's card until it is closed. Renders nothing if `text` is empty. */
 export function CardError({ text, close }: { readonly text: string; close(): void }) {
   const t = useTexts("common");
   if (text === "") return null;
@@ -96,7 +102,7 @@ export function CardError({ text, close }: { readonly text: string; close(): voi
   );
 }
 
-/** A folded part. Its content is made when it opens, because it may load data. */
+/** A collapsible section. Its content is only rendered while open, because it may load data. */
 export function Folded({ title, children }: { title: string; children: ComponentChildren }) {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -112,7 +118,7 @@ export function SmallButton(props: ComponentProps<"button">) {
   return <button type="button" class="secondary small" {...props} />;
 }
 
-/** A button beside the main one. */
+/** A button for a common action that isn't the view's primary one. */
 export function SecondaryButton(props: ComponentProps<"button">) {
   return <button type="button" class="secondary" {...props} />;
 }

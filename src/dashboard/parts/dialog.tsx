@@ -1,3 +1,5 @@
+// The dashboard's modal dialog, which is based on the browser's <dialog> element.
+
 import type { RenderableProps } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 
@@ -7,13 +9,13 @@ interface Props {
   close(): void;
 }
 
-/** A modal dialog that is open for as long as it is rendered. */
+/** Stays open for as long as it is rendered. To close the dialog, stop rendering it. */
 export function Dialog({ title, close, children }: RenderableProps<Props>) {
   const id = useId();
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     const element = dialog.current;
-    // Old browsers have no dialogs, and show the element like any other.
+    // Old browsers don't support <dialog>, and show it like any other element.
     element?.showModal?.();
     // Closing gives the focus back to the button that opened the dialog.
     return () => element?.close?.();

@@ -1,3 +1,5 @@
+// The links from the dashboard to the manual. help-pages.ts lists where each topic leads.
+
 import "./help-link.css";
 import { useRoute } from "../browser/route.ts";
 import { useTexts } from "../texts/locale.ts";

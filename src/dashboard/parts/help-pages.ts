@@ -37,7 +37,7 @@ export function helpHref(topic: HelpTopic): string {
   return MANUAL_HREF + HELP_PAGES[topic];
 }
 
-/** The section of the manual that explains a type of problem. */
+/** Returns the URL of the manual's section about a type of problem. */
 export function problemHelpHref(type: string): string {
   return `${MANUAL_HREF}problems.html#${type}`;
 }

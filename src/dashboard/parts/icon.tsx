@@ -1,3 +1,5 @@
+// The dashboard's icons, which come from Lucide (https://lucide.dev).
+
 import {
   ArrowDown,
   ArrowUp,
@@ -48,7 +50,7 @@ import {
 } from "lucide";
 import { h } from "preact";
 
-/** The icons of Lucide (https://lucide.dev) that the dashboard uses, by their meaning. */
+/** The icons are named after what they mean, rather than what they depict. */
 const ICONS = {
   // Navigation
   logo: Droplets,

@@ -43,9 +43,9 @@ export interface Count {
   readonly title: string;
   readonly icon: IconName;
   readonly count: number;
-  /** Leads to the rows that are counted. */
+  /** The link to the rows that are counted. */
   readonly href: string;
-  /** Whether those rows are shown now. */
+  /** Whether the table is currently filtered to these rows. */
   readonly isCurrent?: boolean;
   readonly tone?: Tone | undefined;
 }
@@ -78,7 +78,7 @@ interface EmptyStateProps {
   readonly children?: ComponentChildren;
 }
 
-/** Stands in for a list or a chart that has nothing to show. */
+/** A placeholder for a list or a chart that has nothing to show. */
 export function EmptyState({ icon, title, children }: EmptyStateProps) {
   return (
     <div class="empty">
@@ -89,7 +89,9 @@ export function EmptyState({ icon, title, children }: EmptyStateProps) {
   );
 }
 
-/** Stands in for content that is on its way. It fades in late, so that quick loads don't flash. */
+/**
+ * A placeholder for loading content. It fades in after a delay, so that quick loads don't flash.
+ */
 export function Loading({ text }: { readonly text?: string }) {
   const t = useTexts("common");
   return <p class="loading">{text ?? t("loading")}</p>;

@@ -1,9 +1,14 @@
+// Loads the code of a view on demand, so that the start page stays small.
+
 import type { FunctionComponent } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { useTexts } from "../texts/locale.ts";
 import { EmptyState, Loading } from "./layout.tsx";
 
-/** A view whose code is loaded when somebody first opens it, so that the start page stays small. */
+/**
+ * Returns a component that calls `load` when it is mounted. It shows a placeholder until the code
+ * has arrived, or an error if the download fails.
+ */
 export function lazy<P extends object>(
   load: () => Promise<FunctionComponent<P>>,
 ): FunctionComponent<P> {
@@ -20,6 +25,7 @@ export function lazy<P extends object>(
         () => setState("failed"),
       );
     }, []);
+
     if (View !== undefined) return <View {...props} />;
     return state === "failed" ? <EmptyState icon="problem" title={t("noAnswer")} /> : <Loading />;
   };

@@ -1,3 +1,5 @@
+// A drop-down menu for rarely used actions, such as renaming or removing something.
+
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Icon } from "./icon.tsx";
@@ -6,7 +8,7 @@ import { Icon } from "./icon.tsx";
 const GAP_PX = 6;
 
 interface MenuProps {
-  /** The name of the button, such as "Actions for Printer". By default, its content names it. */
+  /** The button's accessible name, such as "Actions for Printer". The default is its content. */
   readonly label?: string;
   /** The content of the button. By default, it shows three dots. */
   readonly button?: ComponentChildren;
@@ -16,10 +18,10 @@ interface MenuProps {
 }
 
 /**
- * A button that shows rare actions. A click on a link or a `MenuItem` closes the menu, and so do
- * Escape and a click elsewhere.
+ * A button that opens a menu. The menu closes when the user selects a link or a `MenuItem`, presses
+ * Escape, or clicks elsewhere.
  */
-export function Menu({ label, button, class: more = "", children }: MenuProps) {
+export function Menu({ label, button, class: extraClass = "", children }: MenuProps) {
   const [isOpen, setOpen] = useState(false);
   const opener = useRef<HTMLButtonElement>(null);
   const panel = useRef<HTMLDivElement>(null);
@@ -61,12 +63,13 @@ export function Menu({ label, button, class: more = "", children }: MenuProps) {
     return () => window.removeEventListener("keydown", onKey);
   }, [isOpen]);
 
-  // The focus returns before the item acts, so that a dialog can give it back to the button.
+  // Focus the menu's button before the item's handler runs. If the item opens a dialog, the focus
+  // then returns to that button when the dialog closes.
   const closeForItem = ({ target }: MouseEvent) => {
     if (target instanceof Element && target.closest("a, .menu-item")) close();
   };
   return (
-    <div class={`menu ${more}`}>
+    <div class={`menu ${extraClass}`}>
       <button
         ref={opener}
         type="button"
@@ -87,11 +90,11 @@ export function Menu({ label, button, class: more = "", children }: MenuProps) {
 }
 
 /** An action in a `Menu`. Add the class `danger` if it deletes something. */
-export function MenuItem({ class: more = "", ...props }: ComponentProps<"button">) {
-  return <button type="button" class={`menu-item ${more}`} {...props} />;
+export function MenuItem({ class: extraClass = "", ...props }: ComponentProps<"button">) {
+  return <button type="button" class={`menu-item ${extraClass}`} {...props} />;
 }
 
-/** Puts the panel below its button, or above it if there is more room, and inside the window. */
+/** Positions the panel inside the window, below its button if it fits, and otherwise above it. */
 function placeAt(opener: HTMLElement, panel: HTMLElement): void {
   const anchor = opener.getBoundingClientRect();
   const { clientWidth, clientHeight } = document.documentElement;
@@ -106,14 +109,14 @@ function placeAt(opener: HTMLElement, panel: HTMLElement): void {
   panel.style.top = `${Math.max(GAP_PX, top)}px`;
 }
 
-/** The arrow keys move between the items. Radio buttons and fields keep their own keys. */
+/** Lets the arrow keys move between the items, unless a field or radio button has the focus. */
 function moveFocus(event: KeyboardEvent, panel: HTMLElement): void {
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
   const items = [...panel.querySelectorAll<HTMLElement>("a, .menu-item:enabled")];
   if (step === undefined || document.activeElement?.matches("input, select")) return;
 
   event.preventDefault();
-  const at = items.indexOf(document.activeElement as HTMLElement);
-  const next = at < 0 ? Math.min(step, 0) : at + step;
+  const index = items.indexOf(document.activeElement as HTMLElement);
+  const next = index < 0 ? Math.min(step, 0) : index + step;
   items.at(next % items.length)?.focus();
 }

@@ -1,4 +1,6 @@
-/** The periods that a chart can show, shortest first, each with its usual step. */
+// The periods that a chart can show.
+
+/** The length and the usual step of each period, in seconds. The shortest period comes first. */
 export const PERIODS = {
   hour: { spanS: 3_600, stepS: 60 },
   day: { spanS: 86_400, stepS: 600 },

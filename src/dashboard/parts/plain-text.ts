@@ -1,4 +1,6 @@
-/** The text in lower case, without accents. */
+// Normalises text for searches and filters, so that "cafe" matches "Café".
+
+/** Returns the text in lower case and without accents. */
 export function plainText(text: string): string {
   return text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
 }

@@ -1,19 +1,26 @@
+// Names, sorts and searches the hosts on the office network.
+
 import type { TFunction } from "i18next";
 import type { HostDocument } from "#office/network/schemas";
 import { plainText } from "../parts/plain-text.ts";
 
-/** Fewer digits of a MAC address are part of too many others, and of words such as "face". */
+/**
+ * A search for a MAC address needs this many hex digits. Fewer digits would match too many
+ * addresses, and words such as "face" would count as part of an address.
+ */
 const MAC_DIGITS_MIN = 6;
 
 const compareAddresses = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** The names of a host, the most telling first. Empty for an unknown device. */
+/** Returns a host's names, the most informative first. An unknown host has none. */
 export function namesOf(host: HostDocument, t: TFunction<"common">): string[] {
   const { name, person, pi, device, found, router } = host;
-  return [name, person, pi, device, router && t("router"), found?.name].flatMap((one) => one || []);
+  return [name, person, pi, device, router && t("router"), found?.name].flatMap(
+    (text) => text || [],
+  );
 }
 
-/** "" if it is not known. */
+/** Returns a host's manufacturer, a note that its MAC address is private, or "" if unknown. */
 export function makerOf(host: HostDocument, t: TFunction<"common">): string {
   return host.private_address ? t("privateAddress") : (host.maker ?? "");
 }
@@ -28,9 +35,9 @@ export function sortedHosts<T extends HostDocument>(hosts: Iterable<T>): readonl
 }
 
 /**
- * Finds the hosts that have each word of the text in an address, a name or the maker. A MAC address
- * may have any separators. A host with exactly this IP address comes first, and those
- * with only a found name come last.
+ * Finds the hosts whose addresses, names or manufacturer contain every word of the text. A MAC
+ * address may be typed with any of the usual separators. A host with exactly this IP address comes
+ * first, and hosts that only have an automatically detected name come last.
  */
 export function findHosts<T extends HostDocument>(
   text: string,
@@ -43,18 +50,22 @@ export function findHosts<T extends HostDocument>(
   const words = wanted.split(/\s+/);
   const found = hosts.filter((host) => {
     const facts = [host.mac, ...host.ips, ...namesOf(host, t), makerOf(host, t)];
-    const known = plainText(facts.join(" "));
-    return words.every((word) => known.includes(word) || isPartOfMac(word, host.mac));
+    const searchable = plainText(facts.join(" "));
+    return words.every((word) => searchable.includes(word) || isPartOfMac(word, host.mac));
   });
+
   const isExact = (host: T) => Number(host.ips.includes(wanted));
-  const isStranger = (host: T) => Number(host.found !== undefined && !host.person && !host.router);
+  const hasOnlyDetectedName = (host: T) =>
+    Number(host.found !== undefined && !host.person && !host.router);
   return found.sort(
-    (left, right) => isExact(right) - isExact(left) || isStranger(left) - isStranger(right),
+    (left, right) =>
+      isExact(right) - isExact(left) || hasOnlyDetectedName(left) - hasOnlyDetectedName(right),
   );
 }
 
 function isPartOfMac(word: string, mac: string): boolean {
-  // Only a dot after four digits belongs to a MAC address. Others are those of an IP address.
+  // Only remove dots that follow four digits, as in "aabb.ccdd.eeff". Any other dot is part of an
+  // IP address.
   const digits = word.replace(/[:-]/g, "").replace(/(\w{4})\./g, "$1");
   return digits.length >= MAC_DIGITS_MIN && mac.replace(/:/g, "").includes(digits);
 }

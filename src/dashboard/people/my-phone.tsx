@@ -1,3 +1,6 @@
+// The panel on the People page where someone registers or removes the phone or laptop that they are
+// using. The Pi detects the device's MAC address, so the user doesn't have to type it.
+
 import { useState } from "preact/hooks";
 import type { CallerDocument } from "#office/people/schemas";
 import { useShared } from "../browser/shared.ts";
@@ -20,7 +23,7 @@ import {
   removeDevice,
 } from "./registration.ts";
 
-/** The statuses with which a Pi says why it can't register a device. */
+/** The reasons why a Pi can't register a device, by HTTP status. */
 const PROBLEMS: Readonly<Record<number, "tooFar" | "notSeen" | "shared" | "noPi">> = {
   403: "tooFar",
   404: "notSeen",
@@ -30,11 +33,10 @@ const PROBLEMS: Readonly<Record<number, "tooFar" | "notSeen" | "shared" | "noPi"
 
 interface Props {
   readonly office: LiveOffice;
-  /** Whether the user came here by the link "Register my phone". */
+  /** Whether the user followed the link "Register my phone". */
   readonly isWanted: boolean;
 }
 
-/** Registers the device that shows this page. The user does not have to type its address. */
 export function MyPhone({ office, isWanted, close }: Props & { close(): void }) {
   const tCommon = useTexts("common");
   const t = useTexts("people");
@@ -47,13 +49,15 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
     ownDevice.set(undefined);
     void findOwnDevice();
   };
+
   const report = async (request: Promise<WriteResult>, success: string, conflict?: string) => {
     const result = await request;
     await findOwnDevice();
     if (result.ok) setMessage(success);
     else setMessage((result.status === CONFLICT && conflict) || errorText(result, tCommon));
   };
-  const problemOf = (failed: FailedRequest) => {
+
+  const describeFailure = (failed: FailedRequest) => {
     const problem = PROBLEMS[failed.status];
     return problem === undefined ? errorText(failed, tCommon) : t(`deviceProblems.${problem}`);
   };
@@ -80,7 +84,7 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
       {found === undefined && <p class="muted">{t("findingDevice")}</p>}
       {found?.ok === false && (
         <>
-          <p role="alert">{problemOf(found)}</p>
+          <p role="alert">{describeFailure(found)}</p>
           <button type="button" onClick={tryAgain}>
             {t("tryAgain")}
           </button>
@@ -106,10 +110,14 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
 
 interface DeviceProps {
   readonly device: CallerDocument;
-  /** Shows how a request has ended. `conflict` is the text for a name that is taken. */
+  /** Shows the result of a request. `conflict` is the message to show if the name is taken. */
   report(request: Promise<WriteResult>, success: string, conflict?: string): Promise<void>;
 }
 
+/**
+ * The form for a device that isn't registered yet. To use a name that already exists, the user has
+ * to enter the code from one of that person's devices, or ask an administrator.
+ */
 function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   const t = useTexts("people");
   const [typedName, setName] = useState("");
@@ -132,11 +140,13 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
     const result = await sent;
     if (!result.ok && result.status === CONFLICT) setTakenNames([...takenNames, name]);
   };
+
   const request = async () => {
     const sent = send("POST", "/v1/me/request", { person: name });
     await report(sent, "");
     if ((await sent).ok) setAskedFor(name);
   };
+
   return (
     <>
       {former !== undefined && (
@@ -196,13 +206,15 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   );
 }
 
+/** Offers to remove this device, and shows the code for registering another one. */
 function RegisteredDevice({ device, person, report }: DeviceProps & { readonly person: string }) {
   const t = useTexts("people");
   const { mac, code } = device;
   const remove = () => report(removeDevice(device, person), t("phoneRemoved"));
-  // A device that a command has registered gets its code when its owner asks for it.
+  // A device that was registered from the command line has no code until its owner asks for one.
   const ensureCode = () =>
     code === undefined && report(send("PUT", phonePath(person, mac, newCode())), "");
+
   return (
     <>
       <SecondaryButton onClick={() => void remove()}>{t("removePhone")}</SecondaryButton>

@@ -1,3 +1,6 @@
+// Lets administrators approve requests to register a device under an existing person's name. People
+// make such a request when they don't have the code from their other device.
+
 import "./name-requests.css";
 import type { HostDocument } from "#office/network/schemas";
 import type { LiveOffice } from "../connection/office.ts";
@@ -7,21 +10,27 @@ import { useTexts } from "../texts/locale.ts";
 import { makerOf } from "./hosts.ts";
 import { newCode, phonePath } from "./registration.ts";
 
-/** The code is new, so that the device gets a cookie at its next visit. */
-export function giveHost(mac: string, person: string): Promise<WriteResult> {
+/**
+ * Assigns a host to a person. It gets a new code, so that it receives a cookie on its next visit.
+ */
+export function assignHost(mac: string, person: string): Promise<WriteResult> {
   return send("PUT", phonePath(person, mac, newCode()));
 }
 
-/** The Pi refuses an owner for a watched or shared host. A Pi or a router is never away. */
+/**
+ * Whether a host can be assigned to a person. The API refuses watched and shared hosts. Pis and
+ * routers never leave the network, so their owner would always be in.
+ */
 export function canHaveOwner({ watched, shared, pi, router }: HostDocument): boolean {
   return !watched && !shared && !router && pi === undefined;
 }
 
-/** The devices whose users wait for an administrator to give them a name. */
+/** Lists the requests that are waiting for approval. Renders nothing if there are none. */
 export function NameRequests({ office }: { office: LiveOffice }) {
   const t = useTexts("people");
   const waiting = [...office.network.values()].filter((host) => host.requested_for !== undefined);
   if (waiting.length === 0) return null;
+
   return (
     <section class="name-requests" aria-labelledby="requests-title">
       <h3 id="requests-title">{t("requests")}</h3>
@@ -39,6 +48,7 @@ function NameRequest({ host }: { host: HostDocument }) {
   const t = useTexts("people");
   const { mac, requested_for: person } = host;
   if (person === undefined) return null;
+
   return (
     <li class="panel">
       <p>
@@ -54,7 +64,7 @@ function NameRequest({ host }: { host: HostDocument }) {
         <Form
           button={t("giveTo", { name: person })}
           question={t("confirmGiving", { name: person, mac })}
-          submit={() => giveHost(mac, person)}
+          submit={() => assignHost(mac, person)}
         />
       )}
     </li>

@@ -1,9 +1,12 @@
+// Shared state about the phone or laptop on which the dashboard is open. It is written by
+// registration.ts, which is loaded on demand.
+
 import type { CallerDocument } from "#office/people/schemas";
 import { Shared } from "../browser/shared.ts";
 import type { WriteResult } from "../connection/requests.ts";
 
-/** The device that shows this page, as a Pi sees it. Undefined until a Pi was asked. */
+/** The Pi's response to the question of which device this is. Undefined until it arrives. */
 export const ownDevice = new Shared<WriteResult<CallerDocument> | undefined>(undefined);
 
-/** The name that this device has just got back by itself, until the user has read that. */
+/** The name under which this device was automatically registered again, until dismissed. */
 export const restoredName = new Shared<string | undefined>(undefined);

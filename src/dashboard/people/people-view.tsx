@@ -1,3 +1,5 @@
+// The People page. It shows who is in and who is away, and lets people register their phone.
+
 import "./people-view.css";
 import { useEffect, useState } from "preact/hooks";
 import type { PersonDocument } from "#office/people/schemas";
@@ -18,6 +20,7 @@ import { type Outcome, PersonMenu, RenamePerson } from "./person-menu.tsx";
 import { findOwnDevice } from "./registration.ts";
 import { byBuilding, sortedPeople, UnknownDevices } from "./whos-in.tsx";
 
+/** `part` is the rest of the URL's path. The value "register" opens the registration panel. */
 export function PeopleView({ office, part }: { office: LiveOffice; part: string }) {
   const tCommon = useTexts("common");
   const t = useTexts("people");
@@ -28,10 +31,12 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
   const owner = [...office.people.values()].find(({ devices }) =>
     devices.some(({ mac }) => mac === device?.mac),
   );
-  // An administrator may give this device a name, change it, or remove it.
+  // Look this device up again when its owner changes, because an administrator can assign, rename
+  // or remove the owner at any time.
   useEffect(() => void findOwnDevice(), [owner?.person]);
 
-  // A device that had a name is offered it at once, and the result stays on the page.
+  // Open the registration panel automatically for a device that used to be registered. The panel
+  // stays open afterwards, so that the user can read the result.
   const hadName = device?.former !== undefined && device.person === undefined;
   const [isOffered, setOffered] = useState(false);
   useEffect(() => setOffered((before) => before || hadName), [hadName]);
@@ -72,7 +77,7 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
 
 interface TableProps {
   readonly office: LiveOffice;
-  /** The person whose device shows this page. */
+  /** The person who owns the device on which the dashboard is open. */
   readonly owner: PersonDocument | undefined;
 }
 
@@ -87,7 +92,7 @@ function PeopleTable({ office, owner }: TableProps) {
     setOutcome(result?.ok === false ? { text: errorText(result, tCommon) } : undefined);
   };
 
-  const people = byBuilding(sortedPeople(office)).flatMap(([, some]) => some);
+  const people = byBuilding(sortedPeople(office)).flatMap(([, group]) => group);
   const mayChange = (person: PersonDocument) =>
     may(user, "administer") || (person === owner && may(user, "use"));
   const menu: Column<PersonDocument> = {
@@ -99,6 +104,7 @@ function PeopleTable({ office, owner }: TableProps) {
         <PersonMenu person={person} rename={() => setRenamed(person.person)} report={setOutcome} />
       ),
   };
+
   return (
     <>
       <p class="people-outcome" role="status">
@@ -110,7 +116,7 @@ function PeopleTable({ office, owner }: TableProps) {
         rows={people}
         keyOf={({ person }) => person}
         columns={[...usePersonColumns(people), menu]}
-        searchText={(one) => [one.person, one.building, roomOfPerson(one)].join(" ")}
+        searchText={(row) => [row.person, row.building, roomOfPerson(row)].join(" ")}
         searchLabel={t("filterPeople")}
         filters={usePersonFilters(people)}
         empty={

@@ -1,3 +1,5 @@
+// The columns and filters of the table on the People page.
+
 import type { PersonDocument } from "#office/people/schemas";
 import { Status } from "../parts/layout.tsx";
 import type { Column, RowFilter } from "../table/columns.ts";
@@ -7,11 +9,14 @@ import { byBuilding, Initials, presenceOfPerson } from "./whos-in.tsx";
 
 const PRESENCES = ["in", "away", "unknown"] as const;
 
+/**
+ * Returns the name of the room that a person is in, or undefined if they're away or it's unknown.
+ */
 export function roomOfPerson(person: PersonDocument): string | undefined {
   return person.in && person.room !== undefined ? roomName(person.room) : undefined;
 }
 
-/** The columns of the table of people. The room and the building need somebody who has one. */
+/** Returns the table's columns. The time, building and room are left out if no one has one. */
 export function usePersonColumns(people: readonly PersonDocument[]) {
   const { format } = useLocale();
   const tCommon = useTexts("common");
@@ -56,6 +61,7 @@ export function usePersonColumns(people: readonly PersonDocument[]) {
   return [...always, ...optional.filter(({ cell }) => people.some((person) => cell(person)))];
 }
 
+/** Returns a filter by status, and a filter by building if anyone's building is known. */
 export function usePersonFilters(people: readonly PersonDocument[]) {
   const t = useTexts("people");
   const presences = PRESENCES.map((value) => ({
@@ -63,9 +69,9 @@ export function usePersonFilters(people: readonly PersonDocument[]) {
     title: t(`filters.${value}`),
     matches: (person: PersonDocument) => presenceOfPerson(person) === value,
   }));
-  const buildings = byBuilding(people.filter(({ building }) => building)).map(([value, some]) => ({
+  const buildings = byBuilding(people.filter(({ building }) => building)).map(([value, group]) => ({
     value,
-    title: `${value} (${some.length})`,
+    title: `${value} (${group.length})`,
     matches: ({ building }: PersonDocument) => building === value,
   }));
   const everybody = (title: string) => ({ value: "", title, matches: () => true });

@@ -1,3 +1,5 @@
+// The menu of a row on the People page, and the dialog for renaming a person.
+
 import type { PersonDocument } from "#office/people/schemas";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
@@ -8,7 +10,7 @@ import { Menu, MenuItem } from "../parts/menu.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { personPath } from "./registration.ts";
 
-/** The result of the last change. */
+/** The message about the last change, with a way to undo the change if that is possible. */
 export interface Outcome {
   readonly text: string;
   readonly undo?: () => Promise<WriteResult>;
@@ -20,7 +22,7 @@ interface MenuProps {
   report(outcome: Outcome): void;
 }
 
-/** People rename themselves on their own devices. Administrators rename and remove anybody. */
+/** People can rename themselves from their own devices. Administrators can also remove people. */
 export function PersonMenu({ person: { person: name }, rename, report }: MenuProps) {
   const tCommon = useTexts("common");
   const t = useTexts("people");

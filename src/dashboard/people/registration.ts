@@ -1,5 +1,9 @@
-// Registers devices. The Pi keeps a phone's code in a cookie, which scripts can't read and Safari
-// does not delete after a week.
+// Registers phones and laptops to people, and keeps them registered when their private MAC address
+// changes.
+//
+// Each registration has a secret code, with which the device can later prove who it belongs to. The
+// Pi stores this code in a cookie that scripts can't read, and that Safari doesn't delete after a
+// week.
 
 import type { CallerDocument } from "#office/people/schemas";
 import { CODE_DIGITS, codeOf } from "#office/people/shared/phone-code";
@@ -8,45 +12,49 @@ import { fetchWithCookie, send, sendIfAllowed, type WriteResult } from "../conne
 import { ownDevice, restoredName } from "./own-device.ts";
 
 export const CONFLICT = 409;
-/** A phone that has just joined the Wi-Fi is new to the Pis, and its first requests can fail. */
+/**
+ * The pauses between retries. The first requests from a phone that has just joined the Wi-Fi can
+ * fail, because the Pis haven't seen the phone yet.
+ */
 const RETRY_PAUSES_MS = [5_000, 30_000];
-/** A phone keeps this many addresses besides its current one, for the other Wi-Fi networks. */
+/** How many MAC addresses a phone keeps besides its current one, for other Wi-Fi networks. */
 const OTHER_ADDRESSES_MAX = 7;
 
-type Former = NonNullable<CallerDocument["former"]>;
+type FormerRegistration = NonNullable<CallerDocument["former"]>;
 
 /** A code from the cookie that a Pi has refused. The page does not offer it again. */
 let refusedCode: string | undefined;
-let newest = 0;
+let latestAttempt = 0;
 let isChecking = false;
 let retry: ReturnType<typeof setTimeout> | undefined;
 
+/** Generates a random registration code. */
 export function newCode(): string {
   return codeOf(crypto.getRandomValues(new Uint32Array(CODE_DIGITS)));
 }
 
-/** The path of a person in the API. */
+/** Returns the API path of a person. */
 export function personPath(person: string): string {
   return `/v1/people/${encodeURIComponent(person.trim())}`;
 }
 
-/** The path that registers or removes one of a person's devices. */
+/** Returns the API path for registering or removing one of a person's devices. */
 export function phonePath(person: string, mac: string, code?: string): string {
   return `${personPath(person)}/devices/${mac}${code === undefined ? "" : `?code=${code}`}`;
 }
 
-/** The registered spelling of a typed name, if somebody has that name. */
+/** Returns the registered spelling of a typed name, or undefined if no one has that name. */
 export function knownName(typed: string, names: readonly string[]): string | undefined {
   const wanted = typed.normalize("NFC").trim().toLowerCase();
   return names.find((name) => name.toLowerCase() === wanted);
 }
 
-/** Asks a Pi for this device and sets `ownDevice`. The answer also renews the cookie. */
+/** Asks the Pi which device this is, and updates `ownDevice`. The response renews the cookie. */
 export async function findOwnDevice(): Promise<WriteResult<CallerDocument>> {
-  const attempt = ++newest;
+  const attempt = ++latestAttempt;
   const answer = (await fetchWithCookie("/v1/me")) as WriteResult<CallerDocument>;
   const found = answer.ok ? { ...answer, document: withoutRefusedCode(answer.document) } : answer;
-  if (attempt === newest) ownDevice.set(found);
+  if (attempt === latestAttempt) ownDevice.set(found);
   return found;
 }
 
@@ -55,8 +63,11 @@ function withoutRefusedCode(device: CallerDocument): CallerDocument {
   return former?.code === refusedCode ? rest : device;
 }
 
-/** Gives this device the name that its cookie remembers. */
-export async function registerAgain(device: CallerDocument, former: Former): Promise<WriteResult> {
+/** Registers this device again, with the name and the code from its cookie. */
+export async function registerAgain(
+  device: CallerDocument,
+  former: FormerRegistration,
+): Promise<WriteResult> {
   const result = await sendIfAllowed("PUT", phonePath(former.person, device.mac, former.code));
   if (!result.ok && result.status === CONFLICT) refusedCode = former.code;
 
@@ -64,7 +75,7 @@ export async function registerAgain(device: CallerDocument, former: Former): Pro
   return result;
 }
 
-/** A phone whose address rotates would otherwise collect registrations without end. */
+/** Removes old MAC addresses, which would pile up for a phone that rotates its address. */
 async function dropOldestAddresses(person: string): Promise<void> {
   const found = await findOwnDevice();
   const others = (found.ok && found.document.other_addresses) || [];
@@ -73,7 +84,10 @@ async function dropOldestAddresses(person: string): Promise<void> {
   }
 }
 
-/** Removes all addresses of this device. The current one is last, as it proves who the owner is. */
+/**
+ * Unregisters all MAC addresses of this device. The current address is removed last, because it
+ * proves to the Pi that the requests come from the owner.
+ */
 export async function removeDevice(device: CallerDocument, person: string): Promise<WriteResult> {
   for (const mac of device.other_addresses ?? []) {
     const result = await send("DELETE", phonePath(person, mac));
@@ -82,9 +96,13 @@ export async function removeDevice(device: CallerDocument, person: string): Prom
   return send("DELETE", phonePath(person, device.mac));
 }
 
-/** Renews the cookie, and gives a phone with a new private address its name back. */
+/**
+ * Renews the cookie, and registers the phone again if its private MAC address has changed. Retries
+ * after each of `pausesMs` while the lookup fails or a private address has no owner.
+ */
 export function keepRegistration(pausesMs: readonly number[] = RETRY_PAUSES_MS): void {
   if (isChecking) return;
+
   isChecking = true;
   clearTimeout(retry);
 
@@ -100,10 +118,10 @@ export function keepRegistration(pausesMs: readonly number[] = RETRY_PAUSES_MS):
 
 async function restoreName(): Promise<void> {
   const found = await findOwnDevice();
-  // The Pi would not check the code in an administrator's change.
+  // Skip this for an administrator, because the Pi wouldn't check the code in their request.
   if (!found.ok || !found.document.private_address || isSignedIn()) return;
 
-  // Without its former address, the phone was removed on purpose, and stays so.
+  // If the former address is no longer registered, someone removed the phone on purpose.
   const { former } = found.document;
   if (former?.mac === undefined) return;
 

@@ -1,11 +1,10 @@
+// Lets people unregister their phone in an office that is closed to visitors. In such an office,
+// the Pi doesn't even reveal whether a phone is registered, so every visitor sees this button.
+
 import { sendIfAllowed } from "../connection/requests.ts";
 import { Form } from "../forms/forms.tsx";
 import { useTexts } from "../texts/locale.ts";
 
-/**
- * Lets people remove their phone in a closed office. The Pi tells them nothing there, not even
- * whether the phone is registered, so every visitor gets this button.
- */
 export function RemoveOwnPhone() {
   const t = useTexts("people");
   return (

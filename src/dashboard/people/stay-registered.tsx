@@ -1,3 +1,6 @@
+// Checks in the background that the phone on which the dashboard is open is still registered. If
+// the phone had to be registered again under a new MAC address, a notice tells the user.
+
 import { useEffect } from "preact/hooks";
 import { useShared } from "../browser/shared.ts";
 import { useUser } from "../connection/user.ts";
@@ -5,12 +8,13 @@ import { SmallButton } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { restoredName } from "./own-device.ts";
 
-/** Keeps the phone that shows this page registered, and says so if that took a change. */
 export function StayRegistered() {
   const t = useTexts("common");
   const user = useUser();
   const name = useShared(restoredName);
-  // The user is new after each connection, and when somebody returns to a tab that was left open.
+
+  // `user` becomes a new object after each reconnection, and when someone returns to an open tab.
+  // The check therefore runs again at those moments.
   useEffect(() => {
     if (user === undefined) return;
     import("./registration.ts").then(

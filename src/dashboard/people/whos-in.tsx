@@ -1,3 +1,6 @@
+// The line on the start page that shows who is in, and the functions that other views use to sort
+// and group people.
+
 import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
 import { isUnknownHost } from "#office/network/shared/unknown-host";
@@ -11,9 +14,9 @@ import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { ownDevice } from "./own-device.ts";
 
-/** More names would not fit into one line of a laptop. */
+/** The number of names that fit on one line of a laptop screen. */
 const NAMES_MAX = 6;
-/** More people of whom nothing is known are only counted. */
+/** If the status of more people than this is unknown, they are counted instead of named. */
 const UNKNOWN_NAMES_MAX = 3;
 
 const PRESENCES = ["in", "unknown", "away"] as const;
@@ -23,7 +26,7 @@ export function presenceOfPerson(person: PersonDocument): (typeof PRESENCES)[num
   return person.in ? "in" : "away";
 }
 
-/** Sorted by name, with the people who are in first, and those who are away last. */
+/** Returns all people, sorted by status (in, unknown, away) and then by name. */
 export function sortedPeople(office: LiveOffice): readonly PersonDocument[] {
   const rank = (person: PersonDocument) => PRESENCES.indexOf(presenceOfPerson(person));
   return [...office.people.values()].sort(
@@ -31,20 +34,25 @@ export function sortedPeople(office: LiveOffice): readonly PersonDocument[] {
   );
 }
 
-/** Groups people by their building, in its order. Those without one come last, under "". */
+/**
+ * Returns `[building, people]` pairs, sorted by building. People without one are last, under "".
+ */
 export function byBuilding(people: readonly PersonDocument[]) {
   return [...groupBy(people, ({ building = "" }) => building)].sort(
     ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
   );
 }
 
-/** The names of the people in each room. */
+/** Returns the comma-separated names of the people in each room, by room key. */
 export function peopleByRoom(office: LiveOffice): ReadonlyMap<string, string> {
   const inside = sortedPeople(office).filter((person) => person.in);
   const rooms = [...groupBy(inside, ({ room = "" }) => room)];
-  return new Map(rooms.map(([room, some]) => [room, some.map(({ person }) => person).join(", ")]));
+  return new Map(
+    rooms.map(([room, group]) => [room, group.map(({ person }) => person).join(", ")]),
+  );
 }
 
+/** Returns the sorted names of the people who are in. */
 export function peopleIn(office: LiveOffice): readonly string[] {
   return sortedPeople(office).flatMap((person) => (person.in ? [person.person] : []));
 }
@@ -68,17 +76,20 @@ export function unknownPeopleText(office: LiveOffice, t: TFunction<"common">): s
   return unknownPeopleNames(office, t) + why;
 }
 
-/** A line with the people who are in. */
+/** Lists the people who are in, and invites the user to register their phone if they haven't. */
 export function WhosIn({ office }: { office: LiveOffice }) {
   const t = useTexts("common");
-  const own = useShared(ownDevice);
+  const thisDevice = useShared(ownDevice);
   const isHidden = useHidesPeople();
+
   const inside = peopleIn(office);
   const unknown = unknownPeopleText(office, t);
-  const perBuilding = byBuilding(sortedPeople(office).filter((one) => one.in && one.building)).map(
-    ([building, some]) => `${building}: ${some.length}`,
-  );
-  const isUnregistered = own !== undefined && !(own.ok && own.document.person !== undefined);
+  const perBuilding = byBuilding(
+    sortedPeople(office).filter((person) => person.in && person.building),
+  ).map(([building, group]) => `${building}: ${group.length}`);
+  const isUnregistered =
+    thisDevice !== undefined && !(thisDevice.ok && thisDevice.document.person !== undefined);
+
   return (
     <section class="whos-in" aria-labelledby="in-title">
       <h3 id="in-title">{t("whosIn")}</h3>
@@ -109,13 +120,14 @@ export function WhosIn({ office }: { office: LiveOffice }) {
   );
 }
 
-/** A link that counts the devices that are here, and of which nobody has said what they are. */
+/** Links to the hosts on the network that no one has identified yet, and shows their number. */
 export function UnknownDevices({ office }: { office: LiveOffice }) {
   const t = useTexts("common");
   const count = [...office.network.values()].filter(isUnknownHost).length;
   return count === 0 ? null : <a href={networkHref("unknown")}>{t("unknownDevices", { count })}</a>;
 }
 
+/** An avatar with the first letters of a person's first and last names. */
 export function Initials({ name }: { name: string }) {
   const parts = name.split(/\s+/).filter((part) => part !== "");
   const letters = [parts[0], parts.length > 1 ? parts.at(-1) : undefined]

@@ -1,3 +1,5 @@
+// The line below an alert that shows when it started, whether it is silenced, and its actions.
+
 import { useState } from "preact/hooks";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { may, useUser } from "../connection/user.ts";
@@ -13,12 +15,12 @@ import { findSensor, type SensorChannel } from "./chart-link.ts";
 import type { ProblemList } from "./reader-problems.ts";
 import { SilenceButton } from "./silences.tsx";
 
-/** Shows the start, the silence and the actions of an alert. A group shows its earliest times. */
+/** For a group of alerts, this shows the earliest start and the silence that ends first. */
 export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
   const { t, format } = useLocale();
   const isAdministrator = may(useUser(), "administer");
-  const [start] = alerts.map((one) => one.started_at).sort();
-  const [until] = alerts.flatMap((one) => one.silenced_until ?? []).sort();
+  const [start] = alerts.map((alert) => alert.started_at).sort();
+  const [until] = alerts.flatMap((alert) => alert.silenced_until ?? []).sort();
   const only = alerts.length === 1 ? alerts[0] : undefined;
   const thermometer = only?.figures.kind === "temperature" && findSensor(only);
 
@@ -37,16 +39,19 @@ export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
   );
 }
 
-/** Offers to rule out a thermometer that is outdoors or in a fridge, while it still counts. */
+/**
+ * Offers to leave a thermometer out of its room's temperature, for example because it is outdoors
+ * or in a fridge. Renders nothing if the thermometer is already left out.
+ */
 function StopCounting({ device, channel }: SensorChannel) {
   const t = useTexts("devices");
   const [isOpen, setOpen] = useState(false);
   const readings = useDocument<ReadingDocument[]>(`/v1/readings?device=${device}`) ?? [];
-  const reading = readings.find((one) => one.channel === channel);
+  const reading = readings.find((candidate) => candidate.channel === channel);
   if (!reading?.counts_for_room) return null;
 
   const room = roomName(reading.room);
-  const channels = readings.map((one) => one.channel);
+  const channels = readings.map((sibling) => sibling.channel);
   const close = () => setOpen(false);
   return (
     <>

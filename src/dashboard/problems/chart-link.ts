@@ -1,3 +1,5 @@
+// Finds the chart that shows the readings behind a rule's alert.
+
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -38,7 +40,8 @@ export function findChartHref(alert: TimedAlert): string | undefined {
 
   const endMs = end === undefined ? nodeNowMs() : Date.parse(end) + AFTER_MS;
   const neededS = (endMs - Date.parse(start) + BEFORE_MS) / SECOND_MS;
-  const [period = "year"] = Object.entries(PERIODS).find(([, one]) => one.spanS >= neededS) ?? [];
+  const [period = "year"] =
+    Object.entries(PERIODS).find(([, length]) => length.spanS >= neededS) ?? [];
   const until = end === undefined ? "" : new Date(endMs - (endMs % MINUTE_MS)).toISOString();
 
   const sensor = findSensor(alert);

@@ -1,17 +1,19 @@
-// Arranges problems for a list: effects below their cause, and many equal problems as one entry.
+// Arranges problems for display in a list. A problem that results from another one (an "effect") is
+// listed below its cause, and many problems of the same type are collapsed into one group.
 
 import { groupBy } from "#base/group-by";
 import type { AlertDocument } from "#office/alerts/schemas";
 
-/** Fewer problems of one type are quicker to read than to unfold. */
+/** The smallest group. It's quicker to read fewer problems than to expand a group of them. */
 const GROUP_MIN = 3;
 
+/** A problem, with the other problems that it has caused. */
 export interface Cause {
   readonly problem: AlertDocument;
   readonly effects: readonly AlertDocument[];
 }
 
-/** One problem with its effects, or many of one type. */
+/** One row of the list, which holds either a single cause or many causes of the same type. */
 export interface ProblemGroup {
   readonly key: string;
   /** The problem of the first cause. All others have its type, rule and severity. */
@@ -19,33 +21,41 @@ export interface ProblemGroup {
   readonly causes: readonly Cause[];
 }
 
-/** Each problem is in the result once. An effect whose cause is not listed stands by itself. */
-export function causesOf(problems: readonly AlertDocument[]): readonly Cause[] {
-  const byId = new Map(problems.map((one) => [one.id, one]));
+/**
+ * Puts each effect below its cause. Every problem appears in the result exactly once, so an effect
+ * whose cause isn't in the list is treated as a cause itself.
+ */
+export function groupByCause(problems: readonly AlertDocument[]): readonly Cause[] {
+  const byId = new Map(problems.map((problem) => [problem.id, problem]));
   const rootOf = (problem: AlertDocument): AlertDocument => {
     const cause = byId.get(problem.cause);
     const isRoot = cause !== undefined && (cause.cause === cause.id || !byId.has(cause.cause));
     return isRoot ? cause : problem;
   };
-  return [...groupBy(problems, rootOf)].map(([problem, some]) => ({
+  return [...groupBy(problems, rootOf)].map(([problem, related]) => ({
     problem,
-    effects: some.filter((one) => one !== problem),
+    effects: related.filter((other) => other !== problem),
   }));
 }
 
-export function alone(cause: Cause): ProblemGroup {
+export function toSingleGroup(cause: Cause): ProblemGroup {
   return { key: cause.problem.id, first: cause.problem, causes: [cause] };
 }
 
-/** Joins the causes of each type that has many. The order of the types stays. */
-export function grouped(causes: readonly Cause[]): readonly ProblemGroup[] {
-  return [...groupBy(causes, ({ problem }) => findGroupKey(problem))].flatMap(([key, some]) => {
-    const first = some[0]?.problem;
-    return first && some.length >= GROUP_MIN ? { key, first, causes: some } : some.map(alone);
+/** Combines similar causes into a group if there are enough. The types keep their order. */
+export function groupSimilar(causes: readonly Cause[]): readonly ProblemGroup[] {
+  return [...groupBy(causes, ({ problem }) => findGroupKey(problem))].flatMap(([key, similar]) => {
+    const first = similar[0]?.problem;
+    return first && similar.length >= GROUP_MIN
+      ? { key, first, causes: similar }
+      : similar.map(toSingleGroup);
   });
 }
 
-/** A critical alert is never folded away. A silenced one only joins others that are silenced. */
+/**
+ * Returns a key that is equal for alerts that may share a group. Critical alerts are never grouped,
+ * and silenced alerts are only grouped with each other.
+ */
 function findGroupKey({ id, type, severity, figures, silenced_until }: AlertDocument): string {
   if (severity === "critical") return id;
 
@@ -53,7 +63,7 @@ function findGroupKey({ id, type, severity, figures, silenced_until }: AlertDocu
   return [type, rule, severity, silenced_until !== null].join("/");
 }
 
-/** All problems of a group, with their effects. */
+/** Returns all problems in a group, including the effects. */
 export function problemsIn({ causes }: ProblemGroup): readonly AlertDocument[] {
   return causes.flatMap(({ problem, effects }) => [problem, ...effects]);
 }

@@ -1,7 +1,10 @@
+// Shows problems on the pages of rooms, Pis and devices.
+
 import { lazy } from "../parts/lazy.tsx";
 import type { ProblemList } from "./reader-problems.ts";
 
-// The sentences of all problems are too long for the first load.
+// These are loaded on demand, because the descriptions of all problems are too large for the first
+// download.
 const Sentences = lazy(async () => (await import("./problems-view.tsx")).Sentences);
 const Rows = lazy(async () => (await import("./problems-view.tsx")).Rows);
 

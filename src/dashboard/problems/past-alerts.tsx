@@ -1,3 +1,6 @@
+// The table at the bottom of the Alerts page that lists resolved warnings and critical alerts,
+// newest first.
+
 import { useEffect } from "preact/hooks";
 import { SEVERITIES } from "#base/problems/order";
 import { SECOND_MS } from "#base/time/time";
@@ -14,7 +17,6 @@ import { SilenceButton } from "./silences.tsx";
 
 const REFRESH_MS = 10_000;
 
-/** The history of resolved warnings and critical alerts, newest first. */
 export function PastAlerts() {
   const locale = useLocale();
   const { t, format } = locale;
@@ -64,8 +66,8 @@ export function PastAlerts() {
         keyOf={({ episode }) => episode}
         columns={columns}
         queryPrefix="past."
-        searchText={(one) =>
-          `${titleOf(one, locale)} ${roomName(one.room)} ${sentenceOf(one, locale)}`
+        searchText={(alert) =>
+          `${titleOf(alert, locale)} ${roomName(alert.room)} ${sentenceOf(alert, locale)}`
         }
         searchLabel={t("pastAlerts.filter")}
         empty={<p>{t("pastAlerts.none")}</p>}
@@ -74,7 +76,10 @@ export function PastAlerts() {
   );
 }
 
-/** A past alert can be silenced too, because a brief one may be over before anybody sees it. */
+/**
+ * Describes a resolved alert. It can still be silenced, because a brief alert may be over before
+ * anyone sees it.
+ */
 function Summary({ alert }: { readonly alert: ResolvedAlertDocument }) {
   const locale = useLocale();
   const isAdministrator = may(useUser(), "administer");

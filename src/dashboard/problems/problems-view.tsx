@@ -1,3 +1,6 @@
+// The Alerts page, and the shorter lists of problems that other pages load through notes.tsx.
+// groups.ts decides which problems share a row.
+
 import type { ComponentChildren } from "preact";
 import { lazy } from "../parts/lazy.tsx";
 import "./problems.css";
@@ -26,7 +29,14 @@ import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { SeverityIcon, sentenceOf, withUnbrokenUnits } from "./alert-parts.tsx";
 import { AlertStatus } from "./alert-status.tsx";
-import { alone, type Cause, causesOf, grouped, type ProblemGroup, problemsIn } from "./groups.ts";
+import {
+  type Cause,
+  groupByCause,
+  groupSimilar,
+  type ProblemGroup,
+  problemsIn,
+  toSingleGroup,
+} from "./groups.ts";
 import { LearnMore } from "./learn-more.tsx";
 import { PastAlerts } from "./past-alerts.tsx";
 import { type ProblemList, titleOf, useProblems } from "./reader-problems.ts";
@@ -35,23 +45,24 @@ import { Silences } from "./silences.tsx";
 
 const ConflictList = lazy(async () => (await import("./conflicts.tsx")).ConflictList);
 
-/** All problems of this reader, the worst first. */
+/** Lists all problems that the current user should see, the most severe first. */
 export function ProblemsView() {
   const locale = useLocale();
   const { t } = locale;
   const { all } = useProblems();
   const isAdministrator = may(useUser(), "administer");
   const [unfolded, setUnfolded] = useState<readonly string[]>([]);
-  // A search lists each match, so that none is hidden in a group.
-  const causes = causesOf(all);
-  const rows = useQuery().get("q") ? causes.map(alone) : grouped(causes);
+
+  // Don't group search results, so that no match is hidden inside a collapsed group.
+  const causes = groupByCause(all);
+  const rows = useQuery().get("q") ? causes.map(toSingleGroup) : groupSimilar(causes);
   const options = severityOptions(all, locale);
 
   const nameCell = (group: ProblemGroup) => {
     const { key, first } = group;
     const isOpen = unfolded.includes(key);
     const toggle = () =>
-      setUnfolded(isOpen ? unfolded.filter((one) => one !== key) : [...unfolded, key]);
+      setUnfolded(isOpen ? unfolded.filter((other) => other !== key) : [...unfolded, key]);
     return (
       <div class="alert-name">
         <SeverityIcon severity={first.severity} />
@@ -65,12 +76,14 @@ export function ProblemsView() {
       </div>
     );
   };
-  const details = ({ key, causes: own }: ProblemGroup) => {
-    if (own.length > 1) return unfolded.includes(key) && <Members causes={own} />;
 
-    const effects = own[0]?.effects ?? [];
+  const details = ({ key, causes: members }: ProblemGroup) => {
+    if (members.length > 1) return unfolded.includes(key) && <GroupMembers causes={members} />;
+
+    const effects = members[0]?.effects ?? [];
     return effects.length > 0 && <Effects effects={effects} />;
   };
+
   const columns: readonly Column<ProblemGroup>[] = [
     {
       key: "alert",
@@ -104,6 +117,7 @@ export function ProblemsView() {
       onPhone: "beside",
     },
   ];
+
   return (
     <>
       <div class="alerts">
@@ -118,7 +132,7 @@ export function ProblemsView() {
           counted={options}
           searchText={(group) =>
             problemsIn(group)
-              .map((one) => searchText(one, locale))
+              .map((problem) => searchText(problem, locale))
               .join(" ")
           }
           searchLabel={t("alerts.filter")}
@@ -133,27 +147,31 @@ export function ProblemsView() {
   );
 }
 
-/** The tiles count problems, although one row can hold many. */
-function severityOptions(all: ProblemList, { t }: Locale): CountedOption<ProblemGroup>[] {
+/** Returns the filters by severity. They count problems, not rows, because a row can hold many. */
+function severityOptions(problems: ProblemList, { t }: Locale): CountedOption<ProblemGroup>[] {
   return [
     {
       value: "all",
       title: t("alerts.all"),
       icon: "alerts",
-      count: all.length,
+      count: problems.length,
       matches: () => true,
     },
     ...SEVERITIES.map((severity) => ({
       ...SEVERITY_LOOKS[severity],
       value: severity,
       title: t(`alerts.counts.${severity}`),
-      count: all.filter((one) => one.severity === severity).length,
-      matches: (group: ProblemGroup) => problemsIn(group).some((one) => one.severity === severity),
+      count: problems.filter((problem) => problem.severity === severity).length,
+      matches: (group: ProblemGroup) =>
+        problemsIn(group).some((problem) => problem.severity === severity),
     })),
   ];
 }
 
-/** A row with several alerts counts them, so that the rows add up to the number of all alerts. */
+/**
+ * Shows a row's severity. A row with several alerts also shows their number, so that the rows add
+ * up to the total.
+ */
 function SeverityCell({ group }: { group: ProblemGroup }) {
   const { t } = useLocale();
   const { severity } = group.first;
@@ -170,7 +188,7 @@ function SeverityCell({ group }: { group: ProblemGroup }) {
 export function Rows({ problems }: { problems: ProblemList }) {
   return (
     <ul class="panel problems">
-      {causesOf(problems).map((cause) => (
+      {groupByCause(problems).map((cause) => (
         <li key={cause.problem.id}>
           <SeverityIcon severity={cause.problem.severity} />
           <Entry {...cause} />
@@ -180,7 +198,7 @@ export function Rows({ problems }: { problems: ProblemList }) {
   );
 }
 
-function Members({ causes }: { causes: readonly Cause[] }) {
+function GroupMembers({ causes }: { causes: readonly Cause[] }) {
   return (
     <ul class="sub-alerts">
       {causes.map((cause) => (
@@ -192,10 +210,13 @@ function Members({ causes }: { causes: readonly Cause[] }) {
   );
 }
 
-/** One broker can take hundreds of devices with it, so equal effects are folded too. */
+/**
+ * Lists the effects of a problem. Similar effects are grouped too, because one failed MQTT broker
+ * can affect hundreds of devices.
+ */
 function Effects({ effects }: { effects: ProblemList }) {
   const locale = useLocale();
-  const groups = grouped(effects.map((problem) => ({ problem, effects: [] })));
+  const groups = groupSimilar(effects.map((problem) => ({ problem, effects: [] })));
   return (
     <ul class="sub-alerts" aria-label={locale.t("effects")}>
       {groups.map((group) => (
@@ -207,7 +228,7 @@ function Effects({ effects }: { effects: ProblemList }) {
           ) : (
             <details>
               <summary>{groupTitle(group, locale)}</summary>
-              <Members causes={group.causes} />
+              <GroupMembers causes={group.causes} />
             </details>
           )}
         </li>
@@ -234,15 +255,16 @@ function Entry({ problem, effects, children: icon }: Cause & { children?: Compon
   );
 }
 
+/** Describes each problem without a title, for places where its subject is already clear. */
 export function Sentences({ problems }: { problems: ProblemList }) {
   const locale = useLocale();
   return (
     <>
-      {problems.map((one) => (
-        <div key={one.id} class={`problem is-${one.severity}`}>
-          <Icon name={SEVERITY_LOOKS[one.severity].icon} />
+      {problems.map((problem) => (
+        <div key={problem.id} class={`problem is-${problem.severity}`}>
+          <Icon name={SEVERITY_LOOKS[problem.severity].icon} />
           <p>
-            {withUnbrokenUnits(sentenceOf(one, locale))} <LearnMore type={one.type} />
+            {withUnbrokenUnits(sentenceOf(problem, locale))} <LearnMore type={problem.type} />
           </p>
         </div>
       ))}
@@ -250,7 +272,7 @@ export function Sentences({ problems }: { problems: ProblemList }) {
   );
 }
 
-/** For example "12 devices have a low battery". */
+/** Returns the title of a row, such as "12 devices have a low battery". */
 function groupTitle({ first, causes: { length: count } }: ProblemGroup, locale: Locale): string {
   const title = titleOf(first, locale);
   if (count === 1) return title;
@@ -259,6 +281,9 @@ function groupTitle({ first, causes: { length: count } }: ProblemGroup, locale: 
   return several ?? locale.t("alerts.andSimilar", { title, count: count - 1 });
 }
 
+/**
+ * Returns the advice for a row. If no text fits the whole group, the first serves as an example.
+ */
 function describeRemedy({ first, causes }: ProblemGroup, locale: Locale): string {
   const sentence = sentenceOf(first, locale);
   if (causes.length === 1) return sentence;
@@ -269,7 +294,10 @@ function describeRemedy({ first, causes }: ProblemGroup, locale: Locale): string
   return locale.t("alerts.example", { name: first.subject.name, sentence });
 }
 
-/** The room of a problem, or the Pis that have found it. Empty if its title names the room. */
+/**
+ * Returns the name of a problem's room. If there is no room, or if the title already names it, this
+ * returns the Pis that reported the problem, or "" if there are none.
+ */
 function placeOf({ subject, room, reported_by: pis = [] }: Problem): string {
   return room !== "" && subject.id !== room ? roomName(room) : pisText(pis);
 }
@@ -283,15 +311,16 @@ function searchText(problem: Problem, locale: Locale): string {
   return `${titleOf(problem, locale)} ${placeOf(problem)} ${sentenceOf(problem, locale)}`;
 }
 
-/** More Pis with the same problem are only counted. */
+/** Any names beyond this number are only counted. */
 const PIS_MAX = 3;
 
+/** Joins the first few names and counts the rest, as in "hall, lab, lobby +2". */
 export function pisText(names: readonly string[]): string {
   const more = names.length > PIS_MAX ? ` +${names.length - PIS_MAX}` : "";
   return names.slice(0, PIS_MAX).join(", ") + more;
 }
 
-/** The view in which somebody can repair the problem, or learn more. */
+/** Returns the link to the page where someone can fix the problem, or learn more about it. */
 function hrefOf(problem: Problem): string {
   const { kind, id, name } = problem.subject;
   const { settingsPage } = rulesOf(problem.type);

@@ -1,4 +1,7 @@
-// The page shows the Pi's one list of problems. It only leaves out those for other readers.
+// Provides the current problems to all views, and formats their titles.
+//
+// The dashboard doesn't detect problems itself. It shows the Pi's list, and only leaves out the
+// problems that are meant for a different audience than the current user (the "reader").
 
 import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
@@ -20,7 +23,10 @@ import { isSerious } from "./room-look.ts";
 
 export type ProblemList = readonly AlertDocument[];
 
-/** Each list has the worst first. An empty one is always the same array, for `memo`. */
+/**
+ * The reader's problems. Each list has the most severe first. A room or subject without problems
+ * always gets the same empty array, so that `memo` sees no change.
+ */
 export interface ReaderProblems {
   readonly all: ProblemList;
   inRoom(room: string): ProblemList;
@@ -42,7 +48,7 @@ function problemsFor(reader: ProblemAudience, problems: ProblemList): ReaderProb
 
 export const ProblemsContext = createContext(problemsFor("everybody", NONE));
 
-/** The value for `ProblemsContext`. */
+/** Computes the value for `ProblemsContext`. */
 export function useProblemsFor(reader: ProblemAudience, office: LiveOffice | undefined) {
   const alerts = office?.alerts;
   return useMemo(() => problemsFor(reader, [...(alerts?.values() ?? [])]), [reader, alerts]);
@@ -62,11 +68,14 @@ export function titleOf(problem: Problem, { settings }: Locale): string {
 
 /** Returns the messages of the alerts that rules have raised, each message once. */
 export function listRuleMessages(problems: ProblemList, locale: Locale): readonly string[] {
-  const alerts = problems.filter((one) => isOfType(one, "rule"));
+  const alerts = problems.filter((problem) => isOfType(problem, "rule"));
   return [...new Set(alerts.map((alert) => writeMessage(alert, locale)))];
 }
 
-/** Adds the reading of a single sensor, because the room's value next to it may look harmless. */
+/**
+ * Returns a rule's message. A serious alert about a single sensor also gets that sensor's reading,
+ * because the room's value next to the message may look harmless.
+ */
 function writeMessage(alert: Problem, { settings, format }: Locale): string {
   const message = messageIn(settings.language, String(alert.figures.say));
   const kind = String(alert.figures.kind);
@@ -77,15 +86,18 @@ function writeMessage(alert: Problem, { settings, format }: Locale): string {
   return `${withoutFullStop(message)} (${reading}).`;
 }
 
-/** Names all problems, causes first. Several of one type become "2 Pis are offline". */
+/**
+ * Returns the titles of the problems, with causes before effects. Several problems of one type
+ * share a title, such as "2 Pis are offline".
+ */
 export function titlesOf(problems: ProblemList, locale: Locale): readonly string[] {
   const causes = problems.filter(({ id, cause }) => id === cause);
   const effects = problems.filter(({ id, cause }) => id !== cause);
   const titles = [...groupBy([...causes, ...effects], ({ type }) => type)].flatMap(
-    ([type, some]) => {
-      const count = some.length;
+    ([type, similar]) => {
+      const count = similar.length;
       const several = count > 1 && optionalText(locale.t, "severalProblems", type, { count });
-      return several || some.map((one) => titleOf(one, locale));
+      return several || similar.map((problem) => titleOf(problem, locale));
     },
   );
   return [...new Set(titles)];

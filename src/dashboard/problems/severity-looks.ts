@@ -1,4 +1,5 @@
-/** The icon and the colour of each severity, which are the same on every page. */
+// The icon and the colour of each severity, which are the same on every page.
+
 export const SEVERITY_LOOKS = {
   critical: { icon: "failure", tone: "bad" },
   warning: { icon: "problem", tone: "warning" },

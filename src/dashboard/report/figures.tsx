@@ -1,3 +1,5 @@
+// The numbers in a report: the office's totals, its heat map, and the table of rooms.
+
 import { groupBy } from "#base/group-by";
 import type { ReportDocument, ReportFigures } from "#office/report/schemas";
 import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
@@ -23,42 +25,50 @@ const COLUMNS = [
   "data",
 ] as const;
 type Column = (typeof COLUMNS)[number];
-/** The part of a column's hours in which the room was empty. */
+
+/** For each column of hours, the field that says for how many of them the room was empty. */
 const EMPTY_PARTS: Partial<Record<Column, Extract<keyof ReportFigures, `${string}_empty_h`>>> = {
   heating_h: "heating_empty_h",
   cooling_h: "cooling_empty_h",
   booked_h: "booked_empty_h",
 };
 
-/** Hours outside the comfort range have its colours. An arrow would read as a change. */
+/**
+ * Hours outside the comfort range are coloured like readings outside that range. They have no
+ * arrow, because people would take it for a trend.
+ */
 const DISCOMFORT_TONES: Partial<Record<Column, string>> = {
   bad_air_h: "tone-warm",
   too_warm_h: "tone-warm",
   too_cold_h: "tone-cold",
 };
 
-/** The totals, the charts and the table of rooms. Figures that no room has are left out. */
+/** Shows a finished report's figures. A column is left out if no room has a value for it. */
 export function Figures({ report }: { readonly report: ReportDocument }) {
   const { formats } = useLocale().format;
   const tCommon = useTexts("common");
   const t = useTexts("report");
   const [order, setOrder] = useQueryChoice<ReportOrder | "name">("sort", ORDERS, "name");
+
   const columns = COLUMNS.filter((column) => report.office[column] !== null);
-  const orders = ORDERS.filter((one) => report.office[fieldOf(one)] !== null).map(
-    (one): Option<typeof order> => [one, t(`orders.${one}`)],
+  const orders = ORDERS.filter((option) => report.office[fieldOf(option)] !== null).map(
+    (option): Option<typeof order> => [option, t(`orders.${option}`)],
   );
+
   const weekdays = report.office.heat_map.map((_, day) => formats.weekday(day, "long"));
   const axes = { weekdays, hours: shownHours(report.office) };
   const hasUse = columns.includes("use");
+
   const rank = (row: ReportFigures) => (order === "name" ? 0 : rankOf(row, order));
   const rooms = report.rooms
     .map((room) => ({ ...room, name: roomText(room.room, room.name) }))
     .sort((a, b) => rank(b) - rank(a) || compareNames(a.name, b.name));
-  // A ranking runs across all floors.
+  // Only group by floor when sorting by name, because a ranking should compare all rooms.
   const hasFloors = order === "name" && hasSeveralFloors(rooms);
   const byFloor = groupBy(rooms, (room) => (hasFloors ? floorTitle(room, tCommon) : ""));
   const sums = new Map(report.floors.map((floor) => [floorTitle(floor, tCommon), floor]));
   const titles = [...byFloor.keys()].sort((a, b) => Number(!a) - Number(!b) || compareNames(a, b));
+
   const cells = (figures?: ReportFigures) => (
     <>
       {hasUse && <td class="when">{figures && <HeatMap figures={figures} {...axes} />}</td>}
@@ -69,6 +79,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
       ))}
     </>
   );
+
   return (
     <>
       <div class="overview">
@@ -133,19 +144,21 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
   if (value === null) return <span class="unknown">–</span>;
   if (column === "use" || column === "data")
     return <span style={{ "--share": value }}>{Math.round(100 * value)}&nbsp;%</span>;
+
   if (column === "temperature_mean_degc") {
     const extremes = [figures.temperature_min_degc, figures.temperature_max_degc];
     return (
       <span>
         {format.temperature(value)}{" "}
         <small class="extremes">
-          {extremes.map((one) => format.temperature(one ?? value)).join(" – ")}
+          {extremes.map((extreme) => format.temperature(extreme ?? value)).join(" – ")}
         </small>
       </span>
     );
   }
+
   const unit = column === "energy_kwh" ? "kWh" : "h";
-  const text = (one: number) => `${format.number(one, one % 1 ? 1 : 0)}\u00a0${unit}`;
+  const text = (amount: number) => `${format.number(amount, amount % 1 ? 1 : 0)}\u00a0${unit}`;
   const part = EMPTY_PARTS[column];
   const whole = rounded(value);
   const empty = rounded((part && figures[part]) ?? 0);
@@ -156,7 +169,10 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
   );
 }
 
-/** The shown figure decides on the look, so that a minute gives no warning of "0.0 h". */
+/**
+ * Rounds a figure to the precision that is displayed. The colour depends on the rounded figure, so
+ * that a single minute doesn't show up as a highlighted "0 h".
+ */
 function rounded(figure: number): number {
   return Number(figure.toFixed(figure < 10 ? 1 : 0));
 }

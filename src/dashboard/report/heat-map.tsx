@@ -1,27 +1,36 @@
+// The report's heat maps, which show when rooms are in use. Each row is a day of the week, and each
+// column is an hour.
+
 import { groupBy } from "#base/group-by";
 import type { ReportFigures } from "#office/report/schemas";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** Shades of the heat map, besides that of an empty hour. */
+/** The number of shades, not counting the shade for an unused hour. */
 const SHADES = 5;
 /** The heat map always shows these hours, and others if they were in use. */
 const DAYTIME = { first: 7, last: 19 };
 
-/** The hours of the day that all heat maps of a report show. */
+/** Returns the hours of the day that all heat maps in a report show. */
 export function shownHours({ heat_map: days }: ReportFigures): readonly number[] {
   const used = days.flatMap((day) => day.flatMap((share, hour) => (share ? hour : [])));
   const first = Math.min(DAYTIME.first, ...used);
-  return Array.from({ length: Math.max(DAYTIME.last, ...used) - first + 1 }, (_, at) => first + at);
+  return Array.from(
+    { length: Math.max(DAYTIME.last, ...used) - first + 1 },
+    (_, index) => first + index,
+  );
 }
 
 interface HeatMapProps {
   readonly figures: ReportFigures;
   readonly hours: readonly number[];
-  /** Their names, from Monday. */
+  /** The names of the weekdays, starting with Monday. */
   readonly weekdays: readonly string[];
 }
 
-/** One path for each shade, so that 300 rooms stay fast. An hour without data is struck out. */
+/**
+ * Draws a heat map in which hours without data are struck out. All cells of one shade share an SVG
+ * path, so that the page stays fast with 300 rooms.
+ */
 export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
   const { formats } = useLocale().format;
   const t = useTexts("report");
@@ -29,31 +38,41 @@ export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
     hours.map((hour, x) => ({ x, y, share: day[hour] ?? null })),
   );
   const shades = groupBy(cells, ({ share }) => (share === null ? -1 : Math.ceil(share * SHADES)));
-  const [top] = cells.filter(({ share }) => share).sort((a, b) => (b.share ?? 0) - (a.share ?? 0));
+
+  const [busiest] = cells
+    .filter(({ share }) => share)
+    .sort((a, b) => (b.share ?? 0) - (a.share ?? 0));
   const unused = t(`legend.${shades.has(0) ? "empty" : "gap"}`);
   const hourOf = (x: number) => formats.hours(`${hours[x]}:00`);
-  const label = top ? t("busiest", { when: `${weekdays[top.y]} ${hourOf(top.x)}` }) : unused;
+  const label = busiest
+    ? t("busiest", { when: `${weekdays[busiest.y]} ${hourOf(busiest.x)}` })
+    : unused;
+
   const size = `0 0 ${hours.length} ${weekdays.length}`;
   return (
     <svg class="heat-map" viewBox={size} preserveAspectRatio="none" role="img" aria-label={label}>
-      {[...shades].map(([shade, all]) => {
+      {[...shades].map(([shade, shadeCells]) => {
         const shape = shade < 0 ? "m.2 .8l.6-.6" : "m.05 .07h.9v.86h-.9z";
-        const path = all.map(({ x, y }) => `M${x} ${y}${shape}`).join("");
+        const path = shadeCells.map(({ x, y }) => `M${x} ${y}${shape}`).join("");
         return <path key={shade} class={shade < 0 ? "gap" : `shade-${shade}`} d={path} />;
       })}
     </svg>
   );
 }
 
-/** The large heat map, with its axes and its key. */
+/** The large heat map of the whole office, with its axes and legend. */
 export function WeekChart(map: HeatMapProps) {
   const { formats } = useLocale().format;
   const t = useTexts("report");
-  const axis = (labels: readonly string[]) => labels.map((one, at) => <span key={at}>{one}</span>);
-  // "10 AM" is wider than its column. Phones hide the first label, the third, and so on.
-  const hasRoom = (at: number) =>
-    !formats.has12Hours || (at % 4 === 1 && at < map.hours.length - 2);
-  const hours = map.hours.map((hour, at) => (hasRoom(at) ? formats.hour(hour) : ""));
+  const axis = (labels: readonly string[]) =>
+    labels.map((label, index) => <span key={index}>{label}</span>);
+
+  // A label such as "10 AM" is wider than its column, so only every fourth hour gets one. They
+  // start at the second hour, because phones hide the first label, the third, and so on.
+  const hasLabel = (index: number) =>
+    !formats.has12Hours || (index % 4 === 1 && index < map.hours.length - 2);
+  const hours = map.hours.map((hour, index) => (hasLabel(index) ? formats.hour(hour) : ""));
+
   return (
     <div class="panel use-week">
       <h3>{t("week")}</h3>

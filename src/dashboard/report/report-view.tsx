@@ -1,10 +1,12 @@
+// The Report page, which shows the report of a week or a month. It is also designed for printing.
+
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Formats } from "#base/language/formats";
 import { localDate } from "#base/time/week";
 import type { ReportDocument } from "#office/report/schemas";
 import { findingSentences } from "#office/report/shared/findings";
-import { periodOf, type ReportPeriod } from "#office/report/shared/period";
+import { parsePeriod, type ReportPeriod } from "#office/report/shared/period";
 import { floorsCalled } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
@@ -21,56 +23,65 @@ import { FINDING_ORDERS, RoomsLink } from "./room-order.tsx";
 
 const LENGTHS = ["week", "month"] as const;
 
-/** How soon to ask again while the report is prepared. */
-const AGAIN_MS = 500;
+/** How often to poll while the Pi is still preparing the report. */
+const POLL_MS = 500;
 /** The number of periods to offer. The API has reports for the last 400 days. */
 const PERIODS = { week: 57, month: 13 };
 
 interface Props {
   readonly office: LiveOffice;
-  /** As the API names it. "" is last week, or this week if that has no readings. */
+  /**
+   * The period's name in the API. "" means last week, or this week if last week has no readings.
+   */
   readonly period: string;
-  /** See `floorKey`. "" is all floors. */
+  /** The floor's key (see `floorKey`), or "" for all floors. */
   readonly floor: string;
 }
 
-/** The report of a week or a month, for the screen and for paper. */
 export function ReportView({ office, period, floor }: Props) {
   const { format } = useLocale();
   const { formats } = format;
   const t = useTexts("common");
   const tReport = useTexts("report");
-  const [opening, setOpening] = useState("last-week");
-  const query = new URLSearchParams({ period: period || opening, ...(floor && { floor }) });
+
+  const [defaultPeriod, setDefaultPeriod] = useState("last-week");
+  const query = new URLSearchParams({ period: period || defaultPeriod, ...(floor && { floor }) });
   const answer = useReport(`/v1/report?${query}`);
   const report = answer?.ok ? answer.document : undefined;
   const opensEmpty = period === "" && report?.progress === null && !report.office.data;
   useEffect(() => {
-    if (opensEmpty) setOpening("this-week");
+    if (opensEmpty) setDefaultPeriod("this-week");
   }, [opensEmpty]);
 
   const length = /^$|W|week/.test(period) ? "week" : "month";
-  // Only dates matter here, so the office's time counts as UTC.
+  // Only dates matter here, so the office's local time can be treated as if it were UTC.
   const nowMs = localDate(report?.time_zone ?? "UTC", nodeNowMs()).getTime();
-  const named = (name = "") => periodOf(name, "UTC", nowMs);
-  const shown = named(report?.period ?? query.get("period") ?? "");
-  const newest = named(`this-${length}`);
+  const findPeriod = (name = "") => parsePeriod(name, "UTC", nowMs);
+  const shown = findPeriod(report?.period ?? query.get("period") ?? "");
+  const newest = findPeriod(`this-${length}`);
   const isRunning = shown?.name === newest?.name;
+
   const titleOf = useMemo(() => periodTitles(formats), [formats]);
   const periods = useMemo(() => {
-    const all: Option[] = [];
-    for (let one = newest; one && all.length < PERIODS[length]; one = named(one.previous))
-      all.push([one.name, titleOf(one)]);
-    return all;
+    const options: Option[] = [];
+    for (
+      let listed = newest;
+      listed && options.length < PERIODS[length];
+      listed = findPeriod(listed.previous)
+    )
+      options.push([listed.name, titleOf(listed)]);
+    return options;
   }, [newest?.name, titleOf]);
+
   const rooms = [...office.rooms.values()];
   const floors = floorsOf(rooms, t).filter(({ key }) => key !== "");
   const keys = floorsCalled(floor, rooms);
   const shownFloor = floors.find(({ key }) => keys.length === 1 && key === keys[0]);
-  const open = (next: string, of = floor) => {
-    location.hash = `#/report/${next}/${encodeURIComponent(of)}`;
+
+  const open = (next: string, nextFloor = floor) => {
+    location.hash = `#/report/${next}/${encodeURIComponent(nextFloor)}`;
   };
-  const step = (to: string | undefined, label: string, icon: IconName) => (
+  const stepButton = (to: string | undefined, label: string, icon: IconName) => (
     <SecondaryButton
       class="secondary icon-button"
       aria-label={label}
@@ -80,12 +91,13 @@ export function ReportView({ office, period, floor }: Props) {
       <Icon name={icon} />
     </SecondaryButton>
   );
+
   const summary = [
     shown && titleOf(shown),
     floor === "" ? t("allRooms") : shownFloor?.title,
     isRunning && tReport("soFar"),
   ];
-  // The office changes every second, and the report does not.
+  // `office` changes every second, so avoid rendering the unchanged report each time.
   const body = useMemo(() => report && <Contents report={report} />, [report]);
   return (
     <article class="report">
@@ -96,19 +108,19 @@ export function ReportView({ office, period, floor }: Props) {
       <div class="toolbar">
         <Segmented
           title={t("period")}
-          options={LENGTHS.map((one) => [one, tReport(`lengths.${one}`)])}
+          options={LENGTHS.map((option) => [option, tReport(`lengths.${option}`)])}
           selected={length}
           onSelect={(other) => open(`last-${other}`)}
         />
         <div class="steps">
-          {step(shown?.previous, t("earlier"), "previous")}
+          {stepButton(shown?.previous, t("earlier"), "previous")}
           <Select
             aria-label={tReport(`lengths.${length}`)}
             options={periods}
             value={shown?.name}
             choose={open}
           />
-          {step(isRunning ? undefined : shown?.next, t("later"), "next")}
+          {stepButton(isRunning ? undefined : shown?.next, t("later"), "next")}
         </div>
         {(floors.length > 1 || floor !== "") && (
           <Select
@@ -152,24 +164,26 @@ function Contents({ report }: { readonly report: ReportDocument }) {
       </EmptyState>
     );
   }
+
   const findings = report.findings.map((found) => ({
     ...found,
-    rooms: found.rooms.map((one) => ({ ...one, name: roomText(one.room, one.name) })),
+    rooms: found.rooms.map((room) => ({ ...room, name: roomText(room.room, room.name) })),
   }));
   const sentences = findingSentences({ ...report, findings }, format.formats);
   if (!report.office.data) return <EmptyState icon="report" title={sentences.join(" ")} />;
 
-  const items = sentences.map((one, at) => {
-    const type = findings[at]?.type;
+  const items = sentences.map((sentence, index) => {
+    const type = findings[index]?.type;
     return (
-      <li key={one}>
+      <li key={sentence}>
         <span>
-          {one.replace(/ ([h%]\))/g, "\u00a0$1")}{" "}
+          {sentence.replace(/ ([h%]\))/g, "\u00a0$1")}{" "}
           {type && <RoomsLink order={FINDING_ORDERS[type]}>{tReport("showRooms")}</RoomsLink>}
         </span>
       </li>
     );
   });
+
   const warm = format.quantity("temperature", limits.too_warm_degc);
   const cold = format.quantity("temperature", limits.too_cold_degc);
   return (
@@ -183,17 +197,19 @@ function Contents({ report }: { readonly report: ReportDocument }) {
   );
 }
 
-/** Asks until the report is complete. Undefined before the first answer for this path. */
+/** Polls until the report is complete. Returns undefined until the first response for this path. */
 function useReport(path: string): WriteResult<ReportDocument> | undefined {
   const [last, setLast] = useState<{ path: string; answer: WriteResult<ReportDocument> }>();
   useEffect(() => {
     let isWanted = true;
     const ask = async () => {
       if (!isWanted) return;
+
       const answer = (await resultOf(apiFetch(path))) as WriteResult<ReportDocument>;
       if (isWanted) setLast({ path, answer });
-      if (answer.ok && answer.document.progress !== null) setTimeout(ask, AGAIN_MS);
+      if (answer.ok && answer.document.progress !== null) setTimeout(ask, POLL_MS);
     };
+
     void ask();
     return () => {
       isWanted = false;
@@ -202,7 +218,7 @@ function useReport(path: string): WriteResult<ReportDocument> | undefined {
   return last?.path === path ? last.answer : undefined;
 }
 
-/** Gives periods in UTC titles such as "December 2026" or "14 Dec – 20 Dec 2026". */
+/** Returns a function that formats a period in UTC as "December 2026" or "14 Dec – 20 Dec 2026". */
 function periodTitles(formats: Formats): (period: ReportPeriod) => string {
   return ({ name, fromMs, toMs }) =>
     name.includes("W")

@@ -1,4 +1,5 @@
-// The orders of the report's table of rooms. Totals and findings lead to their rooms with them.
+// The sort orders of the report's table of rooms. Each total and each finding links to the order
+// that puts the relevant rooms at the top.
 
 import type { RenderableProps } from "preact";
 import type { ReportFigures } from "#office/report/schemas";
@@ -46,14 +47,14 @@ export function fieldOf(order: ReportOrder): FieldOf<ReportOrder> {
   return order.replace("-", "") as FieldOf<ReportOrder>;
 }
 
-/** Rooms with a higher rank come first. Those without the figure come last. */
+/** Returns a room's sort rank. Higher ranks come first, and rooms without the figure come last. */
 export function rankOf(room: ReportFigures, order: ReportOrder): number {
   const value = room[fieldOf(order)];
   if (value === null) return Number.MIN_SAFE_INTEGER;
   return order.startsWith("-") ? value : -value;
 }
 
-/** Sorts the table of rooms, and moves to it. */
+/** A link that sorts the table of rooms and scrolls to it. */
 export function RoomsLink({ order, children }: RenderableProps<{ readonly order: ReportOrder }>) {
   const show = () => {
     const table = document.getElementById(ROOMS_ID);

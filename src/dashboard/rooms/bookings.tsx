@@ -1,3 +1,5 @@
+// Shows the bookings from a room's calendar, either as a short status or as a list.
+
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { useTimedText } from "../browser/use-now.ts";
@@ -8,7 +10,7 @@ interface Props {
   readonly calendar: BookingsDocument;
 }
 
-/** For example "Booked until 11:00". Nothing if the bookings are unknown. */
+/** Shows a status such as "Booked until 11:00". Renders nothing if the bookings are unknown. */
 export function BookingLine({ room, calendar }: Props & { readonly room: RoomDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");
@@ -18,20 +20,21 @@ export function BookingLine({ room, calendar }: Props & { readonly room: RoomDoc
     if (until !== undefined) return t("bookings.until", { time: format.officeClock(until) });
     if (from && format.isOfficeToday(from))
       return t("bookings.from", { time: format.officeClock(from) });
+
     // The word "Free" already says that a room isn't booked.
     return isOutdated(calendar) || room.state === "free" ? "" : t("bookings.notBooked");
   });
   return text === "" ? null : <span class="booking">{text}</span>;
 }
 
-/** Says so if a booked room is still empty. */
+/** Shows a note if a room is booked but no one has arrived. */
 export function NoShowNote({ room }: { readonly room: RoomDocument }) {
   const t = useTexts("common");
   if (room.state_reason !== "nobody-came") return null;
   return <span class="booking">{t("presences.nobody-came")}</span>;
 }
 
-/** For example "Free until 09:30". Empty unless the room is free and has a booking later today. */
+/** Returns a text such as "Free until 09:30", or "" unless a free room is booked later today. */
 export function useFreeUntil(room: RoomDocument, calendar: BookingsDocument | undefined): string {
   const { format, t } = useLocale();
   const isFree = room.state === "free" && room.state_reason === null;
@@ -43,13 +46,13 @@ export function useFreeUntil(room: RoomDocument, calendar: BookingsDocument | un
   );
 }
 
-/** The present and coming bookings of today, or else the next one. */
+/** Lists today's current and upcoming bookings. If there are none, it shows the next booking. */
 export function BookingList({ calendar }: Props) {
   const { format } = useLocale();
   const t = useTexts("common");
   const present = bookedUntil(calendar) === undefined ? undefined : calendar.bookings[0];
   const today = calendar.bookings.filter(
-    (one) => one === present || format.isOfficeToday(one.from),
+    (booking) => booking === present || format.isOfficeToday(booking.from),
   );
   const note = today.length > 0 ? undefined : t("bookings.noMore");
   return (

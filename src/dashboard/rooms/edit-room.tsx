@@ -1,3 +1,5 @@
+// Lets a page open the panel for editing a room. The panel's code is loaded on demand.
+
 import { useState } from "preact/hooks";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
@@ -6,7 +8,7 @@ import { lazy } from "../parts/lazy.tsx";
 
 const RoomPanel = lazy(async () => (await import("./room-panel.tsx")).RoomPanel);
 
-/** For administrators: the panel that edits a room, and a function that opens it. */
+/** Returns the `panel` to render and a function to `open` it. Only administrators get either. */
 export function useRoomPanel(office: LiveOffice, room: RoomDocument) {
   const [openKey, setOpenKey] = useState<string>();
   if (!may(useUser(), "administer")) return {};

@@ -1,3 +1,6 @@
+// The headline of the start page and the wall screen. It sums up the office in one line, such as
+// "Lab is stuffy · 3 rooms free · 5 people in".
+
 import type { TFunction } from "i18next";
 import { isOfType } from "#base/problems/fault";
 import { DISCOMFORTS } from "#config/shared/comfort-range";
@@ -12,16 +15,17 @@ import { roomName } from "../texts/format.ts";
 import { type Locale, useLocale } from "../texts/locale.ts";
 import { isFree } from "./room-rows.ts";
 
-/** Problems get this many letters, so that the headline fits a wall screen. */
+/** The number of characters available for problems, so that the headline fits on a wall screen. */
 const TITLES_LENGTH_MAX = 64;
 /** This many critical alerts are named, however long their titles are. */
 const CRITICAL_TITLES_MAX = 3;
+/** A shorter headline is sized as if it had this many characters. */
 const LENGTH_MIN = 40;
 
 const ATTENTION_HREF = withQuery("#/", { show: "attention" });
 export const PEOPLE_IN_HREF = withQuery("#/people", { show: "in" });
 
-/** One part of the line that answers "how is the office" first. */
+/** One part of the headline, such as "3 rooms free". */
 interface GlancePart {
   readonly tone: "critical" | "trouble" | "info" | "fine" | "plain";
   readonly text: string;
@@ -31,23 +35,24 @@ interface GlancePart {
 interface Props {
   readonly office: LiveOffice;
   readonly problems: ProblemList;
-  /** How to add the numbers of free rooms and of people. */
+  /** Whether the numbers of free rooms and of people appear as links, as text, or not at all. */
   readonly counts: "links" | "text" | "none";
 }
 
-/** One line that says how the office is: "Lab is stuffy · 3 rooms free · 5 people in". */
 export function Glance({ office, problems, counts }: Props) {
   const locale = useLocale();
   const { t } = locale;
-  // "Open a window" belongs on the card. The headline already says that the room is stuffy.
-  const named = problems.filter((one) => !isSuggestion(one));
+
+  // Suggestions such as "Open a window" belong on the room's card. The headline already says that
+  // the room is stuffy.
+  const named = problems.filter((problem) => !isSuggestion(problem));
   const parts = troubleParts(office, named, locale);
   if ([...office.rooms.values()].some(({ readings }) => Object.keys(readings).length > 0)) {
     if (parts.length === 0) parts.push({ tone: "fine", text: t("allFine") });
     if (counts !== "none") parts.push(...countParts(office, t));
   }
 
-  // A separator is as wide as three letters. The wall screen makes a long text smaller.
+  // The wall screen shrinks the font of a long headline. Each separator counts as three characters.
   const length = parts.reduce((sum, { text }) => sum + text.length + 3, 0);
   return (
     <p class="glance" style={{ "--length": Math.max(LENGTH_MIN, length) }}>
@@ -60,18 +65,19 @@ export function Glance({ office, problems, counts }: Props) {
   );
 }
 
+/** Names as many problems as fit, the most urgent first. Adds a total if some are left out. */
 function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale): GlancePart[] {
   const { t } = locale;
   const rooms = [...office.rooms.values()].filter((room) => room.out_of_range.length > 0);
-  const nameAll = (some: ProblemList) =>
-    titlesOf(some, locale).map((title) => troublePart(title, PROBLEMS_HREF));
+  const nameAll = (selected: ProblemList) =>
+    titlesOf(selected, locale).map((title) => troublePart(title, PROBLEMS_HREF));
   const critical = nameCriticalAlerts(problems, locale);
   const warnings = problems.filter(({ severity }) => severity === "warning");
-  const infos = nameAll(problems.filter((one) => !isSerious(one)));
+  const infos = nameAll(problems.filter((problem) => !isSerious(problem)));
   const parts = [
     ...critical,
-    ...nameAll(warnings.filter((one) => isOfType(one, "rule"))),
-    ...nameAll(warnings.filter((one) => !isOfType(one, "rule") && !canWait(one))),
+    ...nameAll(warnings.filter((problem) => isOfType(problem, "rule"))),
+    ...nameAll(warnings.filter((problem) => !isOfType(problem, "rule") && !canWait(problem))),
     ...discomfortParts(rooms, t),
     ...nameAll(warnings.filter(canWait)),
     ...infos.map((part): GlancePart => ({ ...part, tone: "info" })),
@@ -80,7 +86,8 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   const titles = parts.map(({ text }) => text);
   const namedMin = Math.min(critical.length, CRITICAL_TITLES_MAX) || 1;
   const named = parts.filter(
-    (_, at) => at < namedMin || titles.slice(0, at + 1).join("").length <= TITLES_LENGTH_MAX,
+    (_, index) =>
+      index < namedMin || titles.slice(0, index + 1).join("").length <= TITLES_LENGTH_MAX,
   );
   const omitted = parts.slice(named.length);
   if (omitted.length === 0) return named;
@@ -91,13 +98,16 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   return [...named, total];
 }
 
-/** Links each critical alert to its chart. Two sensors in one room can raise the same alert. */
+/**
+ * Links each critical alert to its chart. Duplicate titles are removed, because two sensors in one
+ * room can raise the same alert.
+ */
 function nameCriticalAlerts(problems: ProblemList, locale: Locale): GlancePart[] {
   const parts = problems.filter(isCritical).map((alert): GlancePart => {
     const href = findChartHref(alert) ?? PROBLEMS_HREF;
     return { tone: "critical", text: titleOf(alert, locale), href };
   });
-  return parts.filter(({ text }, at) => parts.findIndex((one) => one.text === text) === at);
+  return parts.filter(({ text }, index) => parts.findIndex((part) => part.text === text) === index);
 }
 
 /** Names a single room, as in "Lab is stuffy", and counts several, as in "2 rooms are stuffy". */
@@ -117,7 +127,7 @@ function troublePart(text: string, href: string): GlancePart {
   return { tone: "trouble", text, href };
 }
 
-/** How many rooms are free and how many people are in, as far as anybody knows. */
+/** Returns the parts that count the free rooms and the people who are in, where these are known. */
 function countParts(office: LiveOffice, t: TFunction<"common">): readonly GlancePart[] {
   const parts: GlancePart[] = [];
   if (knowsFreeRooms(office)) {
@@ -138,11 +148,12 @@ export function knowsFreeRooms({ rooms }: LiveOffice): boolean {
   return [...rooms.values()].some(({ bookable, state }) => bookable && state !== "unknown");
 }
 
-/** The number of people who are in. Undefined if no Pi can tell. */
+/** Returns the number of people who are in, or undefined if the Pis can't tell. */
 export function countPeopleIn(office: LiveOffice): number | undefined {
   const people = [...office.people.values()];
   const inside = people.filter((person) => person.in).length;
-  // Somebody without a registered phone may be in a room that is taken.
+  // Don't claim that no one is in while a room is occupied, because not everyone has registered a
+  // phone.
   const isAnybodySeen = [...office.rooms.values()].some(({ occupancy }) => occupancy.occupied);
   const areAllAway = people.length > 0 && people.every((person) => person.in === false);
   return inside > 0 || (areAllAway && !isAnybodySeen) ? inside : undefined;

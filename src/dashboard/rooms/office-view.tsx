@@ -1,3 +1,6 @@
+// The dashboard's start page. It shows a headline about the office, who is in, and all rooms as
+// cards, in a list or on a floor plan.
+
 import { useEffect, useState } from "preact/hooks";
 import { floorKey, hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { useQuery, useQueryChoice, withQuery } from "../browser/address.ts";
@@ -32,27 +35,31 @@ const VIEWS = ["cards", "list", "plan"] as const;
 
 /** An office with more rooms starts with the list, because its cards would fill several screens. */
 const SMALL_OFFICE_ROOMS_MAX = 15;
-/** Rooms to render at first: as many as a laptop shows at once. */
+/** The number of rooms in the first render, which is enough to fill a laptop screen. */
 const FIRST_ROOMS = 15;
-/** Rooms to add per frame: about 10 ms of work on a fast machine, no stutter on a phone. */
+/**
+ * The number of rooms to add per frame. This takes about 10 ms on a fast computer, and doesn't make
+ * a phone stutter.
+ */
 const ROOMS_PER_FRAME = 24;
 
-/** The start page: how the office is, who is in, and all rooms. */
 export function OfficeView({ office }: { office: LiveOffice }) {
   const t = useTexts("common");
   const problems = useProblems();
   const [isAdding, setAdding] = useState(false);
   const mayAdd = may(useUser(), "administer");
+
   const hasReadings = [...office.rooms.values()].some(
     ({ readings }) => Object.keys(readings).length > 0,
   );
   const isSimulated = isAllSimulated(office);
   const isDemo = hasDemoData(office);
   const isLarge = office.rooms.size > SMALL_OFFICE_ROOMS_MAX;
-  // Where space is short, a count at the top leads to the people instead.
+  // When space is short, the people go below the rooms, and a count at the top links to them.
   const arePeopleFirst = !useIsPhone() && !isLarge;
   // The first steps would push a critical alert off a small screen.
   const hasFirstSteps = useShared(showsFirstSteps) && !problems.all.some(isCritical);
+
   return (
     <div class="office">
       {hasFirstSteps && <FirstSteps office={office} />}
@@ -89,6 +96,7 @@ export function OfficeView({ office }: { office: LiveOffice }) {
   );
 }
 
+/** A menu with links to the wall screens and to the comparison of rooms. */
 function WallMenu({ office }: { office: LiveOffice }) {
   const t = useTexts("common");
   const floor = useQuery().get("floor");
@@ -131,20 +139,21 @@ function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }
   const placeFilters = hasFloors ? [byFloor] : [];
   const floor = byFloor.options.find(({ value }) => hasFloors && value === query.get("floor"));
 
-  // Sorting and filtering need all rooms at once.
+  // Rooms are only rendered gradually in the default order, because sorting and filtering need all
+  // of them at once.
   const count = useGrowingCount(rows.length);
   const isPlain = view !== "plan" && [...query.keys()].every((key) => key === "view");
   const layouts = {
     list: undefined,
-    cards: (some: readonly RoomRow[]) => (
+    cards: (shownRows: readonly RoomRow[]) => (
       <ul class={`room-cards${isAllSimulated(office) ? " demo" : ""}`} aria-label={t("rooms")}>
-        {some.map((row) => (
+        {shownRows.map((row) => (
           <RoomCard key={row.room.room} {...row} />
         ))}
       </ul>
     ),
-    plan: (some: readonly RoomRow[]) => (
-      <PlanView floors={floors} shown={new Set(some.map(({ room }) => room.room))} />
+    plan: (shownRows: readonly RoomRow[]) => (
+      <PlanView floors={floors} shown={new Set(shownRows.map(({ room }) => room.room))} />
     ),
   };
   return (
@@ -166,7 +175,7 @@ function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }
         tools={
           <Segmented
             title={t("roomList.view")}
-            options={VIEWS.map((one) => [one, t(`roomList.views.${one}`)])}
+            options={VIEWS.map((option) => [option, t(`roomList.views.${option}`)])}
             selected={view}
             onSelect={setView}
           />
@@ -214,13 +223,14 @@ function RoomCounts({ office, rows }: { office: LiveOffice; rows: readonly RoomR
   return <Counts counts={counts} />;
 }
 
-/** How many rooms to render: one screen at first, then more with each frame. */
+/** Returns how many rooms to render. It starts with one screenful, and grows with each frame. */
 function useGrowingCount(total: number): number {
   const [count, setCount] = useState(FIRST_ROOMS);
   useEffect(() => {
     if (count >= total) return;
+
     let timer: number | undefined;
-    // The timer ends after the frame is painted, so that a slow phone shows the first rooms early.
+    // The timer fires after the frame is painted, so that a slow phone shows the first rooms early.
     const frame = requestAnimationFrame(() => {
       timer = window.setTimeout(() => setCount(count + ROOMS_PER_FRAME));
     });

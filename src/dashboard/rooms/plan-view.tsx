@@ -1,3 +1,7 @@
+// Shows the rooms on a picture of each floor. Each room is a label, called a "pin", whose position
+// is stored as a share of the plan's width and height. In edit mode, the user can move the pins and
+// upload a picture.
+
 import "./plan.css";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { PlanDocument, PlanPlace, RoomDocument } from "#office/rooms/schemas";
@@ -9,24 +13,24 @@ import { usePolled } from "../connection/use-polled.ts";
 import type { Floor } from "../floors/floors.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
-import { canWait, isCritical, isSerious, lookOf } from "../problems/room-look.ts";
+import { canWait, decideRoomLook, isCritical, isSerious } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { presenceText, stateClass } from "./presence.ts";
 
-/** Other people may edit the plan at the same time. */
+/** How often to reload the plan, because other people may be editing it too. */
 const REFRESH_MS = 10_000;
 const CONFLICT = 409;
 const NO_PLAN: PlanDocument = { pictures: [], places: {} };
 /** How far an arrow key moves a room, as a share of the plan's size. */
 const KEY_STEP = 0.02;
-/** Tried in this order until the picture is small enough. */
+/** An uploaded picture is scaled to each of these widths in turn, until it is small enough. */
 const WIDTHS_PX = [1_600, 1_200, 800, 500] as const;
 const WEBP_QUALITY = 0.8;
 
-/** Width by height, until the picture is loaded. */
+/** The plan's aspect ratio until its picture has loaded. */
 const DEFAULT_RATIO = 1.8;
-/** How often to move overlapping labels apart. Then what is left stays. */
+/** The maximum number of passes for moving labels apart. Any overlap that remains is accepted. */
 const SPREAD_ROUNDS = 40;
 /** Space between two labels, in pixels. */
 const LABEL_GAP = 4;
@@ -59,7 +63,7 @@ interface FloorPlanProps extends Pick<PlanViewProps, "shown"> {
   refresh(): unknown;
 }
 
-/** The rooms of one floor on its plan, and a mode to move them. */
+/** Shows the rooms of one floor on its plan, and lets the user edit that plan. */
 function FloorPlan(props: FloorPlanProps) {
   const { shown, plan, refresh } = props;
   const { key: floor, title, rooms } = props.floor;
@@ -82,8 +86,10 @@ function FloorPlan(props: FloorPlanProps) {
     await refresh();
     setMoved(({ [room]: _, ...rest }) => rest);
   };
+
   const uploadPicture = async (file: File | undefined) => {
     if (file === undefined) return;
+
     const picture = await preparePicture(file);
     if (picture === undefined) return setError(t("badPicture"));
 
@@ -164,6 +170,7 @@ function useSpreadLabels(plan: { readonly current: HTMLElement | null }, mode: P
   useLayoutEffect(() => {
     const element = plan.current;
     if (element === null) return;
+
     const spread = () => spreadLabels(element, mode);
     spread();
     const observer = new ResizeObserver(spread);
@@ -172,6 +179,10 @@ function useSpreadLabels(plan: { readonly current: HTMLElement | null }, mode: P
   });
 }
 
+/**
+ * Pushes each pair of overlapping labels apart along the axis on which they overlap least, and
+ * keeps them inside the plan. The resulting offsets are stored in CSS variables.
+ */
 function spreadLabels(plan: HTMLElement, mode: PlanMode): void {
   const { clientWidth, clientHeight } = plan;
   const labels = [...plan.querySelectorAll<HTMLElement>(".pin")].map((element) => ({
@@ -181,27 +192,30 @@ function spreadLabels(plan: HTMLElement, mode: PlanMode): void {
     halfWidth: element.offsetWidth / 2 + LABEL_GAP / 2,
     halfHeight: element.offsetHeight / 2 + LABEL_GAP / 2,
   }));
-  const inside = (value: number, half: number, size: number) =>
+  const keepInside = (value: number, half: number, size: number) =>
     Math.min(Math.max(value, half), Math.max(half, size - half));
+
   for (let round = 0; round < SPREAD_ROUNDS && mode === "view"; round++) {
     let moved = 0;
-    for (const [index, one] of labels.entries()) {
+    for (const [index, label] of labels.entries()) {
       for (const other of labels.slice(index + 1)) {
-        const overlapX = one.halfWidth + other.halfWidth - Math.abs(one.x - other.x);
-        const overlapY = one.halfHeight + other.halfHeight - Math.abs(one.y - other.y);
+        const overlapX = label.halfWidth + other.halfWidth - Math.abs(label.x - other.x);
+        const overlapY = label.halfHeight + other.halfHeight - Math.abs(label.y - other.y);
         if (overlapX <= 0 || overlapY <= 0) continue;
+
         moved += 1;
         const axis = overlapX < overlapY ? "x" : "y";
         const push = Math.min(overlapX, overlapY) / 2 + 0.5;
-        const direction = one[axis] <= other[axis] ? -1 : 1;
-        one[axis] += push * direction;
+        const direction = label[axis] <= other[axis] ? -1 : 1;
+        label[axis] += push * direction;
         other[axis] -= push * direction;
       }
-      one.x = inside(one.x, one.halfWidth, clientWidth);
-      one.y = inside(one.y, one.halfHeight, clientHeight);
+      label.x = keepInside(label.x, label.halfWidth, clientWidth);
+      label.y = keepInside(label.y, label.halfHeight, clientHeight);
     }
     if (moved === 0) break;
   }
+
   for (const { element, x, y } of labels) {
     element.style.setProperty("--move-x", `${x - element.offsetLeft}px`);
     element.style.setProperty("--move-y", `${y - element.offsetTop}px`);
@@ -224,14 +238,17 @@ const ARROW_KEYS: Readonly<Record<string, PlanPlace>> = {
   ArrowDown: { x: 0, y: KEY_STEP },
 };
 
-/** The kind of a room's worst problem, because a pin has space for only two words. */
-function troubleOf(room: RoomDocument, problems: ProblemList) {
+/**
+ * Returns a short category for a room's worst problem, because a pin only has space for two words.
+ * Returns undefined if the room is fine.
+ */
+function classifyTrouble(room: RoomDocument, problems: ProblemList) {
   if (problems.some(isCritical)) return "critical";
 
-  const look = lookOf(room, problems);
+  const look = decideRoomLook(room, problems);
   if (look !== "other") return look;
 
-  const urgent = problems.find((one) => isSerious(one) && !canWait(one));
+  const urgent = problems.find((problem) => isSerious(problem) && !canWait(problem));
   if (urgent === undefined) return "battery";
 
   const { kind } = urgent.subject;
@@ -243,7 +260,8 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
   const { format } = useLocale();
   const t = useTexts("common");
   const { temperature } = room.readings;
-  const trouble = troubleOf(room, useProblems().inRoom(room.room));
+  const trouble = classifyTrouble(room, useProblems().inRoom(room.room));
+
   const pointerPosition = (event: PointerEvent): PlanPlace | undefined => {
     const box = planBox();
     if (box === undefined) return undefined;
@@ -252,8 +270,9 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
       y: (event.clientY - box.top) / box.height,
     });
   };
+
   const critical = trouble === "critical" ? " critical" : "";
-  const name = `pin ${trouble === undefined ? stateClass(room) : "trouble"}${critical}`;
+  const className = `pin ${trouble === undefined ? stateClass(room) : "trouble"}${critical}`;
   const text = (
     <>
       <span class="name">{roomName(room.room)}</span>
@@ -267,17 +286,19 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
     </>
   );
   const style = { left: `${position.x * 100}%`, top: `${position.y * 100}%` };
+
   if (mode === "view") {
     return (
-      <a class={name} href={roomHref(room.room)} style={style}>
+      <a class={className} href={roomHref(room.room)} style={style}>
         {text}
       </a>
     );
   }
+
   return (
     <button
       type="button"
-      class={name}
+      class={className}
       style={style}
       title={t("moveRoom", { room: roomName(room.room) })}
       onPointerDown={(event) => event.currentTarget.setPointerCapture(event.pointerId)}
@@ -302,7 +323,10 @@ function Pin({ room, position, mode, planBox, onMove, onDrop }: PinProps) {
   );
 }
 
-/** Rooms without a position share the whole plan evenly, because a phone has little space. */
+/**
+ * Returns the default position of a room that hasn't been placed yet. The positions form a grid
+ * over the whole plan, because a phone has little space.
+ */
 function gridPlace(index: number, count: number): PlanPlace {
   const columns = Math.ceil(Math.sqrt(count));
   const rows = Math.ceil(count / columns);
@@ -315,11 +339,16 @@ function clamp({ x, y }: PlanPlace): PlanPlace {
   return { x: inside(x), y: inside(y) };
 }
 
-/** Prepares a floor plan. An SVG stays as it is, other pictures are made smaller. */
+/**
+ * Prepares a picture for upload. An SVG is left unchanged, and other pictures are scaled down and
+ * converted to WebP. Returns undefined if that fails, or if the result is too large.
+ */
 async function preparePicture(file: File): Promise<Blob | undefined> {
   if (file.type === "image/svg+xml") return file.size > PICTURE_BYTES_MAX ? undefined : file;
+
   const bitmap = await createImageBitmap(file).catch(() => undefined);
   if (bitmap === undefined) return undefined;
+
   for (const width of WIDTHS_PX) {
     const blob = await resize(bitmap, Math.min(width, bitmap.width));
     if (blob?.type === "image/webp" && blob.size <= PICTURE_BYTES_MAX) return blob;

@@ -1,8 +1,10 @@
+// Describes whether a room is free, booked or in use, for the views that show rooms.
+
 import type { TFunction } from "i18next";
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 
-/** The state of a room in words. Undefined if it has no calendar, motion sensor or counter. */
+/** Describes a room's state. Returns undefined if it has no calendar, motion sensor or counter. */
 export function presenceText(room: RoomDocument, t: TFunction<"common">): string | undefined {
   const { state, state_reason: reason, occupancy } = room;
   const { count } = occupancy;
@@ -13,20 +15,23 @@ export function presenceText(room: RoomDocument, t: TFunction<"common">): string
   return state === "in-use" && count ? t("peopleHere", { count }) : t(`presences.${state}`);
 }
 
-/** The CSS class of a room's state. The class `empty` is taken by views without content. */
+/** Returns the CSS class for a room's state. It avoids `empty`, which `EmptyState` already uses. */
 export function stateClass({ state }: RoomDocument): string {
   return state === "empty" ? "shared" : state;
 }
 
-/** Whether the room may have bookings that no Pi knows. */
+/** Whether bookings may be missing, because the calendar has a problem or has never been read. */
 export function isOutdated({ updated_at, problem }: BookingsDocument): boolean {
   return updated_at === null || problem !== undefined;
 }
 
-/** The end of the present booking and of those that follow without a break. */
+/**
+ * Returns when the current booking ends, including any bookings that follow without a break.
+ * Returns undefined if the room isn't booked now.
+ */
 export function bookedUntil({ now, bookings }: BookingsDocument): string | undefined {
   let until = now === "booked" || now === "nobody-came" ? bookings[0]?.to : undefined;
-  // All times are in UTC, so their texts have the same order.
+  // All times are ISO strings in UTC, so they can be compared as text.
   for (const { from, to } of bookings) if (until && from <= until && to > until) until = to;
   return until;
 }

@@ -1,3 +1,6 @@
+// A room's card on the start page, with its state, readings, alerts and controls. Other views of a
+// room reuse several parts of the card.
+
 import type { ComponentChildren } from "preact";
 import { isOfType } from "#base/problems/fault";
 import { ROOM_KINDS } from "#base/readings/kind";
@@ -13,12 +16,12 @@ import { Icon, isIcon } from "../parts/icon.tsx";
 import { Status, type Tone } from "../parts/layout.tsx";
 import { listRuleMessages, type ProblemList, titlesOf } from "../problems/reader-problems.ts";
 import {
+  decideRoomLook,
   findDiscomfort,
   isCritical,
   isSerious,
   isSuggestion,
-  lookOf,
-  withoutLook,
+  withoutStaleAlerts,
 } from "../problems/room-look.ts";
 import { SEVERITY_LOOKS } from "../problems/severity-looks.ts";
 import { type LocaleFormat, type ReadingKind, roomName } from "../texts/format.ts";
@@ -31,7 +34,7 @@ import { bookedUntil, presenceText } from "./presence.ts";
 import type { RoomRow } from "./room-rows.ts";
 import { useShownRoom } from "./shown-rooms.ts";
 
-/** The kinds that people look for most. */
+/** The kinds of reading that people look for most often. */
 const FIRST_KINDS: readonly ReadingKind[] = [
   "co2",
   "humidity",
@@ -55,24 +58,29 @@ const STATE_TONES: Partial<Record<RoomDocument["state"], Tone>> = {
 
 const DISCOMFORT_TONES = { stuffy: "warning", warm: "warm", cold: "cold" } as const;
 
-/** One room. It renders again only after a change, because an office may have 300 rooms. */
+/**
+ * A card is only rendered again when its own data changes, because an office may have 300 rooms.
+ */
 export const RoomCard = memo(function Card(props: RoomRow) {
   const { room, place, problems, people, actuators = [], calendar, thermostat } = props;
   const { t } = useLocale();
   const [main, ...others] = shownReadings(room, problems);
-  const look = lookOf(room, problems);
+  const look = decideRoomLook(room, problems);
   const isStale = look === "silent";
+
   const target = lastTarget(room);
   const targetC = appliedTarget(room, thermostat);
   const temperature = currentTemperature(room.readings.temperature);
   const undo = useRecentUndo(target);
   const isPaused = thermostat !== undefined && targetC === undefined;
   const hasTarget = !isPaused && room.followed_targets.includes("temperature");
+
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const isEmpty = Object.keys(room.readings).length + actuators.length + problems.length === 0;
   const stuffyAir = look === "stuffy" ? room.readings.co2 : undefined;
   const critical = problems.some(isCritical) ? " critical" : "";
   const element = useShownRoom(room.room);
+
   return (
     <li ref={element} class={`room${isStale ? " stale" : ""}${look ? " trouble" : ""}${critical}`}>
       <div class="card-head">
@@ -112,8 +120,8 @@ export const RoomCard = memo(function Card(props: RoomRow) {
       </div>
       {others.length > 0 && (
         <dl class="card-line">
-          {others.map((one) => (
-            <OtherReading key={one.kind} {...one} room={room} problems={problems} />
+          {others.map((other) => (
+            <OtherReading key={other.kind} {...other} room={room} problems={problems} />
           ))}
         </dl>
       )}
@@ -186,13 +194,18 @@ export function RoomTrouble({ room, problems }: Pick<RoomRow, "room" | "problems
           <Icon name={SEVERITY_LOOKS[worst.severity].icon} /> {serious}{" "}
         </span>
       )}
-      <OtherTrouble room={room} problems={problems.filter((one) => !isOfType(one, "rule"))} />
+      <OtherTrouble
+        room={room}
+        problems={problems.filter((problem) => !isOfType(problem, "rule"))}
+      />
       {suggested && <span class="suggestion"> {suggested}</span>}
     </>
   );
 }
 
-/** Names the first few reasons that no rule has found. The Alerts page has all of them. */
+/**
+ * Names a room's first few problems that don't come from rules. The Alerts page has all of them.
+ */
 function OtherTrouble({ room, problems }: Pick<RoomRow, "room" | "problems">) {
   const locale = useLocale();
   const { t } = locale;
@@ -200,10 +213,12 @@ function OtherTrouble({ room, problems }: Pick<RoomRow, "room" | "problems">) {
   if (worst === undefined && room.out_of_range.length === 0) return null;
 
   const icon = SEVERITY_LOOKS[worst?.severity ?? "info"].icon;
-  const look = lookOf(room, problems);
+  const look = decideRoomLook(room, problems);
   const isSilent = look === "silent";
-  const stale = isSilent ? undefined : problems.find((one) => isOfType(one, "reading-stale"));
-  const [first, ...more] = titlesOf(withoutLook(problems), locale);
+  const stale = isSilent
+    ? undefined
+    : problems.find((problem) => isOfType(problem, "reading-stale"));
+  const [first, ...more] = titlesOf(withoutStaleAlerts(problems), locale);
   const reasons = [
     ...room.out_of_range.map((discomfort) => t(`roomLooks.${discomfort}`)),
     stale && t("roomList.staleReading", { device: stale.figures.device }),
@@ -241,7 +256,7 @@ export function RoomState({ room, calendar }: { room: RoomDocument } & Pick<Room
   );
 }
 
-/** Shows administrators the next step for a room without values. */
+/** Invites administrators to add the first device to a room that has none. */
 function EmptyRoom({ room }: { room: string }) {
   const t = useTexts("common");
   if (!may(useUser(), "administer")) return null;
@@ -272,15 +287,16 @@ interface KindReading {
 }
 
 /**
- * The main reading first. Motion is left out, because the card says whether the room is free.
- * Thermostats trust the value of an offline Pi for some more seconds, but people see it as old.
+ * Returns the readings to show for a room, the main one first. Motion is left out, because the card
+ * already says whether the room is free. Readings from an offline Pi are marked as stale
+ * immediately, although thermostats keep using them for a few more seconds.
  */
 export function shownReadings(
   { readings }: RoomDocument,
   problems: ProblemList,
 ): readonly KindReading[] {
-  const offline = problems.filter((one) =>
-    isOfType(one, "pi-offline", "pi-stopped", "pi-restarting"),
+  const offline = problems.filter((problem) =>
+    isOfType(problem, "pi-offline", "pi-stopped", "pi-restarting"),
   );
   return (["temperature", ...KIND_ORDER] as const).flatMap((kind) => {
     const reading = readings[kind];
@@ -291,11 +307,12 @@ export function shownReadings(
   });
 }
 
+/** Shows a room's most prominent reading, which is usually its temperature. */
 export function MainReading({ kind, reading }: KindReading) {
   const { format } = useLocale();
   const t = useTexts("common");
   const title = t(`${kind}.title`, { ns: "kinds" });
-  // On its own, "Dry" could describe the air.
+  // A leak sensor needs a visible title, because "Dry" alone could describe the air.
   const needsTitle = kind === "leak";
   return (
     <p class={`temperature${reading.stale ? " stale" : ""}`} title={sourceText(reading, format)}>
@@ -312,8 +329,8 @@ function OtherReading({
   room,
   problems,
 }: KindReading & Pick<RoomRow, "room" | "problems">) {
-  // If all readings of a room are old, the card says so only once.
-  const isRoomStale = lookOf(room, problems) === "silent";
+  // If all of a room's readings are stale, the card only says so once.
+  const isRoomStale = decideRoomLook(room, problems) === "silent";
   const { format } = useLocale();
   const t = useTexts("common");
   const title = reading.mounted_on
@@ -338,7 +355,7 @@ function OtherReading({
   );
 }
 
-/** How long a room has had no update. */
+/** Shows how long ago a room's last reading arrived. */
 export function SilentFor({ room }: Pick<RoomRow, "room">) {
   const { format } = useLocale();
   const t = useTexts("common");
@@ -349,11 +366,12 @@ export function SilentFor({ room }: Pick<RoomRow, "room">) {
   return <b>{text}</b>;
 }
 
-/** Undefined if the temperature is unknown or old. */
+/** Returns a reading's value, or undefined if the reading is missing or stale. */
 export function currentTemperature(reading: RoomReading | undefined): number | undefined {
   return typeof reading?.value === "number" && !reading.stale ? reading.value : undefined;
 }
 
+/** Returns the tooltip of a reading, which names its sensors and its time. */
 function sourceText({ sensors, at }: RoomReading, format: LocaleFormat): string {
   return `${sensors.map(sensorName).join(", ")}, ${format.clock(at)}`;
 }

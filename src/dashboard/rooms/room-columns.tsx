@@ -1,4 +1,5 @@
-// The columns of the list of rooms. Its cells render again only after a change, as cards do.
+// The columns of the list of rooms on the start page. Like the cards, most cells are memoised, so
+// that they are only rendered again when their data changes.
 
 import type { TFunction } from "i18next";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
@@ -25,12 +26,12 @@ const ACTION_ORDER = ["heating", "cooling", "idle", "off"];
 
 type ListedKind = "temperature" | "co2";
 
-/** Whether a value of `sort` in the address orders the rooms by one of their readings. */
+/** Whether the URL's `sort` parameter orders the rooms by one of their readings. */
 export function isSortedByReading(sort: string | null): boolean {
   return /^-?(temperature|co2)$/.test(sort ?? "");
 }
 
-/** The columns for these rooms. A column for which no room has a value is left out. */
+/** Returns the columns for these rooms. A column is left out if no room has a value for it. */
 export function roomColumns(
   rows: readonly RoomRow[],
   t: TFunction<"common">,
@@ -43,7 +44,7 @@ export function roomColumns(
     onPhone: kind === "temperature" ? "beside" : "labelled",
     cell: ({ room, problems }) =>
       room.readings[kind] && <ReadingCell kind={kind} room={room} problems={problems} />,
-    // An old value must not make its room the warmest one.
+    // Ignore stale readings, so that they can't put a room at the top of the ranking.
     sortValue: ({ room: { readings } }) =>
       readings[kind]?.stale === false ? Number(readings[kind].value) : undefined,
   });
@@ -106,7 +107,7 @@ const StateCell = memo(RoomState);
 const ReadingCell = memo(function Reading(props: CellProps & { readonly kind: ListedKind }) {
   const { kind, room, problems } = props;
   const { format, t } = useLocale();
-  const reading = shownReadings(room, problems).find((one) => one.kind === kind)?.reading;
+  const reading = shownReadings(room, problems).find((shown) => shown.kind === kind)?.reading;
   if (reading === undefined) return null;
 
   const value = <span class="value">{format.quantity(kind, Number(reading.value))}</span>;
@@ -137,11 +138,11 @@ function ThermostatCell({ thermostat }: { readonly thermostat: ThermostatDocumen
   const value = setpoint === null ? undefined : format.temperature(setpoint);
 
   if (action === "heating" || action === "cooling") {
-    const hasAim = value !== undefined && override === undefined;
+    const showsTarget = value !== undefined && override === undefined;
     return (
       <span class={`room-action ${action}`}>
         <Icon name={action} />{" "}
-        {hasAim ? t(`roomList.${action}To`, { value }) : t(`thermostatBadges.${action}`)}
+        {showsTarget ? t(`roomList.${action}To`, { value }) : t(`thermostatBadges.${action}`)}
       </span>
     );
   }

@@ -1,4 +1,4 @@
-// For administrators: the one place where a room is added, changed and deleted.
+// The panel in which administrators add, edit and delete a room, and connect its calendar.
 
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
@@ -23,12 +23,15 @@ const ADDRESS_LENGTH_MAX = 2_000;
 
 interface Props {
   readonly office: LiveOffice;
-  /** Undefined: a new room. */
+  /** The room to edit, or undefined to add a new room. */
   readonly room: RoomDocument | undefined;
   close(): void;
 }
 
-/** The fields that somebody has edited. Only these are saved, so others keep a newer value. */
+/**
+ * The fields that the user has edited. Only these are saved, so that someone else's changes to the
+ * other fields aren't overwritten.
+ */
 interface Edited {
   readonly name?: string;
   readonly floor?: string;
@@ -43,12 +46,13 @@ export function RoomPanel({ office, room, close }: Props) {
   const texts = settingsTexts(useLocale());
   const [edited, setEdited] = useState<Edited>({});
   // The room, with each field as it was before the user edited it.
-  const [seen, setSeen] = useState<RoomDocument>();
+  const [original, setOriginal] = useState<RoomDocument>();
   const { saveEdit, conflictDialog } = useSaveEdit();
   const [address, setAddress] = useState("");
   const [isBusy, setBusy] = useState(false);
   const [status, setStatus] = useState("");
   const [error, setError] = useState("");
+
   const { name = room ? roomText(room.room, room.name) : "" } = edited;
   const hasCalendar = room !== undefined && office.bookings.has(room.room);
   const placeField = (field: PlaceProps["field"], label: string) => (
@@ -62,9 +66,10 @@ export function RoomPanel({ office, room, close }: Props) {
   );
 
   const edit = (fields: Edited) => {
-    // Fields follow the Pi until they are edited, so only the edited ones keep their old values.
-    const frozen = Object.entries(seen ?? {}).filter(([field]) => field in edited);
-    setSeen(room && { comfort_range: {}, ...room, ...Object.fromEntries(frozen) });
+    // Untouched fields keep following the live data. For an edited field, remember the value that
+    // the user started from, so that a conflicting change can be detected.
+    const frozen = Object.entries(original ?? {}).filter(([field]) => field in edited);
+    setOriginal(room && { comfort_range: {}, ...room, ...Object.fromEntries(frozen) });
     setEdited({ ...edited, ...fields });
   };
 
@@ -99,23 +104,26 @@ export function RoomPanel({ office, room, close }: Props) {
   const store = async () => {
     if (!isRoomName(name.trim())) return setError(t("badName"));
 
-    // The Pi tries an address before it is saved, and never shows it again.
+    // Let the Pi test the calendar's address before saving it, because it's never shown again.
     const feed = address.trim();
     setStatus(feed && t("reading"));
-    const read = feed ? await send("POST", "/v1/calendars/check", { address: feed }) : undefined;
-    if (read?.ok === false) return fail(read);
+    const feedCheck = feed
+      ? await send("POST", "/v1/calendars/check", { address: feed })
+      : undefined;
+    if (feedCheck?.ok === false) return fail(feedCheck);
 
-    const saved = await saveRoom(seen ?? room);
+    const saved = await saveRoom(original ?? room);
     if (!saved.ok) return fail(saved);
-    setSeen(undefined);
+
+    setOriginal(undefined);
     setEdited({});
 
     const calendarPath = `/v1/calendars/${saved.document.room}`;
     const result = feed ? await send("PUT", calendarPath, { address: feed }) : undefined;
     if (result?.ok === false) return fail(result);
-    if (read === undefined || room === undefined) return close();
+    if (feedCheck === undefined || room === undefined) return close();
 
-    const { bookings, skipped } = read.document as FeedCheckDocument;
+    const { bookings, skipped } = feedCheck.document as FeedCheckDocument;
     setStatus(
       `${t("found", { count: bookings })} ${skipped > 0 ? t("skipped", { count: skipped }) : ""}`,
     );
@@ -124,6 +132,7 @@ export function RoomPanel({ office, room, close }: Props) {
 
   const save = async () => {
     if (isBusy) return;
+
     setError("");
     setBusy(true);
     await store();
@@ -223,7 +232,7 @@ interface PlaceProps {
 /** The field for a room's floor or building. It suggests those of the other rooms. */
 function PlaceField({ office, field, label, value, change }: PlaceProps) {
   const t = useTexts("room-panel");
-  const known = new Set([...office.rooms.values()].flatMap((one) => one[field] ?? []));
+  const known = new Set([...office.rooms.values()].flatMap((room) => room[field] ?? []));
   return (
     <div>
       <label for={`room-${field}`}>{label}</label>
@@ -236,8 +245,8 @@ function PlaceField({ office, field, label, value, change }: PlaceProps) {
         onInput={(event) => change(event.currentTarget.value)}
       />
       <datalist id={`room-${field}s`}>
-        {[...known].sort(compareNames).map((one) => (
-          <option key={one} value={one} />
+        {[...known].sort(compareNames).map((place) => (
+          <option key={place} value={place} />
         ))}
       </datalist>
       {known.size < 2 && <p class="note">{t("placeHint")}</p>}
@@ -245,7 +254,7 @@ function PlaceField({ office, field, label, value, change }: PlaceProps) {
   );
 }
 
-/** The fields that the panel edits. An empty floor or building is left out. */
+/** Returns the fields that the panel edits. An empty floor or building becomes undefined. */
 function valuesOf({ name, floor, building, bookable, comfort_range = {} }: Edited | RoomDocument) {
   return {
     name: name?.trim(),
@@ -256,12 +265,15 @@ function valuesOf({ name, floor, building, bookable, comfort_range = {} }: Edite
   };
 }
 
-/** Asks the Pi first, so that nobody confirms a deletion which is then refused. */
+/**
+ * The button that deletes a room. It starts with a dry run, so that the user isn't asked to confirm
+ * a deletion that the Pi would refuse.
+ */
 function DeleteRoom({ room }: { readonly room: string }) {
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
   const [failed, setFailed] = useState<FailedRequest>();
-  const inside = (failed?.status === CONFLICT && failed.errors) || [];
+  const blockers = (failed?.status === CONFLICT && failed.errors) || [];
 
   const remove = async () => {
     const path = `/v1/rooms/${room}`;
@@ -282,10 +294,12 @@ function DeleteRoom({ room }: { readonly room: string }) {
       </p>
       {failed && (
         <p role="alert">
-          {inside.length > 0 ? t("notEmpty", { room: roomName(room) }) : errorText(failed, tCommon)}
-          {inside.map(({ place: [table, id = ""], detail }, at) => (
+          {blockers.length > 0
+            ? t("notEmpty", { room: roomName(room) })
+            : errorText(failed, tCommon)}
+          {blockers.map(({ place: [table, id = ""], detail }, index) => (
             <Fragment key={id}>
-              {at === 0 ? " " : ", "}
+              {index === 0 ? " " : ", "}
               <a href={table === "pi" ? piHref(id) : deviceHref(id)}>{detail}</a>
             </Fragment>
           ))}

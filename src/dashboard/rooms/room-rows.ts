@@ -1,3 +1,5 @@
+// Collects the data that the start page shows for each room, and sorts the rooms by urgency.
+
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { ActuatorDocument } from "#office/control/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -14,17 +16,19 @@ import { roomName } from "../texts/format.ts";
 /** The content of a room's card or row. Each field keeps its identity until it changes. */
 export interface RoomRow {
   readonly room: Received<RoomDocument>;
-  /** The title of its floor. Empty if it has none, or if the office has only one. */
+  /**
+   * The title of the room's floor. It is empty if the room has none, or if there's only one floor.
+   */
   readonly place: string;
   readonly problems: ProblemList;
-  /** The names of the people in this room. A text, because `memo` compares it. */
+  /** The names of the people in this room, joined into a string so that `memo` can compare them. */
   readonly people: string;
   readonly actuators: readonly ActuatorDocument[] | undefined;
   readonly calendar: BookingsDocument | undefined;
   readonly thermostat: ThermostatDocument | undefined;
 }
 
-/** All rooms by floor and name, but those that need attention first. */
+/** Returns all rooms, starting with those that need attention, and then by floor and name. */
 export function roomRows(
   office: LiveOffice,
   floors: readonly Floor[],
@@ -43,10 +47,11 @@ export function roomRows(
       thermostat: office.thermostats.get(room.room),
     })),
   );
-  return rows.sort((left, right) => urgencyOf(right) - urgencyOf(left));
+  return rows.sort((left, right) => rateUrgency(right) - rateUrgency(left));
 }
 
-function urgencyOf({ room, problems }: RoomRow): number {
+/** Rates a room from 0 (fine) to 3 (has a critical alert). */
+function rateUrgency({ room, problems }: RoomRow): number {
   const serious = problems.filter(isSerious);
   if (serious.some(isCritical)) return 3;
   if (room.out_of_range.length > 0) return 2;
@@ -55,14 +60,14 @@ function urgencyOf({ room, problems }: RoomRow): number {
 }
 
 export function needsAttention(row: RoomRow): boolean {
-  return urgencyOf(row) > 0;
+  return rateUrgency(row) > 0;
 }
 
 export function isFree({ room }: Pick<RoomRow, "room">): boolean {
   return room.state === "free";
 }
 
-/** The text in which the filter looks for a room. */
+/** Returns the text that the search field matches a room against. */
 export function searchText({ room, place, people }: RoomRow): string {
   return `${roomName(room.room)} ${place} ${people}`;
 }

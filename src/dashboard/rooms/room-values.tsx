@@ -1,3 +1,5 @@
+// The tiles at the top of a room's page, which show its current readings.
+
 import type { RoomDocument } from "#office/rooms/schemas";
 import { Icon, isIcon } from "../parts/icon.tsx";
 import { listRuleMessages, type ProblemList, useProblems } from "../problems/reader-problems.ts";
@@ -10,7 +12,7 @@ const DISCOMFORT_TONES = { stuffy: "warm", warm: "warm", cold: "cold" } as const
 
 type KindReading = ReturnType<typeof shownReadings>[number];
 
-/** The readings of a room that have a tile and a chart, the main one first. */
+/** Returns the readings of a room that get a tile and a chart, the main one first. */
 export function chartedReadings(room: RoomDocument, problems: ProblemList): readonly KindReading[] {
   const { motion } = room.readings;
   const shown = shownReadings(room, problems);
@@ -19,12 +21,12 @@ export function chartedReadings(room: RoomDocument, problems: ProblemList): read
 
 interface Props {
   readonly room: RoomDocument;
-  /** The kind that the chart shows. */
+  /** The kind of reading that the chart shows. */
   readonly chosen: string;
   choose(kind: ReadingKind): void;
 }
 
-/** The present values of a room. Each one is a button that shows its chart. */
+/** Shows each reading as a button that selects the reading's chart. */
 export function RoomValues({ room, chosen, choose }: Props) {
   const locale = useLocale();
   const { t } = locale;
@@ -32,15 +34,15 @@ export function RoomValues({ room, chosen, choose }: Props) {
   const suggested = listRuleMessages(problems.filter(isSuggestion), locale).join(" ");
   return (
     <section class="room-values" aria-label={roomName(room.room)}>
-      {chartedReadings(room, problems).map((one) => (
+      {chartedReadings(room, problems).map((tile) => (
         <button
-          key={one.kind}
+          key={tile.kind}
           type="button"
           class="tile"
-          aria-pressed={one.kind === chosen}
-          onClick={() => choose(one.kind)}
+          aria-pressed={tile.kind === chosen}
+          onClick={() => choose(tile.kind)}
         >
-          <TileContent {...one} room={room} />
+          <TileContent {...tile} room={room} />
         </button>
       ))}
       {Object.keys(room.readings).length === 0 && <p class="note">{t("noReadings")}</p>}
@@ -53,11 +55,13 @@ function TileContent({ kind, reading, room }: KindReading & Pick<Props, "room">)
   const { format } = useLocale();
   const tCommon = useTexts("common");
   const t = useTexts("room-page");
+
   const { value, unit, stale, age_s, mounted_on } = reading;
   const icon = kind === "temperature" ? "thermometer" : (mounted_on ?? kind);
   const discomfort = stale ? undefined : findDiscomfort(room, kind);
   const tone = stale ? "neutral" : discomfort && DISCOMFORT_TONES[discomfort];
   const shown = format.value(kind, value);
+
   return (
     <>
       <span class="tile-title">

@@ -1,3 +1,5 @@
+// The page of a single room, with its readings, chart, devices, thermostat and bookings.
+
 import "./room-view.css";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
@@ -13,7 +15,7 @@ import { Menu, MenuItem } from "../parts/menu.tsx";
 import { peopleByRoom } from "../people/whos-in.tsx";
 import { ProblemPanel } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
-import { isSuggestion, withoutLook } from "../problems/room-look.ts";
+import { isSuggestion, withoutStaleAlerts } from "../problems/room-look.ts";
 import { type ReadingKind, roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Target, TargetActions } from "../thermostats/target.tsx";
@@ -31,7 +33,7 @@ interface Props {
   readonly document: RoomDocument;
 }
 
-/** One room: its values, their chart and its thermostat, and below them its devices. */
+/** Shows the room with this key, or a notice if there is no such room. */
 export function RoomView({ office, room }: { office: LiveOffice; room: string }) {
   const t = useTexts("common");
   const document = office.rooms.get(room);
@@ -80,7 +82,9 @@ function RoomPage({ office, document }: Props) {
         </Menu>
       </PageTitle>
       {editing.panel}
-      <ProblemPanel problems={withoutLook(problems).filter((one) => !isSuggestion(one))} />
+      <ProblemPanel
+        problems={withoutStaleAlerts(problems).filter((problem) => !isSuggestion(problem))}
+      />
       <div class={thermostat || hasTarget || calendar ? "room-page with-side" : "room-page"}>
         <div class="room-main">
           <RoomValues room={document} chosen={charted.kind} choose={choose} />
@@ -116,7 +120,7 @@ function RoomPage({ office, document }: Props) {
   );
 }
 
-/** Whether the room is free, its next booking, and the people in it. */
+/** Shows whether the room is free, when it is booked, and who is in it. */
 function RoomFacts({ office, document }: Props) {
   const t = useTexts("common");
   const calendar = office.bookings.get(document.room);
@@ -135,7 +139,7 @@ function RoomFacts({ office, document }: Props) {
   );
 }
 
-/** The sensors that the room's values come from. */
+/** Names the sensors that the room's readings come from. */
 function Sources({ document: { readings, occupancy } }: Pick<Props, "document">) {
   const t = useTexts("common");
   const percent = Math.round((occupancy.likelihood ?? 0) * 100);
@@ -150,7 +154,9 @@ function Sources({ document: { readings, occupancy } }: Pick<Props, "document">)
   );
 }
 
-/** The target of a room without a thermostat. If no rule follows it, it can only be removed. */
+/**
+ * Shows the target of a room without a thermostat. A target that no rule uses can only be removed.
+ */
 function RoomTarget({ document }: { document: RoomDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");

@@ -1,17 +1,24 @@
+// Tracks which rooms are visible on the screen, so that the live connection can tell the Pi which
+// rooms need the newest readings.
+
 import type { RefObject } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
-/** Cards this near to the screen count as shown, so that they are current when they come in. */
+/** Cards this close to the screen count as visible, so that they're up to date when scrolled to. */
 const MARGIN = "200px";
 
-/** The room of each card and tile on the page, and those of them that are on the screen. */
+/** The room of each card, row or tile on the page. */
 const cards = new Map<Element, string>();
+/** The elements in `cards` that are on the screen. */
 const visible = new Set<Element>();
 let observer: IntersectionObserver | undefined;
 let listener = () => {};
 let needsEveryRoom = false;
 
-/** The rooms on the screen. Undefined in views without cards, such as the floor plan. */
+/**
+ * Returns the keys of the visible rooms. Returns undefined if all rooms are needed, which includes
+ * views without cards, such as the floor plan.
+ */
 export function shownRooms(): readonly string[] | undefined {
   if (needsEveryRoom || cards.size === 0) return undefined;
   return [...visible].flatMap((card) => cards.get(card) ?? []);
@@ -22,7 +29,7 @@ export function onShownRooms(callback: () => void): void {
   listener = callback;
 }
 
-/** Says of which rooms a view needs the newest values. Sorting by a value needs them all. */
+/** Declares which rooms a view needs live readings for. Sorting by a reading needs all of them. */
 export function useLiveRooms(needed: "all" | "shown"): void {
   useEffect(() => {
     needsEveryRoom = needed === "all";
@@ -33,12 +40,13 @@ export function useLiveRooms(needed: "all" | "shown"): void {
   }, [needed]);
 }
 
-/** The reference for the card, row or tile of a room. */
+/** Returns a `ref` for a room's card, row or tile, and tracks whether that element is visible. */
 export function useShownRoom<E extends Element = HTMLLIElement>(room: string): RefObject<E | null> {
   const reference = useRef<E>(null);
   useEffect(() => {
     const card = reference.current;
     if (card === null) return;
+
     observer ??= new IntersectionObserver(noteVisible, { rootMargin: MARGIN });
     cards.set(card, room);
     observer.observe(card);

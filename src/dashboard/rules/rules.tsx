@@ -1,3 +1,7 @@
+// The editor for rules in the settings. Each rule is shown as a sentence, which expands into a
+// control for each of its parts. A rule's "cause" is what triggers it, such as a kind of reading or
+// an open window.
+
 import { SEVERITIES } from "#base/problems/order";
 import { messageIn } from "#base/problems/rule-message";
 import { newItemId } from "#office/settings/shared/item-id";
@@ -60,7 +64,7 @@ interface PartProps {
   readonly draft: Draft;
 }
 
-/** The office's rules as sentences, and the ready rules that it does not have yet. */
+/** Lists the office's rules, and offers the ready-made rules that it doesn't have yet. */
 export function Rules({ schema, path, value, change }: ListProps) {
   const { texts, office } = useForm();
   const locale = useLocale();
@@ -74,7 +78,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
     change({ ...rules, [name]: rule });
   };
 
-  // A ready rule that only switches something is offered if the office has such a device.
+  // A ready-made rule that only switches a device is only offered if the office has such a device.
   const kinds = actuatorsForRules(office).map(({ kind }) => kind);
   const ready = Object.entries(READY_RULES)
     .filter(([name, rule]) => !(name in rules) && ("say" in rule || kinds.includes(rule.switch)))
@@ -82,7 +86,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
       const required = REQUIRED_FIELDS.get(name);
       return [name, required ? { ...rule, [required]: "" } : rule];
     });
-  const addOwn = () => {
+  const addCustomRule = () => {
     const rule = { kind: "co2", above: 1_000 } as const;
     add(newItemId(rule, rules, { next: Math.random }), rule);
   };
@@ -113,17 +117,17 @@ export function Rules({ schema, path, value, change }: ListProps) {
           {sentence(rule)}
         </button>
       ))}
-      <button type="button" class="ready" onClick={addOwn}>
+      <button type="button" class="ready" onClick={addCustomRule}>
         {texts.t("rules.own")}
       </button>
     </div>
   );
 }
 
-/** Heaters and coolers belong to the thermostat. */
+/** Returns the actuators that rules may switch. Heating and cooling are left to thermostats. */
 function actuatorsForRules({ actuators }: LiveOffice) {
-  const all = [...actuators.values()];
-  return all.filter(({ kind }) => kind !== "heating" && kind !== "cooling");
+  const candidates = [...actuators.values()];
+  return candidates.filter(({ kind }) => kind !== "heating" && kind !== "cooling");
 }
 
 /** The sentence of a rule, with a control for each of its parts. */
@@ -132,7 +136,8 @@ function Editor({ value, change, ...props }: ListProps & Pick<Draft, "sensors" |
   const { language } = useLocale().settings;
   const { t } = texts;
   const rule: WrittenRule = mappingOf(value);
-  // A limit that is being typed keeps its key, without a value.
+  // Fields that are set to undefined keep their key, so that a limit's input doesn't disappear
+  // while the user is typing.
   const set = (fields: WrittenRule, without: readonly string[] = []) => {
     const kept = Object.entries(rule).filter(([key]) => !without.includes(key));
     change({ ...Object.fromEntries(kept), ...fields });
@@ -167,7 +172,7 @@ function Editor({ value, change, ...props }: ListProps & Pick<Draft, "sensors" |
   );
 }
 
-/** Some conditions are only available for alerts. */
+/** Whether a rule may switch an actuator. Some conditions are only available for alerts. */
 function canSwitch({ window, door, needs, sensor, each_sensor }: WrittenRule): boolean {
   return !(window || door || needs || each_sensor) && sensor === undefined;
 }
@@ -262,7 +267,7 @@ function SensorLine({ draft }: PartProps) {
       ];
   const single = sensors
     .map(({ key, name, room }): Option => [key, `${roomName(room)}: ${name}`])
-    .sort(([, one], [, other]) => compareNames(one, other));
+    .sort(([, left], [, right]) => compareNames(left, right));
   const choose = (next: string) => {
     if (next === EACH_SENSOR) set({ each_sensor: true }, ["sensor"]);
     else if (next === "" && !needsSensor) set({}, ["sensor", "each_sensor"]);
@@ -298,7 +303,7 @@ function SeverityLine({ draft }: PartProps) {
       <Choice
         draft={draft}
         name="severity"
-        options={SEVERITIES.map((one) => [one, t(`rules.severities.${one}`)])}
+        options={SEVERITIES.map((option) => [option, t(`rules.severities.${option}`)])}
         chosen={severity}
       />
       <p class="note">{t(`rules.severityHelps.${severity}`)}</p>
@@ -406,7 +411,10 @@ function Choice({
   );
 }
 
-/** A rule that was written in YAML can have the name of a ready-made one, but not its field. */
+/**
+ * Whether the user has to fill in this field. A rule that was written in YAML can share its name
+ * with a ready-made rule without having the field, and then it isn't required.
+ */
 function isRequired({ rule, required }: Draft, name: string): boolean {
   return name === required && rule[name] !== undefined;
 }
@@ -437,7 +445,7 @@ function Input({ draft, name, lead, ...overrides }: InputProps) {
   );
 }
 
-/** The properties that the settings form needs to edit one field of the rule. */
+/** Returns the properties that the settings form needs to edit one field of the rule. */
 function fieldOf({ schema, path, rule, set }: Draft, name: string) {
   return {
     name,

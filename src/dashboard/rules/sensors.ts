@@ -1,3 +1,5 @@
+// Lists the sensors that the user can choose from in the rule editor.
+
 import { useMemo } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";

@@ -1,3 +1,6 @@
+// Describes a rule as a sentence in the user's language, for the rule editor and for the dialog
+// about conflicting edits.
+
 import { optionalText } from "#base/language/optional-text";
 import type { Severity } from "#base/problems/order";
 import { messageIn } from "#base/problems/rule-message";
@@ -13,7 +16,10 @@ import type { RuleSensor } from "./sensors.ts";
 
 export const LIMITS = ["above", "below", "above_target", "below_target"] as const;
 
-/** A rule as people write it, in °C. An empty `room` or `sensor` has yet to be chosen. */
+/**
+ * A rule as it is written in the settings, with temperatures in °C. An empty `room` or `sensor`
+ * means that the user still has to choose one.
+ */
 export type WrittenRule = Values & {
   readonly kind?: Kind | undefined;
   readonly severity?: Severity | undefined;
@@ -21,7 +27,10 @@ export type WrittenRule = Values & {
   readonly days?: readonly string[];
 } & { readonly [K in "for" | "room" | "while" | "hours" | "say" | "switch"]?: string | undefined };
 
-/** For example: When the CO₂ in any room is above 1,000 ppm for 5 min, say “Open a window.” */
+/**
+ * Returns a sentence such as: When the CO₂ in any room is above 1,000 ppm for 5 min, say “Open a
+ * window.”
+ */
 export function ruleSentence(
   rule: WrittenRule,
   { actuators }: LiveOffice,
@@ -33,7 +42,7 @@ export function ruleSentence(
   const { say, severity = "info", switch: wanted } = rule;
   const place = describePlace(rule, sensors, texts);
   const cause = causeText(rule, place, locale, texts);
-  const condition = [cause || place, ...restrictions(rule, locale, texts)].join(" ");
+  const condition = [cause || place, ...describeRestrictions(rule, locale, texts)].join(" ");
 
   const device =
     actuators.get(`${wanted}`)?.name ?? optionalText(t, "rules.all", `${wanted}`) ?? wanted;
@@ -48,7 +57,7 @@ export function ruleSentence(
   return sentence.charAt(0).toUpperCase() + sentence.slice(1) + (say ? "" : ".");
 }
 
-/** For example "in Lab", or "at “Fridge probe”". */
+/** Returns where a rule applies, such as "in Lab" or "at “Fridge probe”". */
 function describePlace(
   { room, sensor }: WrittenRule,
   sensors: readonly RuleSensor[],
@@ -65,7 +74,9 @@ function describePlace(
   return room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom");
 }
 
-/** For example "the CO₂ in Lab is above 900 ppm for 5 min". Empty if nothing triggers the rule. */
+/**
+ * Returns a trigger such as "the CO₂ in Lab is above 900 ppm for 5 min", or "" if there is none.
+ */
 function causeText(rule: WrittenRule, place: string, locale: Locale, texts: SettingsTexts): string {
   const { t } = texts;
   const span = rule.for ? ` ${t("rules.for")} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}` : "";
@@ -88,12 +99,13 @@ export function findSide(rule: WrittenRule): "above" | "below" {
   return rule.above === undefined ? "below" : "above";
 }
 
-/** For example "above 900 ppm". */
+/** Returns a phrase for each of a rule's limits, such as "above 900 ppm". */
 function limitTexts(rule: WrittenRule, kind: Kind, { format }: Locale, { word }: SettingsTexts) {
   return LIMITS.flatMap((limit) => {
     const value = rule[limit];
     if (typeof value !== "number") return [];
 
+    // A limit relative to the target is a difference, so it must not get the offset of 32 °F.
     const zero = limit.endsWith("target") ? format.toUserUnit(kind, 0) : 0;
     const shown = Number((format.toUserUnit(kind, value) - zero).toFixed(1));
     const amount = format.number(shown, shown % 1 === 0 ? 0 : 1);
@@ -101,8 +113,12 @@ function limitTexts(rule: WrittenRule, kind: Kind, { format }: Locale, { word }:
   });
 }
 
-/** The parts that limit a rule to some times, such as "on Mon and Fri". */
-function restrictions(rule: WrittenRule, locale: Locale, { t, word }: SettingsTexts): string[] {
+/** Returns the phrases that restrict when a rule applies, such as "on Mon and Fri". */
+function describeRestrictions(
+  rule: WrittenRule,
+  locale: Locale,
+  { t, word }: SettingsTexts,
+): string[] {
   const { days, hours } = rule;
   const dayNames = RULE_DAYS.filter((day) => days?.includes(day)).map(word);
   const [from, to] = locale.format.hours(hours ?? "").split("–");

@@ -1,3 +1,6 @@
+// The door sign, which shows on a tablet whether one room is free. It is designed to be read from
+// three metres away, and to run unattended. The URL's `room` parameter selects the room.
+
 import { useTexts } from "../texts/locale.ts";
 import "./door-sign.css";
 import type { BookingsDocument } from "#office/calendars/schemas";
@@ -19,9 +22,9 @@ import { type ScreenProps, useUnattended } from "./unattended.ts";
 
 const ROOM = new URLSearchParams(location.search).get("room") ?? "";
 const NO_PLAN: PlanDocument = { pictures: [], places: {} };
-/** Rooms seldom move. */
+/** How often to reload the floor plan, which rarely changes. */
 const PLAN_MS = 600_000;
-/** A longer state, such as "Desconhecido", has two lines. */
+/** A state with more characters, such as "Desconhecido", is wrapped onto two lines. */
 const LINE_LENGTH_MAX = 11;
 /** Each state has its own shape, for people who can't tell the colours apart. */
 const SHAPES = {
@@ -38,22 +41,23 @@ interface SignState {
   readonly note?: string | undefined;
 }
 
-/** Whether one room is free, to be read from three metres. It needs nobody to touch it. */
 export function DoorSign({ office, connection }: ScreenProps) {
   const locale = useLocale();
   const { t, format } = locale;
   const clock = useTimedText(() => format.officeClock(nodeNowMs()));
   useUnattended(connection);
-  // Old values would call a room free that somebody has taken since.
+
+  // Only show the state while we're connected. Outdated data could call an occupied room free.
   const isLive = connection.state === "live";
   const room = isLive ? office.rooms.get(ROOM) : undefined;
   const calendar = office.bookings.get(ROOM);
   const reason = connection.state === "lost" ? connection.reason : "noPiAnswers";
   const missing = isLive ? t("noRoom", { room: ROOM }) : t(reason);
   const { state, word, until, note }: SignState = room
-    ? signState(room, calendar, locale)
+    ? decideSignState(room, calendar, locale)
     : { state: "unknown", word: t("presences.unknown"), note: missing };
   const name = roomName(ROOM);
+
   return (
     <main class={`door-sign ${state}`} ref={useShownRoom<HTMLElement>(ROOM)}>
       <div class="door-top">
@@ -85,7 +89,8 @@ export function DoorSign({ office, connection }: ScreenProps) {
   );
 }
 
-function signState(
+/** Decides which symbol and texts the sign shows for a room. */
+function decideSignState(
   room: RoomDocument,
   calendar: BookingsDocument | undefined,
   { t, format }: Locale,
@@ -94,6 +99,7 @@ function signState(
   const text = presenceText(room, t) ?? t("doorSign.noSource");
   const untilText = (at: string | undefined) =>
     at && t("doorSign.until", { time: format.officeClock(at) });
+
   if (state === "unknown") return { state, word: t("presences.unknown"), note: text };
   if (state === "empty") return { state: "free", word: text };
   if (state === "free") {
@@ -102,6 +108,7 @@ function signState(
       next && format.isOfficeToday(next) ? untilText(next) : calendar && t("doorSign.allDay");
     return { state, word: text, until };
   }
+
   const word = t(`presences.${state}`);
   const until = calendar && untilText(bookedUntil(calendar));
   const isUnbooked = calendar?.now === "not-booked";
@@ -113,6 +120,7 @@ function signState(
   return { state, word, until, note: notes.filter(Boolean).join(" · ") };
 }
 
+/** Suggests the nearest free room, if there is one. */
 function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument }) {
   const [{ places }] = usePolled("/v1/plan", PLAN_MS, NO_PLAN);
   const { format } = useLocale();
@@ -122,6 +130,7 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
     .map((room) => ({ room, calendar: office.bookings.get(room.room) }));
   const { room, calendar } = nearestRoom(from, free, places, nodeNowMs()) ?? {};
   if (room === undefined) return null;
+
   const next = calendar?.bookings[0]?.from;
   const details = [
     floorKey(room) !== floorKey(from) && floorTitle(room, t),
@@ -137,7 +146,7 @@ function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument 
   );
 }
 
-/** The current temperature and CO₂. Old values are left out. */
+/** Shows the room's temperature and CO₂. Stale readings are left out. */
 function Air({ room: { readings, out_of_range } }: { readonly room: RoomDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");
@@ -145,6 +154,7 @@ function Air({ room: { readings, out_of_range } }: { readonly room: RoomDocument
   const co2 = readings.co2?.stale === false ? Number(readings.co2.value) : undefined;
   const isStuffy = out_of_range.includes("stuffy");
   if (degrees === undefined && co2 === undefined) return null;
+
   return (
     <section>
       <h2>{t("doorSign.air")}</h2>

@@ -1,11 +1,13 @@
+// Chooses the room that a door sign suggests while its own room isn't free.
+
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 
-/** Nobody walks to a room that is booked this soon. */
+/** A room is only worth walking to if it stays free for at least this long. */
 const FREE_MS_MIN = 10 * 60_000;
-/** Width by height of a usual plan. Places are shares of these. */
+/** The aspect ratio of a typical floor plan. Positions are shares of its width and height. */
 const PLAN_RATIO = 1.6;
-/** The distance where the plan or the names of floors don't tell it. */
+/** The distance to assume when the floor plan or the names of the floors don't reveal it. */
 const FAR = 1_000;
 
 export interface FreeRoom {
@@ -14,8 +16,9 @@ export interface FreeRoom {
 }
 
 /**
- * The best of the `free` rooms for somebody at the door of another: the nearest floor, there a room
- * with a calendar, then the nearest on the plan. `nowMs` is a wall clock time.
+ * Returns the best of the `free` rooms for someone at the door of the room `from`, or undefined if
+ * none stays free for long enough. It prefers the nearest floor, then rooms with a calendar, and
+ * then the shortest distance on the plan. `nowMs` is a wall clock time.
  */
 export function nearestRoom(
   from: RoomDocument,
@@ -23,26 +26,29 @@ export function nearestRoom(
   places: PlanDocument["places"],
   nowMs: number,
 ): FreeRoom | undefined {
-  const stairs = ({ room: { building, floor } }: FreeRoom) => {
+  const floorDistance = ({ room: { building, floor } }: FreeRoom) => {
     if (building !== from.building) return 2 * FAR;
     if (floor === from.floor) return 0;
     return Math.abs(Number(floor ?? Number.NaN) - Number(from.floor ?? Number.NaN)) || FAR;
   };
-  const steps = (other: FreeRoom) => {
+
+  const planDistance = (other: FreeRoom) => {
     const here = places[from.room];
     const there = places[other.room.room];
-    if (!here || !there || stairs(other) > 0) return FAR;
+    if (!here || !there || floorDistance(other) > 0) return FAR;
     return Math.hypot((here.x - there.x) * PLAN_RATIO, here.y - there.y);
   };
+
   const staysFree = ({ calendar }: FreeRoom) =>
     !calendar?.bookings.some((booking) => Date.parse(booking.from) < nowMs + FREE_MS_MIN);
+
   return free
-    .filter((one) => one.room.room !== from.room && staysFree(one))
+    .filter((candidate) => candidate.room.room !== from.room && staysFree(candidate))
     .sort(
       (left, right) =>
-        stairs(left) - stairs(right) ||
+        floorDistance(left) - floorDistance(right) ||
         Number(!left.calendar) - Number(!right.calendar) ||
-        steps(left) - steps(right) ||
+        planDistance(left) - planDistance(right) ||
         left.room.room.localeCompare(right.room.room),
     )[0];
 }

@@ -1,7 +1,7 @@
-// The wall screen and the door sign run for months without a person.
+// Lets the wall screen and the door sign run for months without anyone looking after them.
 
 import { useEffect, useRef } from "preact/hooks";
-import { readTime } from "../browser/node-clock.ts";
+import { syncNodeClock } from "../browser/node-clock.ts";
 import { loadChoices } from "../browser/preferences.ts";
 import { useInterval } from "../browser/use-now.ts";
 import { credential } from "../connection/credential.ts";
@@ -9,7 +9,7 @@ import type { LiveConnection } from "../connection/live.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { piFetch } from "../connection/serving-pi.ts";
 
-/** How often to ask for the page itself. A restart of a Pi takes less. */
+/** How often to check that the page can still be loaded. This is longer than a Pi's restart. */
 const CHECK_MS = 180_000;
 
 export interface ScreenProps {
@@ -17,43 +17,50 @@ export interface ScreenProps {
   readonly connection: LiveConnection;
 }
 
-/** Keeps the screen on, its clock right, and its address working. */
+/** Keeps the display awake, the clock correct, and the page at a URL that works. */
 export function useUnattended(connection: LiveConnection): void {
   useWorkingAddress(connection);
   useInterval(CHECK_MS, wakeUp);
-  // A tablet that has slept connects again. It has lost its wake lock, and its clock stood still.
+  // Also run after each reconnection. A tablet that has been asleep has lost its wake lock, and its
+  // clock has stood still.
   useEffect(() => void wakeUp(), [connection.state === "live"]);
 }
 
 let wakeLock: WakeLockSentinel | undefined;
 
-/** Browsers have wake locks only with HTTPS, and refuse them while a page is hidden. */
+/**
+ * Fetches the Pi's time, and requests a wake lock if we have none. Browsers only offer wake locks
+ * over HTTPS, and refuse them while the page is hidden.
+ */
 async function wakeUp(): Promise<void> {
-  piFetch("/v1/health", { method: "HEAD", cache: "no-store" }).then(readTime, () => {});
+  piFetch("/v1/health", { method: "HEAD", cache: "no-store" }).then(syncNodeClock, () => {});
   if (wakeLock?.released === false) return;
   wakeLock = await navigator.wakeLock?.request("screen").catch(() => undefined);
 }
 
 /**
- * A page at the address of a Pi that stays away moves to the Pi that sends the data, so that a
- * reload works again. A page with a token stays, because the other Pi's page would not have it.
+ * If the Pi that served this page stays offline, this redirects to the Pi that now sends the data,
+ * so that reloading works again. A page that uses a token isn't redirected, because the token
+ * wouldn't be available at the other address.
  */
 function useWorkingAddress(connection: LiveConnection): void {
   const via = useRef<string | undefined>(undefined);
   if (connection.state === "live") via.current = connection.via;
   if (connection.state === "lost") via.current = undefined;
+
   useEffect(() => {
     let misses = 0;
     const check = async () => {
       const reply = await fetch("/", { method: "HEAD", cache: "no-store" }).catch(() => undefined);
       misses = reply === undefined ? misses + 1 : 0;
       if (misses > 1 && via.current !== undefined && credential.value === undefined) {
-        // The page of another Pi has no access to the stored choices.
+        // Pass the user's preferences in the URL, because another origin can't read our storage.
         const query = new URLSearchParams(location.search);
         for (const [name, value] of Object.entries(loadChoices())) query.set(name, value);
         location.replace(`${via.current}${location.pathname}?${query}`);
       }
     };
+
     void check();
     const timer = setInterval(() => void check(), CHECK_MS);
     return () => clearInterval(timer);

@@ -1,3 +1,7 @@
+// The wall screen, which shows a tile for each room of the office or of one floor. It is designed
+// to be read from three metres away, and to run unattended. If the rooms don't all fit on the
+// screen, it cycles through several pages.
+
 import { useHidesPeople } from "../connection/user.ts";
 import "./wall.css";
 import { useEffect, useState } from "preact/hooks";
@@ -14,7 +18,13 @@ import { Sparkline } from "../history/sparkline.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { peopleIn, unknownPeopleNames, unknownPeopleText } from "../people/whos-in.tsx";
 import { listRuleMessages, titlesOf, useProblems } from "../problems/reader-problems.ts";
-import { isCritical, isSerious, isSuggestion, lookOf, withoutLook } from "../problems/room-look.ts";
+import {
+  decideRoomLook,
+  isCritical,
+  isSerious,
+  isSuggestion,
+  withoutStaleAlerts,
+} from "../problems/room-look.ts";
 import { BookingLine, NoShowNote } from "../rooms/bookings.tsx";
 import { Glance } from "../rooms/glance.tsx";
 import { bookedUntil, presenceText, stateClass } from "../rooms/presence.ts";
@@ -28,29 +38,28 @@ import { type ScreenProps, useUnattended } from "./unattended.ts";
 /** Smaller tiles can't be read from three metres on a 10-inch tablet. */
 const TILE_WIDTH_MIN = 300;
 const TILE_HEIGHT_MIN = 220;
-/** The line on top takes this much of the screen's height. The rest is for the tiles. */
+/** The share of the screen's height that is left for the tiles, below the headline. */
 const TILES_SHARE = 0.86;
 /** How long to show each page, if there are more rooms than tiles. */
 const PAGE_MS = 20_000;
-/** The smallest size of a long text, relative to a short one. */
+/** The smallest font size of a long text, relative to that of a short text. */
 const SIZE_MIN = 0.6;
-/** This many letters fit into a tile at full size. */
+/** How many characters of each kind of text fit into a tile at the full font size. */
 const NAME_LENGTH = 10.8;
 const STATE_LENGTH = 15;
 const ALERT_LENGTH = 36;
 const SUGGESTION_LENGTH = 25;
-/** All names up to this length have the same size. Longer ones don't shrink the others. */
+/** Names up to this length share one font size. A longer name doesn't shrink the others further. */
 const EVEN_NAME_LENGTH_MAX = 14;
-/** The best shape of a tile: width by height. */
+/** The ideal aspect ratio of a tile. */
 const TILE_RATIO = 1.35;
-/** The screen is dark at these hours if no room is taken. */
+/** The screen is dimmed between these hours, unless a room is occupied. */
 const NIGHT_FROM_H = 20;
 const NIGHT_TO_H = 7;
 
-/** The key of the only floor to show. Null: all floors. */
+/** The key of the floor to show, or null to show all floors. */
 const FLOOR = new URLSearchParams(location.search).get("floor");
 
-/** All rooms, or those of one floor, to be read from three metres. It needs nobody to touch it. */
 export function WallView({ office, connection }: ScreenProps) {
   const t = useTexts("common");
   const floors = floorsOf(office.rooms.values(), t);
@@ -58,32 +67,41 @@ export function WallView({ office, connection }: ScreenProps) {
     floors.find(({ key }) => key === FLOOR) ??
     floors.find(({ rooms }) => FLOOR !== null && rooms[0]?.floor === FLOOR);
   const rooms = FLOOR === null ? floors.flatMap(({ rooms }) => rooms) : (floor?.rooms ?? []);
+
   const { width, height } = useScreen();
   const capacity =
     Math.max(1, Math.floor(width / TILE_WIDTH_MIN)) *
     Math.max(1, Math.floor((height * TILES_SHARE) / TILE_HEIGHT_MIN));
   const isPaged = rooms.length > capacity;
-  const pages = isPaged ? pagesOf(floor ? [floor] : floors, capacity) : [];
+  const pages = isPaged ? paginate(floor ? [floor] : floors, capacity) : [];
   const page = useTimedText((nowMs) => String(Math.floor(nowMs / PAGE_MS) % (pages.length || 1)));
   const { title, rooms: shown } = pages[Number(page)] ?? { title: "", rooms };
   const longestName = Math.max(...rooms.map(({ room }) => roomName(room).length));
+
   const names = peopleIn(office);
   const unknown = unknownPeopleText(office, t);
   const pageHost = new URL(lastingUrl(location.origin, office.self)).host;
   const hint = useHidesPeople() ? t("peopleHidden") : t("registerAt", { host: pageHost });
+
   const tiles = isPaged ? capacity : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
-  const here = FLOOR === null ? office : limitedTo(office, rooms);
+
+  const shownOffice = FLOOR === null ? office : limitedTo(office, rooms);
   const problems = useProblems().all.filter(
-    (one) => FLOOR === null || one.room === "" || here.rooms.has(one.room) || isCritical(one),
+    (problem) =>
+      FLOOR === null ||
+      problem.room === "" ||
+      shownOffice.rooms.has(problem.room) ||
+      isCritical(problem),
   );
   const isDimmed = useNight(rooms) && !problems.some(isCritical);
   useUnattended(connection);
+
   return (
     <main class={`wall${isDimmed ? " night" : ""}`}>
       <div class="wall-top">
         {FLOOR !== null && <h1>{floor?.title ?? t("noRoomsOn", { floor: FLOOR })}</h1>}
-        <Glance office={here} problems={problems} counts="text" />
+        <Glance office={shownOffice} problems={problems} counts="text" />
         {isAllSimulated(office) && <span class="tag">{t("simulatedData")}</span>}
         {office.recordings.size > 0 && <span class="tag">{t("recordedData")}</span>}
         {isPaged && (
@@ -121,18 +139,18 @@ export function WallView({ office, connection }: ScreenProps) {
 }
 
 /** Gives each floor its own pages, and spreads its rooms evenly over them. */
-function pagesOf(floors: readonly Floor[], capacity: number): readonly Floor[] {
+function paginate(floors: readonly Floor[], capacity: number): readonly Floor[] {
   return floors.flatMap((floor) => {
     const length = Math.ceil(floor.rooms.length / capacity);
     const size = Math.ceil(floor.rooms.length / length);
-    return Array.from({ length }, (_, at) => ({
+    return Array.from({ length }, (_, index) => ({
       ...floor,
-      rooms: floor.rooms.slice(at * size, (at + 1) * size),
+      rooms: floor.rooms.slice(index * size, (index + 1) * size),
     }));
   });
 }
 
-/** The office with only these rooms. */
+/** Returns a copy of the office that only contains these rooms. */
 function limitedTo(office: LiveOffice, shown: readonly Received<RoomDocument>[]): LiveOffice {
   return { ...office, rooms: new Map(shown.map((room) => [room.room, room])) };
 }
@@ -149,21 +167,23 @@ function WallTile({ room, office, longestName }: TileProps) {
   const thermostat = office.thermostats.get(room.room);
   const name = roomName(room.room);
   const nameLength = Math.max(name.length, Math.min(longestName, EVEN_NAME_LENGTH_MAX));
+
   const problems = useProblems().inRoom(room.room);
   const [main] = shownReadings(room, problems);
-  const [problem] = titlesOf(withoutLook(problems).filter(isSerious), locale);
-  const look = lookOf(room, problems);
+  const [problem] = titlesOf(withoutStaleAlerts(problems).filter(isSerious), locale);
+  const look = decideRoomLook(room, problems);
   const isStale = look === "silent";
   const critical = problems.some(isCritical) ? " critical" : "";
   const trouble = look && !isStale ? " trouble" : "";
   const element = useShownRoom(room.room);
+
   return (
     <li
       ref={element}
       class={`wall-tile ${isStale ? "stale" : stateClass(room)}${trouble}${critical}`}
     >
       <h2>
-        <a href={roomHref(room.room)} style={fitted(nameLength, NAME_LENGTH)}>
+        <a href={roomHref(room.room)} style={shrinkToFit(nameLength, NAME_LENGTH)}>
           {name}
         </a>
       </h2>
@@ -187,7 +207,7 @@ function WallTile({ room, office, longestName }: TileProps) {
   );
 }
 
-/** The lines below a tile's value. A rule's warning or critical alert needs all of that space. */
+/** Shows the lines below a tile's reading. A rule's warning or critical alert replaces them all. */
 function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
   const locale = useLocale();
   const { t, format } = locale;
@@ -196,7 +216,7 @@ function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
   if (alert !== undefined) {
     return (
       <p class="wall-alert">
-        <span style={fitted(alert.length, ALERT_LENGTH)}>{alert}</span>
+        <span style={shrinkToFit(alert.length, ALERT_LENGTH)}>{alert}</span>
       </p>
     );
   }
@@ -204,19 +224,20 @@ function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
   const [suggestion] = listRuleMessages(problems.filter(isSuggestion), locale);
   const calendar = office.bookings.get(room.room);
   const presence = presenceText(room, t);
-  const look = lookOf(room, problems);
+  const look = decideRoomLook(room, problems);
   const isStale = look === "silent";
   const air = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
   const until = !isStale && room.state === "booked" && calendar && bookedUntil(calendar);
   const state = until ? t("bookings.until", { time: format.officeClock(until) }) : (presence ?? "");
   const separator = state !== "" && air !== "" ? " · " : "";
+
   return (
     <>
       <p class="wall-state">
         {isStale ? (
           <SilentFor room={room} />
         ) : (
-          <span style={fitted((state + separator + air).length, STATE_LENGTH)}>
+          <span style={shrinkToFit((state + separator + air).length, STATE_LENGTH)}>
             {state}
             <b class={look}>{separator + air}</b>
           </span>
@@ -226,16 +247,16 @@ function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
       {until && <NoShowNote room={room} />}
       {suggestion && (
         <p class="suggestion">
-          <span style={fitted(suggestion.length, SUGGESTION_LENGTH)}>{suggestion}</span>
+          <span style={shrinkToFit(suggestion.length, SUGGESTION_LENGTH)}>{suggestion}</span>
         </p>
       )}
     </>
   );
 }
 
-/** Makes long texts smaller, so that they are complete. */
-function fitted(letters: number, fitting: number): { fontSize: string } {
-  return { fontSize: `${Math.max(SIZE_MIN, Math.min(1, fitting / letters))}em` };
+/** Returns a style that shrinks a long text, so that it isn't cut off. */
+function shrinkToFit(letters: number, lettersThatFit: number): { fontSize: string } {
+  return { fontSize: `${Math.max(SIZE_MIN, Math.min(1, lettersThatFit / letters))}em` };
 }
 
 function WallClock() {
@@ -254,7 +275,7 @@ function useScreen(): { readonly width: number; readonly height: number } {
   return size;
 }
 
-/** The number of columns that makes the tiles largest. */
+/** Returns the number of columns that makes the tiles largest in an area of this aspect ratio. */
 function columnsFor(tiles: number, ratio: number): number {
   let best = { columns: 1, size: 0 };
   for (let columns = 1; columns <= tiles; columns++) {
@@ -265,13 +286,14 @@ function columnsFor(tiles: number, ratio: number): number {
   return best.columns;
 }
 
-/** Whether it is night and nobody is there to read the screen. */
+/** Returns whether it is night and all rooms are empty, and applies the dark theme if so. */
 function useNight(rooms: readonly Received<RoomDocument>[]): boolean {
   const isAnyTaken = rooms.some(({ occupancy }) => occupancy.occupied === true);
   const { settings, format } = useLocale();
   const hour = useTimedText(() => String(format.officeHour()));
   const isLate = Number(hour) >= NIGHT_FROM_H || Number(hour) < NIGHT_TO_H;
   const isNight = isLate && !isAnyTaken;
+
   useEffect(() => {
     applySettings(isNight ? { ...settings, theme: "dark" } : settings);
     return () => applySettings(settings);

@@ -1,3 +1,7 @@
+// Sends questions and commands from the search field to the Pi, such as "warmest room" or "set the
+// lab to 21". A command never runs immediately. It becomes an "offer", which is a button that the
+// user presses to confirm it.
+
 import { useRef, useState } from "preact/hooks";
 import type { AnswerDocument } from "#office/ask/schemas";
 import type { RoomTargetDocument } from "#office/rooms/schemas";
@@ -11,7 +15,7 @@ import type { Locale } from "../texts/locale.ts";
 
 /** The node refuses longer questions. */
 export const QUESTION_LENGTH_MAX = 240;
-/** Suggestions are fetched when somebody has not typed for this long. */
+/** Suggestions are fetched once the user has stopped typing for this long. */
 const TYPING_PAUSE_MS = 250;
 
 interface Reply extends Pick<AnswerDocument, "answer" | "suggestions"> {
@@ -22,46 +26,54 @@ interface Reply extends Pick<AnswerDocument, "answer" | "suggestions"> {
 /** A typed command as the Pi has understood it. Nothing happens until the user accepts it. */
 interface Offer {
   readonly label: string;
-  /** Returns a sentence about the result. */
+  /** Carries out the command, and returns a sentence about the result. */
   run(): Promise<string>;
 }
 
 const NO_REPLY: Reply = { answer: "" };
 
-/** The answer to the last question, such as "warmest room", and questions to try. */
+/**
+ * Returns the answer to the last question, suggested questions, and any offer. Call `complete` as
+ * the user types, `ask` to submit a question, and `accept` to carry out an offer.
+ */
 export function useQuestions(locale: Locale) {
   const [{ answer, suggestions = [], offer }, setReply] = useState(NO_REPLY);
   const user = useUser();
-  // A late reply to an earlier text is ignored.
+  // Requests are numbered, so that a late reply to an earlier one can be ignored.
   const latest = useRef(0);
 
-  /** `otherwise` runs instead of showing that the question was not understood. */
+  /** If `otherwise` is given, it runs instead of saying that the question wasn't understood. */
   const ask = async (text: string, otherwise?: () => void) => {
     latest.current += 1;
-    const number = latest.current;
+    const requestId = latest.current;
     const reply = await fetchAnswer(text, locale, user);
-    if (number !== latest.current) return;
+    if (requestId !== latest.current) return;
+
     if (otherwise && !reply.isUnderstood) otherwise();
     else setReply(reply);
   };
+
   const complete = (text: string) => {
     latest.current += 1;
-    const number = latest.current;
+    const requestId = latest.current;
     setReply(NO_REPLY);
     if (text.trim() === "") return;
+
     setTimeout(async () => {
-      if (number !== latest.current) return;
+      if (requestId !== latest.current) return;
       const found = await fetchDocument<Reply>(`/v1/ask/suggestions?${queryOf(text, locale)}`);
-      if (number === latest.current)
+      if (requestId === latest.current)
         setReply({ answer: "", suggestions: found?.suggestions ?? [] });
     }, TYPING_PAUSE_MS);
   };
+
   const accept = async ({ run }: Offer) => {
-    const number = latest.current;
+    const requestId = latest.current;
     setReply(NO_REPLY);
     const result = await run();
-    if (number === latest.current) setReply({ answer: result });
+    if (requestId === latest.current) setReply({ answer: result });
   };
+
   return { answer, suggestions, offer, ask, complete, accept };
 }
 
@@ -79,7 +91,7 @@ async function fetchAnswer(question: string, locale: Locale, user?: User): Promi
     return { answer: locale.t("offers.needsSignIn"), isUnderstood: true };
   }
 
-  const offer = offerOf(document, locale);
+  const offer = createOffer(document, locale);
   if (offer !== undefined) return { answer: locale.t("pressToDo"), isUnderstood: true, offer };
 
   const { answer, suggestions = [], intent, alternative } = document;
@@ -94,7 +106,8 @@ async function needsSignIn({ switch: desired, thermostat }: AnswerDocument): Pro
   return thermostat.mode !== (await fetchThermostat(thermostat.room))?.mode;
 }
 
-function offerOf(answer: AnswerDocument, locale: Locale): Offer | undefined {
+/** Returns an offer for the change that an answer proposes, or undefined if it proposes none. */
+function createOffer(answer: AnswerDocument, locale: Locale): Offer | undefined {
   const { switch: desired, target, thermostat } = answer;
   const { t, format } = locale;
   if (thermostat !== undefined) {
@@ -113,6 +126,7 @@ function offerOf(answer: AnswerDocument, locale: Locale): Offer | undefined {
     };
     return { label, run };
   }
+
   if (target !== undefined) return targetOffer(target, locale);
   if (desired === undefined) return undefined;
 
@@ -135,12 +149,13 @@ function targetText({ room, kind, value }: AskedTarget, { t, format }: Locale): 
   return `${roomName(room)} · ${t("target")}: ${format.quantity(kind, value)}`;
 }
 
-/** Sets the target that somebody wrote, such as "set the lab to 21". The card offers to undo it. */
+/** Sets a target, and returns a sentence about the result. The room's card offers to undo it. */
 async function setTarget(target: AskedTarget, locale: Locale): Promise<string> {
   const { room, kind, value } = target;
   const { t } = locale;
   const result = await send<RoomTargetDocument>("PUT", `/v1/targets/${room}/${kind}`, { value });
   if (!result.ok) return errorText(result, t);
+
   const done = targetText(target, locale);
 
   if (result.document.warning === undefined) {
@@ -156,11 +171,12 @@ async function fetchThermostat(room: string): Promise<ThermostatDocument | undef
   return thermostats?.find((thermostat) => thermostat.room === room);
 }
 
-/** Adds what the room's thermostat does now, if it has one. */
+/** Extends a confirmation with what the room's thermostat is doing now, if the room has one. */
 async function withThermostat(done: string, room: string, { format }: Locale) {
   const degrees = (degC: number) => format.quantity("temperature", degC);
   const thermostat = await fetchThermostat(room);
   if (thermostat === undefined) return done;
+
   const { explainThermostat } = await import("#office/thermostats/shared/states");
   const why = explainThermostat(thermostat, format.formats, { nowMs: nodeNowMs(), degrees });
   return `${done}. ${why}`;

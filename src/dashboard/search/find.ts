@@ -1,3 +1,6 @@
+// Finds and ranks the rooms, people, Pis, devices and hosts that match the text in the search
+// field. The search runs entirely in the browser.
+
 import type { TFunction } from "i18next";
 import { editDistance } from "#base/text/edits";
 import { nameOfRoomKey } from "#base/text/room-name";
@@ -17,30 +20,30 @@ import type { Locale } from "../texts/locale.ts";
 export interface Findable {
   readonly type: "room" | "person" | "pi" | "device" | "host";
   readonly name: string;
-  /** Where it is, and how. */
+  /** The item's location and status, which are shown next to its name. */
   readonly note: string;
   readonly href: string;
   readonly isFaulty?: boolean;
-  /** The key of a renamed room: people still search for its old name. */
+  /** A room's key. It is searched too, because people still look for a renamed room's old name. */
   readonly key?: string;
 }
 
 type Searchable = Pick<Findable, "name" | "note" | "key">;
 
-/** Shorter words have to be written without typing errors. */
+/** Typing errors are only tolerated in words of at least this length. */
 const TYPO_LENGTH_MIN = 4;
-/** From this rank on, each word of the text begins a word of the name. */
+/** At this rank or higher, every typed word is the beginning of a word in the item's name. */
 const RANK_OF_NAME = 2;
 
-/** Everything that can be found, faulty Pis first. */
-export function findables(
+/** Lists everything that can be found except hosts, starting with the Pis that have problems. */
+export function listFindables(
   { rooms, people, nodes }: LiveOffice,
   locale: Locale,
   problems: ReaderProblems,
   devices: readonly DeviceDocument[],
 ): readonly Findable[] {
   const { t } = locale;
-  const troubleIn = (some: ProblemList) => titlesOf(some, locale)[0] ?? "";
+  const troubleIn = (list: ProblemList) => titlesOf(list, locale)[0] ?? "";
   const hasFloors = hasSeveralFloors(rooms.values());
   const placeOf = (key: string | null | undefined) => {
     const room = rooms.get(key ?? "");
@@ -48,29 +51,31 @@ export function findables(
     const name = roomText(key ?? "", room?.name || nameOfRoomKey(key ?? ""));
     return { name, floor, building: room?.building ?? "" };
   };
+
   const pis = [...nodes.values()].map(({ id, name, room, state }): Findable => {
     const { name: roomName, floor, building } = placeOf(room);
     const trouble = troubleIn(problems.about("pi", id));
     const isFaulty = trouble !== "";
-    const how = state === "online" && isFaulty ? trouble : t(`nodeStates.${state}`);
+    const status = state === "online" && isFaulty ? trouble : t(`nodeStates.${state}`);
     return {
       type: "pi",
       name,
-      note: noteOf(how, roomName, floor, building),
+      note: noteOf(status, roomName, floor, building),
       href: piHref(id),
       isFaulty,
     };
   });
+
   return [
     ...pis.filter(({ isFaulty }) => isFaulty),
     ...[...rooms.keys()].map((key): Findable => {
       const { name, floor, building } = placeOf(key);
       return { type: "room", name, note: noteOf(floor, building), href: roomHref(key), key };
     }),
-    ...[...people.values()].map((one): Findable => {
-      const { person, in: isIn, room } = one;
+    ...[...people.values()].map((member): Findable => {
+      const { person, in: isIn, room } = member;
       const where = isIn && room ? placeOf(room) : { name: "", floor: "" };
-      const note = noteOf(t(`personStates.${presenceOfPerson(one)}`), where.name, where.floor);
+      const note = noteOf(t(`personStates.${presenceOfPerson(member)}`), where.name, where.floor);
       return { type: "person", name: person, note, href: "#/people" };
     }),
     ...pis.filter(({ isFaulty }) => !isFaulty),
@@ -83,25 +88,25 @@ export function findables(
 }
 
 /**
- * Everything that fits the text, the best first. `isCertain`: the first one has this name or
- * address. Otherwise the text may be a question.
+ * Returns everything that matches the text, the best match first. `isCertain` means that the text
+ * matches the first result's name or address. Otherwise, the text may be a question.
  */
 export function findAll(
   text: string,
-  all: readonly Findable[],
+  items: readonly Findable[],
   hosts: readonly HostDocument[],
   t: TFunction<"common">,
 ): { readonly found: readonly Findable[]; readonly isCertain: boolean } {
-  const named = search(text, all);
+  const named = search(text, items);
   const addressed = searchHosts(text, hosts, t);
-  const isName = named[0] !== undefined && rankOf(wordsOf(text), named[0]) >= RANK_OF_NAME;
+  const isName = named[0] !== undefined && rankMatch(wordsOf(text), named[0]) >= RANK_OF_NAME;
   if (!isName && addressed.length > 0 && /[\d:]/.test(text)) {
     return { found: [...addressed, ...named], isCertain: true };
   }
   return { found: [...named, ...addressed], isCertain: isName };
 }
 
-/** The hosts that fit the text. Without a text none, because they would bury everything else. */
+/** Returns the matching hosts. An empty text matches none, because they'd crowd out all else. */
 function searchHosts(
   text: string,
   hosts: readonly HostDocument[],
@@ -121,31 +126,42 @@ function noteOf(...parts: readonly string[]): string {
 }
 
 /**
- * Finds names that fit the text: first those that begin with it, then those with a word that does,
- * then all with these words anywhere. If there is none, it accepts a typing error.
+ * Returns the items that match the text, the highest rank first. If there are none, it tries again
+ * and tolerates typing errors. An empty text matches all items.
  */
-function search<T extends Searchable>(text: string, all: readonly T[]): readonly T[] {
+function search<T extends Searchable>(text: string, items: readonly T[]): readonly T[] {
   const wanted = wordsOf(text);
-  if (wanted.length === 0) return all;
-  const ranked = all
-    .map((one) => ({ one, rank: rankOf(wanted, one) }))
+  if (wanted.length === 0) return items;
+
+  const ranked = items
+    .map((one) => ({ one, rank: rankMatch(wanted, one) }))
     .filter(({ rank }) => rank > 0)
     .sort((left, right) => right.rank - left.rank);
   if (ranked.length > 0) return ranked.map(({ one }) => one);
-  return all.filter(({ name }) => {
+
+  return items.filter(({ name }) => {
     const words = wordsOf(name);
     return wanted.every((word) => words.some((known) => isTypo(word, known)));
   });
 }
 
-function rankOf(wanted: readonly string[], { name, note, key = "" }: Searchable): number {
-  const own = wordsOf(name);
-  if (own.join(" ").startsWith(wanted.join(" "))) return RANK_OF_NAME + 1;
+/**
+ * Rates how well an item matches the typed words:
+ * - 3: its name begins with the text.
+ * - 2: every typed word begins a word of its name.
+ * - 1: the same is true if its note and key are included, or its name contains the text.
+ * - 0: it doesn't match.
+ */
+function rankMatch(wanted: readonly string[], { name, note, key = "" }: Searchable): number {
+  const nameWords = wordsOf(name);
+  if (nameWords.join(" ").startsWith(wanted.join(" "))) return RANK_OF_NAME + 1;
+
   const begins = (words: readonly string[]) =>
     wanted.every((word) => words.some((known) => known.startsWith(word)));
-  if (begins(own)) return RANK_OF_NAME;
-  const all = [...own, ...wordsOf(note), ...wordsOf(key)];
-  return begins(all) || own.join("").includes(wanted.join("")) ? 1 : 0;
+  if (begins(nameWords)) return RANK_OF_NAME;
+
+  const allWords = [...nameWords, ...wordsOf(note), ...wordsOf(key)];
+  return begins(allWords) || nameWords.join("").includes(wanted.join("")) ? 1 : 0;
 }
 
 function isTypo(word: string, known: string): boolean {
@@ -153,7 +169,7 @@ function isTypo(word: string, known: string): boolean {
   return editDistance(word, known.slice(0, word.length + 1)) <= 1 || editDistance(word, known) <= 2;
 }
 
-/** Words in lower case, without accents. */
+/** Splits a text into words, in lower case and without accents. */
 function wordsOf(text: string): readonly string[] {
   return plainText(text)
     .split(/[^\p{L}\p{N}]+/u)

@@ -1,3 +1,6 @@
+// The dashboard's search. A single field finds things by name or address (see find.ts), and answers
+// questions (see ask.ts).
+
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { Shared, useShared } from "../browser/shared.ts";
@@ -9,11 +12,11 @@ import { sortedHosts } from "../people/hosts.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { QUESTION_LENGTH_MAX, useQuestions } from "./ask.ts";
-import { type Findable, findAll, findables } from "./find.ts";
+import { type Findable, findAll, listFindables } from "./find.ts";
 
-/** As many as a small laptop shows without scrolling. */
+/** The number of results that a small laptop shows without scrolling. */
 const SHOWN_MAX = 8;
-/** Longer than a search takes. */
+/** The interval for reloading devices. It is so long that they only load once during a search. */
 const DEVICES_MS = 600_000;
 
 const isSearching = new Shared(false);
@@ -34,13 +37,14 @@ export function SearchButton() {
   );
 }
 
-/** One field that finds things by name or address, and answers questions. The key "/" opens it. */
+/** Shows the search panel while it is open, and opens it when the user presses "/". */
 export function Search({ office }: { office: LiveOffice }) {
   useEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const { target } = event;
       const isWriting = target instanceof HTMLElement && target.matches("input, textarea, select");
       if (event.key !== "/" || isWriting || event.ctrlKey || event.metaKey || event.altKey) return;
+
       event.preventDefault();
       isSearching.set(true);
     };
@@ -68,40 +72,47 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const { t } = locale;
   const problems = useProblems();
   const [text, setText] = useState("");
-  const [moved, setMoved] = useState<number | undefined>(undefined);
+  const [selectedIndex, setSelectedIndex] = useState<number | undefined>(undefined);
   const { answer, suggestions, offer, ask, complete, accept } = useQuestions(locale);
   const input = useRef<HTMLInputElement>(null);
   const [devices] = usePolled<DeviceDocument[]>("/v1/devices", DEVICES_MS, []);
-  // Not updated with each change of the office while somebody reads the list.
-  const all = useMemo(() => findables(office, locale, problems, devices), [devices]);
+
+  // `office` is deliberately not a dependency, so that the list holds still while it's being read.
+  const items = useMemo(() => listFindables(office, locale, problems, devices), [devices]);
   const hosts = useMemo(() => sortedHosts(office.network.values()), []);
-  const { found, isCertain } = useMemo(() => findAll(text, all, hosts, t), [text, all]);
+  const { found, isCertain } = useMemo(() => findAll(text, items, hosts, t), [text, items]);
   const shown = answer === "" || isCertain ? found.slice(0, SHOWN_MAX) : [];
-  const chosen = moved ?? (isCertain ? 0 : -1);
+  const chosen = selectedIndex ?? (isCertain ? 0 : -1);
   const isEmpty = text.trim() === "";
-  // Before the panel is painted, or the first letter of a fast typist would be lost.
+
+  // Focus the field before the panel is painted, or a fast typist would lose their first letter.
   useLayoutEffect(() => input.current?.focus(), []);
 
   const onEnter = () => {
     if (shown[chosen] !== undefined) return open(shown[chosen]);
-    // "help" is a question, although it could be "hall" with typing errors.
+
+    // Try the text as a question before opening a similar result. For example, "help" is a
+    // question, although it could also be a misspelling of "hall".
     const [similar] = shown;
     if (!isEmpty) void ask(text, similar && (() => open(similar)));
   };
+
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key === "ArrowDown") setMoved(Math.min(chosen + 1, shown.length - 1));
-    else if (event.key === "ArrowUp") setMoved(Math.max(chosen - 1, 0));
+    if (event.key === "ArrowDown") setSelectedIndex(Math.min(chosen + 1, shown.length - 1));
+    else if (event.key === "ArrowUp") setSelectedIndex(Math.max(chosen - 1, 0));
     else if (event.key === "Enter" && !event.isComposing) onEnter();
     else return;
     event.preventDefault();
   };
+
   const askNow = (question: string) => {
     setText(question);
-    setMoved(-1);
-    // The button may disappear with the answer.
+    setSelectedIndex(-1);
+    // Move the focus to the field, because the button may disappear when the answer arrives.
     input.current?.focus();
     void ask(question);
   };
+
   const questions = (
     <div class="questions">
       {offer && (
@@ -114,9 +125,9 @@ function SearchPanel({ office }: { office: LiveOffice }) {
           {offer.label}
         </SmallButton>
       )}
-      {(isEmpty ? t("askExamples", { returnObjects: true }) : suggestions).map((one) => (
-        <SmallButton key={one} onClick={() => askNow(one)}>
-          {one}
+      {(isEmpty ? t("askExamples", { returnObjects: true }) : suggestions).map((question) => (
+        <SmallButton key={question} onClick={() => askNow(question)}>
+          {question}
         </SmallButton>
       ))}
     </div>
@@ -147,7 +158,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
             value={text}
             onInput={({ currentTarget: { value } }) => {
               setText(value);
-              setMoved(undefined);
+              setSelectedIndex(undefined);
               complete(value);
             }}
             onKeyDown={onKeyDown}
@@ -161,12 +172,12 @@ function SearchPanel({ office }: { office: LiveOffice }) {
         </p>
         {isEmpty && questions}
         <div id="search-results" role="listbox" aria-label={t("search")} hidden={!shown.length}>
-          {shown.map(({ type, name, note, href, isFaulty }, at) => (
+          {shown.map(({ type, name, note, href, isFaulty }, index) => (
             <a
               key={`${type} ${href} ${name}`}
-              id={`found-${at}`}
+              id={`found-${index}`}
               role="option"
-              aria-selected={at === chosen}
+              aria-selected={index === chosen}
               class={isFaulty ? "faulty" : undefined}
               href={href}
               onClick={close}

@@ -1,3 +1,5 @@
+// Shows in the settings whether the Pis are connected to an integration, such as an MQTT broker.
+
 import { diagnosisIn } from "#base/problems/diagnoses";
 import type { IntegrationDocument } from "#integrations/schemas";
 import { usePolled } from "../connection/use-polled.ts";
@@ -5,7 +7,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 
 const POLL_MS = 2_000;
 
-/** Shows whether the Pis are connected to the saved systems of one section of the settings. */
+/** Shows a line for each saved integration in the section of the settings called `system`. */
 export function ConnectionStatus({ system }: { readonly system: string }) {
   const [integrations] = usePolled<readonly IntegrationDocument[]>("/v1/integrations", POLL_MS, []);
   return (

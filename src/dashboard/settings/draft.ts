@@ -1,20 +1,24 @@
+// Holds the unsaved changes to the settings, so that they survive a visit to another view. While
+// there are any, the browser asks for confirmation before it leaves the page.
+
 import type { Values } from "#base/settings/values";
 import { Shared } from "../browser/shared.ts";
 
-/** The settings with the person's changes, and those that the person began with. */
+/** The settings before the user's changes (`base`) and after them (`values`). */
 export interface SettingsDraft {
   readonly base: Values;
   readonly values: Values;
-  /** Whether it has the sections that only administrators can read. */
+  /** Whether the draft includes the sections that only administrators can read. */
   readonly isComplete: boolean;
 }
 
-/** The changes that are not saved yet. They stay while the person looks at other views. */
+/** The current draft, or undefined if there are no unsaved changes. */
 export const settingsDraft = new Shared<SettingsDraft | undefined>(undefined);
 
 window.addEventListener("beforeunload", (event) => {
   if (settingsDraft.value === undefined) return;
+
   event.preventDefault();
-  // Chrome before 119 asks only with this.
+  // Chrome before version 119 only asks for confirmation if this is set.
   event.returnValue = true;
 });

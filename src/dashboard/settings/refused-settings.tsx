@@ -1,3 +1,6 @@
+// Lists the stored settings that this Pi refuses to apply, each with the reason and a button that
+// removes it.
+
 import type { Values } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { useForm } from "../forms/form-context.ts";
@@ -8,7 +11,6 @@ interface Props {
   save(patch: Values): void;
 }
 
-/** Lists the stored settings that this Pi doesn't apply, and offers to remove them. */
 export function RefusedSettings({ stored, save }: Props) {
   const { texts } = useForm();
   return (

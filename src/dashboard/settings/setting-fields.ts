@@ -1,3 +1,5 @@
+// Adapts the office's settings to `useSaveEdit`, which handles simultaneous edits by two people.
+
 import { mappingOf, type Values, valueAt } from "#base/settings/values";
 import { WEEKDAYS, type Weekday } from "#base/time/week";
 import type { LiveOffice } from "../connection/office.ts";
@@ -23,7 +25,9 @@ export function settingFields(
   const texts = settingsTexts(locale);
   const days = dayTexts(locale);
   const schemaAt = (path: FieldPath) => {
-    const item = mappingOf(versions.map((all) => valueAt(all, path.slice(0, 2))).find(Boolean));
+    const item = mappingOf(
+      versions.map((version) => valueAt(version, path.slice(0, 2))).find(Boolean),
+    );
     const descend = (field: FormSchema, name: string) =>
       field.items ? typeOfItem(field, item) : (field.properties?.[name] ?? {});
     return path.reduce(descend, schema);
@@ -36,7 +40,7 @@ export function settingFields(
       if (isDay(path)) return days.labelOf(path);
 
       // Several settings have the same title, such as "URL", so their sections are named too.
-      const titles = path.map((_, at) => texts.names.title(path.slice(0, at + 1).join(".")));
+      const titles = path.map((_, index) => texts.names.title(path.slice(0, index + 1).join(".")));
       return [...new Set(titles)].join(" › ");
     },
     textOf(path, value) {

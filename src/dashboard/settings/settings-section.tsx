@@ -1,3 +1,6 @@
+// One collapsible section of a settings page. Most sections generate their fields from the schema
+// of the settings, and a few, such as the rules, have an editor of their own.
+
 import { useRef } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { mappingOf, type Values, withValue } from "#base/settings/values";
@@ -14,8 +17,14 @@ import { WeekSettings } from "./week-settings.tsx";
 
 const ACCESS_CHOICES = { visitors: VISITOR_ROLES, people_and_hosts: PEOPLE_VISIBILITIES };
 
-/** Most offices use these. The others are folded until they are set. */
-const USUAL = ["week", "rules", "notifications", "access.visitors", "access.people_and_hosts"];
+/** The sections that most offices use. The others start collapsed, unless they have values. */
+const COMMON_SECTIONS = [
+  "week",
+  "rules",
+  "notifications",
+  "access.visitors",
+  "access.people_and_hosts",
+];
 
 /** The sections for systems that the Pis stay connected to. */
 const CONNECTED = ["mqtt", "chat", "influx", "heartbeat"];
@@ -23,7 +32,7 @@ const CONNECTED = ["mqtt", "chat", "influx", "heartbeat"];
 interface Props {
   /** One of `SETTINGS_SECTIONS`. */
   readonly section: string;
-  /** Whether a link has led to it. */
+  /** Whether the user followed a link to this section. */
   readonly isWanted: boolean;
   /** The schema and the values of all settings. */
   readonly schema: FormSchema;
@@ -31,20 +40,21 @@ interface Props {
   change(name: string, value: unknown): void;
 }
 
-/** A panel of settings. Its fields follow from their schema. */
-export function Section({ section, isWanted, schema: all, values, change }: Props) {
+export function Section({ section, isWanted, schema: rootSchema, values, change }: Props) {
   const { texts, mistakes } = useForm();
   const [name = ""] = section.split(".");
-  const whole = all.properties?.[name] ?? {};
+  const whole = rootSchema.properties?.[name] ?? {};
   const isHere = (key: string) => sectionOf(`${name}.${key}`) === section;
-  const own = Object.entries(whole.properties ?? {}).filter(([key]) => isHere(key));
+  const sectionFields = Object.entries(whole.properties ?? {}).filter(([key]) => isHere(key));
   const value = mappingOf(values[name]);
+
   const isWrong = [...mistakes.keys()].some((path) => sectionOf(path) === section);
-  const isOpen = useRef(USUAL.includes(section) || Object.keys(value).some(isHere));
-  // It must stay open while the user corrects the mistake.
+  const isOpen = useRef(COMMON_SECTIONS.includes(section) || Object.keys(value).some(isHere));
+  // Once opened, the section stays open, so that it doesn't collapse as the user fixes an error.
   isOpen.current ||= isWanted || isWrong;
+
   const { title, help } = texts.field(section, whole.description);
-  const schema = { ...whole, properties: Object.fromEntries(own) };
+  const schema = { ...whole, properties: Object.fromEntries(sectionFields) };
   const isAdministrator = may(useUser(), "administer");
   const hasStatus = isAdministrator && CONNECTED.includes(section) && Object.keys(value).length > 0;
   return (
@@ -99,11 +109,12 @@ interface AccessChoiceProps extends Omit<ContentProps, "section"> {
   readonly name: keyof typeof ACCESS_CHOICES;
 }
 
+/** Radio buttons for an access setting. Choosing the default removes the stored value. */
 function AccessChoice({ name, schema, values, change }: AccessChoiceProps) {
   const { texts } = useForm();
-  const standard = schema.properties?.[name]?.default;
+  const defaultValue = schema.properties?.[name]?.default;
   const choose = (value: string) =>
-    change(withValue(values, [name], value === standard ? undefined : value));
+    change(withValue(values, [name], value === defaultValue ? undefined : value));
   return (
     <div class="one-of">
       {ACCESS_CHOICES[name].map((value) => (
@@ -111,7 +122,7 @@ function AccessChoice({ name, schema, values, change }: AccessChoiceProps) {
           <input
             type="radio"
             name={name}
-            checked={value === (values[name] ?? standard)}
+            checked={value === (values[name] ?? defaultValue)}
             onChange={() => choose(value)}
           />
           {texts.t(`visitors.${value}`)}

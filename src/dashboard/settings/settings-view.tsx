@@ -1,3 +1,6 @@
+// The Settings view, which is divided into several pages. All pages share one draft, so a single
+// button saves the changes on all of them.
+
 import "../forms/settings-form.css";
 import "./settings.css";
 import { useMemo } from "preact/hooks";
@@ -33,7 +36,6 @@ interface Props {
   readonly part: string;
 }
 
-/** One page of Settings. All pages share one draft, and one button saves it. */
 export function SettingsView({ office, page, part }: Props) {
   const locale = useLocale();
   const texts = useMemo(() => settingsTexts(locale), [locale]);
@@ -83,18 +85,23 @@ interface PageProps {
   readonly settings: EditedSettings;
 }
 
+/** Links to all settings pages, and marks those with errors or unsaved changes. */
 function PageLinks({ page, settings: { changedPages, wrongPages } }: PageProps) {
   const { texts } = useForm();
   const { t } = useLocale();
   return (
     <nav class="settings-links" aria-label={t("tabs.settings")}>
-      {SETTINGS_PAGES.map((one) => (
-        <a key={one} href={settingsHref(one)} aria-current={one === page ? "page" : undefined}>
-          {texts.t(`pages.${one}.title`)}
-          {wrongPages.includes(one) ? (
+      {SETTINGS_PAGES.map((linked) => (
+        <a
+          key={linked}
+          href={settingsHref(linked)}
+          aria-current={linked === page ? "page" : undefined}
+        >
+          {texts.t(`pages.${linked}.title`)}
+          {wrongPages.includes(linked) ? (
             <b class="unsaved wrong" role="img" aria-label={texts.t("hasMistake")} />
           ) : (
-            changedPages.includes(one) && (
+            changedPages.includes(linked) && (
               <b class="unsaved" role="img" aria-label={t("notSaved")} />
             )
           )}
@@ -135,34 +142,41 @@ function Sections({ page, part, settings }: PageProps & { readonly part: string 
   );
 }
 
-/** Says what is not saved yet and where, what was saved, and what does not work since then. */
+/**
+ * The bar with the button for saving. It shows which pages have unsaved changes or errors, the
+ * result of the last save, and any problems that this page's settings have caused.
+ */
 function SaveBar({ page, settings }: PageProps) {
   const { texts } = useForm();
   const locale = useLocale();
   const { hasDraft, message, changedPages, wrongPages } = settings;
-  // News about administrators and tokens links to the page "access", but no setting has caused it.
+
+  // Skip the Access page. Alerts about administrators and tokens link to it, but they aren't caused
+  // by a setting.
   const problems = useProblems().all.filter(
     ({ type }) => page !== "access" && rulesOf(type).settingsPage === page,
   );
   const isWrong = wrongPages.length > 0;
   const pages = isWrong ? wrongPages : changedPages;
   const undo = message?.undo;
+
   const saveDraft = () => {
     const form = document.getElementById("settings");
     const isValid = !(form instanceof HTMLFormElement) || form.reportValidity();
     if (isValid) void settings.saveDraft();
   };
+
   const isEmpty = !hasDraft && message === undefined && problems.length === 0;
   return (
     <div class={`save${isEmpty ? " empty-save" : ""}`}>
       <div role="status">
         <p>{message?.text ?? (hasDraft ? texts.t("unsaved") : "")}</p>
-        {pages.some((one) => one !== page) && (
+        {pages.some((other) => other !== page) && (
           <p class="places">
             {isWrong ? texts.t("mistakesUnder") : texts.t("changesUnder")}
-            {pages.map((one) => (
-              <a key={one} href={settingsHref(one)}>
-                {texts.t(`pages.${one}.title`)}
+            {pages.map((linked) => (
+              <a key={linked} href={settingsHref(linked)}>
+                {texts.t(`pages.${linked}.title`)}
               </a>
             ))}
           </p>

@@ -1,3 +1,5 @@
+// Loads, edits and saves the office's settings, on behalf of all settings pages.
+
 import { useEffect, useState } from "preact/hooks";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
@@ -26,13 +28,16 @@ type SettingsChange = Pick<SettingsDraft, "base" | "values">;
 
 interface Message {
   readonly text: string;
-  /** The change that takes back what was saved. */
+  /** The change that would undo the last save. */
   readonly undo?: SettingsChange;
 }
 
 export type EditedSettings = ReturnType<typeof useSettings>;
 
-/** The office's settings with the person's changes, and the actions that all pages share. */
+/**
+ * Returns the settings with the user's unsaved changes applied, and the actions on them. `save`
+ * sends a patch as it is, while `saveChange` and `saveDraft` check for conflicting edits.
+ */
 export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const { saveEdit, conflictDialog } = useSaveEdit();
   const locale = useLocale();
@@ -40,8 +45,9 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const draft = useShared(settingsDraft);
   const [message, setMessage] = useState<Message | undefined>(undefined);
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
+
   const stored = loaded?.stored.values ?? {};
-  // Signing in adds sections, also while there is a draft.
+  // If the user signs in while editing, more sections become readable, which the draft lacks.
   const added = Object.entries(stored).filter(
     ([name]) => draft?.isComplete === false && isIntegrationSetting(name),
   );
@@ -59,8 +65,10 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     setMistakes(new Map(wrong.map((mistake) => [mistake.place.slice(1).join("."), mistake])));
     setMessage({ text: wrong.length > 0 ? texts.t("mistakes") : errorText(result, locale.t) });
   };
+
   const save = async (patch: Values, done: string) =>
     report(await send("PATCH", PATH, patch), { text: done });
+
   /** Resolves to whether the change was saved. */
   const saveChange = async ({ base, values: edited }: SettingsChange, done: string) => {
     let replaced = base;
@@ -82,6 +90,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     await report(result, { text: done, ...undo });
     return result.ok;
   };
+
   const saveDraft = async () => {
     if (draft === undefined) return discard();
     if (!(await saveChange(draft, texts.t("saved")))) return;
@@ -91,15 +100,18 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     const hasMore = current !== undefined && current !== draft;
     settingsDraft.set(hasMore ? { ...current, base: draft.values } : undefined);
   };
+
   const edit = (section: string, value: unknown) => {
     const base = { ...Object.fromEntries(added), ...(draft?.base ?? stored) };
     const next = withValue(values, [section], value);
     const isComplete = loaded?.stored.is_complete === true;
     const isChanged = patchBetween(base, next) !== undefined;
+
     settingsDraft.set(isChanged ? { base, values: next, isComplete } : undefined);
     if (!isChanged) setMistakes(new Map());
     setMessage(undefined);
   };
+
   const discard = () => {
     settingsDraft.set(undefined);
     setMistakes(new Map());
@@ -124,30 +136,34 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   };
 }
 
-/** The first two parts of each key that a patch changes, such as `office.quiet_hours`. */
+/** Returns the first two parts of each key that a patch changes, such as `office.quiet_hours`. */
 function pathsIn(patch: Values, before: Values): readonly string[] {
   return Object.entries(patch).flatMap(([section, part]) =>
     Object.keys(mappingOf(part ?? before[section])).map((key) => `${section}.${key}`),
   );
 }
 
+/** Loads the saved settings and their schema, and keeps retrying after a failure. */
 function useStored() {
   const [loaded, setLoaded] = useState<Loaded | undefined>(undefined);
   const [hasFailed, setFailed] = useState(false);
   const user = useUser();
+
   const reload = async () => {
     const found = await fetchSettings();
-    // A form that somebody fills in stays.
+    // Keep the last settings if the request fails, so that the form doesn't vanish during an edit.
     setLoaded((last) => found ?? last);
     setFailed(found === undefined);
   };
+
   useEffect(() => {
     void reload();
-    // Somebody else may have changed them since.
+    // Reload when the user returns to the tab, because someone else may have made changes.
     const onVisible = () => document.visibilityState === "visible" && void reload();
     document.addEventListener("visibilitychange", onVisible);
     return () => document.removeEventListener("visibilitychange", onVisible);
   }, [user]);
+
   useInterval(hasFailed ? RETRY_MS : undefined, reload);
   return { loaded, hasFailed, reload };
 }

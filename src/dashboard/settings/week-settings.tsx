@@ -1,3 +1,6 @@
+// The editor for the office's working hours and holidays. A holiday is stored as a date, or as a
+// range such as "2026-12-24..2026-12-31". Dates without a year repeat every year.
+
 import { useState } from "preact/hooks";
 import { type Values, withValue } from "#base/settings/values";
 import { WEEKDAYS, type WrittenHours } from "#base/time/week";
@@ -14,28 +17,30 @@ interface Props {
   change(values: Values): void;
 }
 
-/** The office's working hours and holidays. */
 export function WeekSettings({ schema, values, change }: Props) {
   const { texts, mistakes } = useForm();
   const { wordsLocale } = useLocale().format.formats;
-  const [next, setNext] = useState({ first: "", last: "", isYearly: false });
-  const standard = (day: string) => schema.properties?.[day]?.default;
-  const days = Object.fromEntries(WEEKDAYS.map((day) => [day, values[day] ?? standard(day)]));
+  const [newHoliday, setNewHoliday] = useState({ first: "", last: "", isYearly: false });
+
+  const defaultHours = (day: string) => schema.properties?.[day]?.default;
+  const days = Object.fromEntries(WEEKDAYS.map((day) => [day, values[day] ?? defaultHours(day)]));
   const changeDays = (hours: WrittenHours) => {
     const changed = Object.entries(hours).filter(([day, text]) => text !== days[day]);
     change({ ...values, ...Object.fromEntries(changed) });
   };
+
   const holidays = (values.holidays ?? []) as readonly string[];
-  const changeHolidays = (all: readonly string[]) =>
-    change(withValue(values, ["holidays"], all.length === 0 ? undefined : all));
+  const changeHolidays = (updated: readonly string[]) =>
+    change(withValue(values, ["holidays"], updated.length === 0 ? undefined : updated));
   const add = () => {
-    const dates = [...new Set([next.first, next.last || next.first])].sort();
-    const holiday = dates.map((date) => (next.isYearly ? date.slice(-5) : date)).join("..");
+    const dates = [...new Set([newHoliday.first, newHoliday.last || newHoliday.first])].sort();
+    const holiday = dates.map((date) => (newHoliday.isYearly ? date.slice(-5) : date)).join("..");
     changeHolidays([...new Set([...holidays, holiday])].sort());
-    setNext({ ...next, first: "", last: "" });
+    setNewHoliday({ ...newHoliday, first: "", last: "" });
   };
+
   const dateText = (date: string) =>
-    // A yearly date is shown without its year. The year 2000 has a 29 February.
+    // A yearly date is shown without a year. We parse it as a date in 2000, which was a leap year.
     new Date(`${date.padStart(10, "2000-")}T12:00`).toLocaleDateString(wordsLocale, {
       day: "numeric",
       month: "long",
@@ -46,11 +51,14 @@ export function WeekSettings({ schema, values, change }: Props) {
       {texts.t(`holiday.${end}`)}
       <input
         type="date"
-        value={next[end]}
-        onInput={({ currentTarget }) => setNext({ ...next, [end]: currentTarget.value })}
+        value={newHoliday[end]}
+        onInput={({ currentTarget }) =>
+          setNewHoliday({ ...newHoliday, [end]: currentTarget.value })
+        }
       />
     </label>
   );
+
   return (
     <>
       <WeekHours days={days as WrittenHours} change={changeDays} />
@@ -62,7 +70,9 @@ export function WeekSettings({ schema, values, change }: Props) {
         {holidays.map((holiday) => (
           <p key={holiday}>
             {holiday.split("..").map(dateText).join(" – ")}{" "}
-            <SmallButton onClick={() => changeHolidays(holidays.filter((one) => one !== holiday))}>
+            <SmallButton
+              onClick={() => changeHolidays(holidays.filter((other) => other !== holiday))}
+            >
               {texts.t("remove")}
             </SmallButton>
           </p>
@@ -73,11 +83,11 @@ export function WeekSettings({ schema, values, change }: Props) {
           <label>
             <input
               type="checkbox"
-              onChange={() => setNext({ ...next, isYearly: !next.isYearly })}
+              onChange={() => setNewHoliday({ ...newHoliday, isYearly: !newHoliday.isYearly })}
             />
             {texts.t("holiday.yearly")}
           </label>
-          <SecondaryButton disabled={next.first === ""} onClick={add}>
+          <SecondaryButton disabled={newHoliday.first === ""} onClick={add}>
             {texts.t("holiday.add")}
           </SecondaryButton>
         </div>

@@ -5,28 +5,28 @@ import { plainText } from "../parts/plain-text.ts";
 import { compareNames } from "../texts/format.ts";
 
 export interface Column<Row> {
-  /** Its name in the address, as in `?sort=-ip`. */
+  /** The column's name in the URL, as in `?sort=-ip`. */
   readonly key: string;
   readonly title: string;
-  /** Null leaves the cell empty, and leaves the value out on a phone. */
+  /** Renders a cell. Returning null leaves the cell empty, and omits the value on a phone. */
   cell(row: Row): ComponentChildren;
-  /** Rows without a value come last in both directions. Without this, it can't be sorted. */
+  /** Makes the column sortable. Rows without a value come last in both directions. */
   sortValue?(row: Row): string | number | undefined;
   /** The direction after the first click. By default, it is ascending. */
   readonly firstOrder?: "descending";
   /** Numbers are aligned at the end. "actions" also hides the heading. */
   readonly type?: "number" | "actions";
   /**
-   * Its place in a phone's list, where the first column is the heading of each item. "beside": next
-   * to that heading. "labelled": below it, after the column's title. By default, it is below the
-   * heading without a title.
+   * Where the column appears in a phone's list, in which the first column is each item's heading.
+   * By default, its value is shown below that heading. "labelled" puts the column's title in front
+   * of the value, and "beside" puts the value next to the heading.
    */
   readonly onPhone?: "beside" | "labelled" | "hidden";
 }
 
 /** A list of choices that each show some of the rows. The first one applies by default. */
 export interface RowFilter<Row> {
-  /** Its name in the address, as in `?show=new`. */
+  /** The filter's name in the URL, as in `?show=new`. */
   readonly key: string;
   readonly title: string;
   /** Shows the choices side by side, each with the number of its rows. */
@@ -43,7 +43,10 @@ export interface RowOrder<Row> {
   readonly direction: "ascending" | "descending";
 }
 
-/** Reads a value of `sort`, which is the key of a column, after a "-" for descending order. */
+/**
+ * Parses the `sort` parameter, which is a column's key, with a leading "-" for descending order.
+ * Returns undefined if it doesn't name a sortable column.
+ */
 export function parseOrder<Row>(
   sort: string,
   columns: readonly Column<Row>[],
@@ -52,7 +55,7 @@ export function parseOrder<Row>(
   return column && { column, direction: sort.startsWith("-") ? "descending" : "ascending" };
 }
 
-/** Rows with equal values keep their order. Numbers within texts are compared as numbers. */
+/** Returns the rows in order. Ties keep their order, and numbers within texts sort numerically. */
 export function sortRows<Row>(rows: readonly Row[], order: RowOrder<Row> | undefined) {
   if (order === undefined) return rows;
 
@@ -68,7 +71,7 @@ export function sortRows<Row>(rows: readonly Row[], order: RowOrder<Row> | undef
   return valued.map(({ row }) => row);
 }
 
-/** The rows whose text contains each word that was typed, ignoring case and accents. */
+/** Returns the rows whose text contains every typed word, ignoring case and accents. */
 export function rowsContaining<Row>(
   typed: string,
   rows: readonly Row[],

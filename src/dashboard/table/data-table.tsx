@@ -1,3 +1,6 @@
+// The table component that the dashboard's lists are built on, along with its toolbar. See "Tables"
+// in docs/internals/dashboard.md.
+
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { setQuery, useQuery } from "../browser/address.ts";
@@ -10,24 +13,26 @@ import { type Column, parseOrder, type RowFilter, rowsContaining, sortRows } fro
 import { RowsInColumns, RowsInList, type RowsProps } from "./rows.tsx";
 import { useSteadyRows } from "./steady-rows.ts";
 
-/** Rows to show at first, and to add with each click. A phone draws them without a pause. */
+/**
+ * How many rows to show at first, and to add with each click. A phone renders this many quickly.
+ */
 const ROWS_PER_STEP = 100;
-/** A shorter table is taken in at a glance, so it gets no search field. */
+/** A table with fewer rows is easy to scan, so it gets no search field. */
 const SEARCH_ROWS_MIN = 6;
 
 interface DataTableProps<Row> extends RowsProps<Row> {
-  /** The text in which the search field looks. */
+  /** Returns the text that the search field matches a row against. */
   searchText?(row: Row): string;
   /** Replaces `searchText` for rows that need their own kind of search. */
   findRows?(typed: string, rows: readonly Row[]): readonly Row[];
   /** The label of the search field, such as "Filter rooms". */
   readonly searchLabel: string;
   readonly filters?: readonly RowFilter<Row>[];
-  /** The choices of a filter `show` that has no control here, because `FilterCounts` sets it. */
+  /** The options of the `show` filter, if `FilterCounts` controls it instead of the toolbar. */
   readonly counted?: RowFilter<Row>["options"] | undefined;
-  /** The order until the user chooses one, such as `name` or `-time`. Default: that of `rows`. */
+  /** The initial order, such as `name` or `-time`. By default, `rows` keep their order. */
   readonly defaultSort?: string;
-  /** Goes before the names in the address, such as `tokens.`, if a view has several tables. */
+  /** A prefix for the table's URL parameters, such as `tokens.`, if a view has several tables. */
   readonly queryPrefix?: string;
   /** More controls, at the end of the toolbar. */
   readonly tools?: ComponentChildren;
@@ -53,7 +58,7 @@ interface DataTableProps<Row> extends RowsProps<Row> {
  * />
  */
 export function DataTable<Row>(props: DataTableProps<Row>) {
-  const { rows: all, columns, keyOf, filters = [], defaultSort = "", layout } = props;
+  const { rows: allRows, columns, keyOf, filters = [], defaultSort = "", layout } = props;
   const t = useTexts("common");
   const isPhone = useIsPhone();
   const { get, set } = useTableQuery(props.queryPrefix ?? "");
@@ -65,16 +70,16 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   );
   const sort = parseOrder(get("sort"), columns) ? get("sort") : defaultSort;
   const order = parseOrder(sort, columns);
-  const matching = all.filter((row) => chosen.every((option) => option?.matches(row) ?? true));
+  const matching = allRows.filter((row) => chosen.every((option) => option?.matches(row) ?? true));
   const found =
     props.findRows?.(typed, matching) ?? rowsContaining(typed, matching, props.searchText ?? keyOf);
   const wanted = sortRows(found, order);
 
   const choice = JSON.stringify([typed, sort, chosen.map((option) => option?.value)]);
-  const { rows, handlers } = useSteadyRows({ all, wanted, choice, keyOf });
+  const { rows, handlers } = useSteadyRows({ all: allRows, wanted, choice, keyOf });
   const [extended, setExtended] = useState({ choice, count: ROWS_PER_STEP });
   const count = extended.choice === choice ? extended.count : ROWS_PER_STEP;
-  if (all.length === 0) return <>{props.empty}</>;
+  if (allRows.length === 0) return <>{props.empty}</>;
 
   const setSort = (next: string) => set({ sort: next === defaultSort ? "" : next });
   const sortBy = (column: Column<Row>) => {
@@ -84,8 +89,9 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   };
   const clear = () =>
     set(Object.fromEntries([{ key: "q" }, ...applied].map(({ key }) => [key, ""])));
-  const isLong = all.length >= SEARCH_ROWS_MIN;
-  const isFiltered = wanted.length < all.length;
+
+  const isLong = allRows.length >= SEARCH_ROWS_MIN;
+  const isFiltered = wanted.length < allRows.length;
   const shown = { ...props, rows: rows.slice(0, count) };
   return (
     <div class="data-table">
@@ -93,12 +99,12 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
         {(isLong || typed !== "") && (
           <SearchField label={props.searchLabel} value={typed} onInput={(q) => set({ q })} />
         )}
-        {filters.map((filter, at) => (
+        {filters.map((filter, index) => (
           <FilterChoice
             key={filter.key}
             filter={filter}
-            rows={all}
-            value={chosen[at]?.value ?? ""}
+            rows={allRows}
+            value={chosen[index]?.value ?? ""}
             choose={(value) =>
               set({ [filter.key]: value === filter.options[0]?.value ? "" : value })
             }
@@ -110,7 +116,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
         {props.tools && <div class="toolbar-end">{props.tools}</div>}
       </div>
       <p class="visually-hidden" role="status">
-        {isFiltered && t("table.shown", { shown: wanted.length, all: all.length })}
+        {isFiltered && t("table.shown", { shown: wanted.length, all: allRows.length })}
       </p>
       <div {...handlers}>
         {rows.length > 0 && layout?.(rows)}
@@ -202,7 +208,7 @@ interface SortChoiceProps<Row> {
   choose(sort: string): void;
 }
 
-/** Sorts the layouts that have no column headings. */
+/** A drop-down list of sort orders, for the layouts that have no column headings. */
 function SortChoice<Row>({ columns, sort, defaultSort, choose }: SortChoiceProps<Row>) {
   const t = useTexts("common");
   const options: Option[] = columns

@@ -1,8 +1,11 @@
+// The tiles above a table that count its rows by category. Selecting a tile filters the table, by
+// setting the URL's `show` parameter.
+
 import { useQuery, withQuery } from "../browser/address.ts";
 import { type Count, Counts } from "../parts/layout.tsx";
 import type { RowFilter } from "./columns.ts";
 
-/** A choice of a table's filter `show` that also has a tile above the table. */
+/** An option of a table's `show` filter, with the appearance of its tile. */
 export type CountedOption<Row> = RowFilter<Row>["options"][number] &
   Pick<Count, "icon" | "tone"> & {
     /** By default, the tile counts the rows that match. */
@@ -13,11 +16,11 @@ interface Props<Row> {
   /** The address of the view, such as `#/devices`. */
   readonly path: string;
   readonly rows: readonly Row[];
-  /** The first one shows all rows. */
+  /** The first option must match all rows. */
   readonly options: readonly CountedOption<Row>[];
 }
 
-/** Counts the rows of each choice of a filter. A count of zero has no colour. */
+/** Shows a tile for each option. A count of zero isn't coloured. */
 export function FilterCounts<Row>({ path, rows, options }: Props<Row>) {
   const show = useQuery().get("show");
   const current = options.find(({ value }) => value === show) ?? options[0];

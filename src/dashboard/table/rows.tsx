@@ -33,12 +33,12 @@ export function RowsInColumns<Row>(props: ColumnsProps<Row>) {
       </thead>
       <tbody>
         {rows.map((row) => {
-          const more = details?.(row);
+          const rowDetails = details?.(row);
           return (
             <Fragment key={keyOf(row)}>
               <tr class="data-row">
-                {columns.map(({ key, cell, type }, at) =>
-                  at === 0 ? (
+                {columns.map(({ key, cell, type }, index) =>
+                  index === 0 ? (
                     <th key={key} scope="row">
                       {cell(row)}
                     </th>
@@ -49,9 +49,9 @@ export function RowsInColumns<Row>(props: ColumnsProps<Row>) {
                   ),
                 )}
               </tr>
-              {more && (
+              {rowDetails && (
                 <tr class="row-details">
-                  <td colSpan={columns.length}>{more}</td>
+                  <td colSpan={columns.length}>{rowDetails}</td>
                 </tr>
               )}
             </Fragment>

@@ -3,15 +3,18 @@
 
 import { useRef, useState } from "preact/hooks";
 
-/** After a click, a row that disappears is probably the user's own doing, so it goes at once. */
+/**
+ * While the pointer is "inside", even deleted rows stay in place. Once the user has "clicked" a
+ * button, deleted rows disappear immediately, because the user has probably deleted them.
+ */
 type Pointer = "outside" | "inside" | "clicked";
 
 interface Rows<Row> {
-  /** All rows, also those that the filters hide. */
+  /** All rows, including those that the filters hide. */
   readonly all: readonly Row[];
   /** The rows to show, in their order. */
   readonly wanted: readonly Row[];
-  /** The user's choice of filters and order. A new one applies at once. */
+  /** The user's filters and sort order. When these change, the rows are rearranged immediately. */
   readonly choice: string;
   keyOf(row: Row): string;
 }
@@ -26,8 +29,8 @@ export function useSteadyRows<Row>({ all, wanted, choice, keyOf }: Rows<Row>) {
   if ((pointer !== "outside" || hasFocus) && last.current.choice === choice) {
     const current = new Map(all.map((row) => [keyOf(row), row]));
     const kept = last.current.rows.flatMap((row) => {
-      const now = current.get(keyOf(row)) ?? (pointer === "inside" ? row : undefined);
-      return now === undefined ? [] : [now];
+      const latest = current.get(keyOf(row)) ?? (pointer === "inside" ? row : undefined);
+      return latest === undefined ? [] : [latest];
     });
     const keys = new Set(kept.map(keyOf));
     rows = [...kept, ...wanted.filter((row) => !keys.has(keyOf(row)))];
@@ -35,8 +38,8 @@ export function useSteadyRows<Row>({ all, wanted, choice, keyOf }: Rows<Row>) {
   last.current = { choice, rows };
 
   const handlers = {
-    // A dialog that closes above the table lets the pointer enter without moving. The row that the
-    // dialog has just removed must not stay then.
+    // Wait for the pointer to move, rather than to enter. It also enters when a dialog above the
+    // table closes, and a row that was deleted in that dialog must not stay.
     onPointerMove: ({ pointerType }: PointerEvent) => {
       if (pointerType !== "touch" && pointer === "outside") setPointer("inside");
     },

@@ -1,3 +1,5 @@
+// Formats numbers, units, times and the names of rooms for display.
+
 import type { TFunction } from "i18next";
 import { fromCelsius, toCelsius } from "#base/language/degrees";
 import { Formats } from "#base/language/formats";
@@ -12,6 +14,7 @@ import type { PageSettings } from "../browser/preferences.ts";
 
 export type ReadingKind = ReadingDocument["kind"];
 
+/** Beyond this age, a weekday would be ambiguous, so the date is shown instead. */
 const WEEKDAY_AGE_MS_MAX = 6 * DAY_MS;
 /** A no-break space keeps a number and its unit on one line. */
 const GAP = "\u00a0";
@@ -32,13 +35,15 @@ export function createFormat(
   const toUserUnit = (kind: ReadingKind, value: number) =>
     kind === "temperature" ? fromCelsius(value, degrees) : value;
   const unit = (name: Unit) => (name === "degC" ? `°${degrees}` : UNITS[name].symbol);
+
   const date = (local: Date) => formats.date(local);
   const day = (local: Date) => formats.weekday((local.getUTCDay() + 6) % 7, "short");
   const clockText = (local: Date, dayText: typeof day, known = inOffice(nodeNowMs())) => {
     const time = formats.time(local).replace(/ /g, GAP);
     return isSameDay(local, known) ? time : `${dayText(local)} ${time}`;
   };
-  // Made when needed, because the first one takes a phone 0.1 s.
+
+  // This is created on first use, because the first `DateTimeFormat` takes 0.1 s on a phone.
   let zoned: Intl.DateTimeFormat | undefined;
   const inOffice = (at: string | number) => {
     if (Number.isNaN(new Date(at).getTime())) return new Date(at);
@@ -47,6 +52,7 @@ export function createFormat(
     return new Date(`${zoned.format(new Date(at)).replace(/,?\s/g, " ")} UTC`);
   };
   const offsetMs = (atMs: number) => inOffice(atMs).getTime() - (atMs - (atMs % MINUTE_MS));
+
   const valueText = (kind: ReadingKind, value: number | boolean): string => {
     if (kind === "motion") return value === true ? t("motion") : t("noMotion");
     if (kind === "leak") return value === true ? t("wet") : t("dry");
@@ -55,21 +61,23 @@ export function createFormat(
     if (typeof value === "boolean") return value ? t("closed") : t("open");
     return number(toUserUnit(kind, value), KINDS[kind].decimals);
   };
+
   return {
     formats,
     /** The office's time zone, such as "Europe/Lisbon". Undefined until a Pi has answered. */
     zone,
-    /** A date whose UTC fields show the office's clock at that time, to the minute. */
+    /** Returns a date whose UTC fields hold the office's local time, to the minute. */
     inOffice,
-    /** Whether the browser's clock shows another time than the office's now. */
+    /** Whether the browser's UTC offset currently differs from the office's. */
     isInOtherZone: () => {
       const now = new Date(nodeNowMs());
       return offsetMs(Math.floor(now.getTime())) !== -now.getTimezoneOffset() * MINUTE_MS;
     },
-    /** The time at which a day such as "2026-12-21" ends in the office, in ms since 1970. */
+    /** Returns when a day such as "2026-12-21" ends in the office, in ms since 1970. */
     endOfDay: (isoDay: string) => {
       const localMs = Date.parse(isoDay) + DAY_MS;
-      // The second step corrects the first if the clocks change in between.
+      // Look up the offset twice, because the first result is wrong if the clocks change in
+      // between.
       return localMs - offsetMs(localMs - offsetMs(localMs));
     },
     /** A duration that someone has chosen, such as "90 min". */
@@ -77,37 +85,42 @@ export function createFormat(
     /** The time that has passed, such as "12 s" or "3 d". */
     age,
     ago: (seconds: number) => (seconds < 3 ? t("justNow") : t("ago", { span: age(seconds) })),
-    /** For example "09:41", or "Mon 09:41" if it was not today. */
+    /** Formats a time as "09:41", or as "Mon 09:41" if it isn't today. */
     clock: (at: string) => clockText(inOffice(at), day),
-    /** Like `clock`, but the date for a time so long ago that its weekday would mislead. */
+    /** Like `clock`, but shows the date if the time is so long ago that a weekday would mislead. */
     pastTime: (at: string) =>
       nodeNowMs() - Date.parse(at) < WEEKDAY_AGE_MS_MAX
         ? clockText(inOffice(at), day)
         : date(inOffice(at)),
-    /** Like `clock` with the date in place of the weekday, and the year if it is another one. */
+    /**
+     * Like `clock`, but with the date instead of the weekday, and the year unless it's this year.
+     */
     dateTime: (at: string) =>
-      clockText(inOffice(at), (one) => {
-        const isThisYear = one.getUTCFullYear() === inOffice(nodeNowMs()).getUTCFullYear();
-        return formats.date(one, isThisYear ? "day" : "dayAndYear");
+      clockText(inOffice(at), (local) => {
+        const isThisYear = local.getUTCFullYear() === inOffice(nodeNowMs()).getUTCFullYear();
+        return formats.date(local, isThisYear ? "day" : "dayAndYear");
       }),
-    /** Like `clock`, but it leaves out `knownDay`, by default today. */
+    /** Like `clock`, but omits the weekday for times on `knownDay`, which defaults to today. */
     officeClock: (at: string | number, knownDay?: string) =>
       clockText(inOffice(at), day, inOffice(knownDay ?? nodeNowMs())),
     isOfficeToday: (at: string) => isSameDay(inOffice(at), inOffice(nodeNowMs())),
-    /** The present hour in the office, from 0 to 23. */
+    /** Returns the current hour in the office, from 0 to 23. */
     officeHour: () => inOffice(nodeNowMs()).getUTCHours(),
-    /** A setting such as "08:00-18:00". */
+    /** Formats a range of hours from the settings, such as "08:00-18:00". */
     hours: (setting: string) => formats.hours(setting).replace("-", "–"),
-    /** For example "21 Dec". */
+    /** Formats a date, such as "21 Dec". */
     date: (at: string) => date(inOffice(at)),
-    /** The value without its unit. */
+    /** Formats a reading without its unit. */
     value: valueText,
     unit,
     quantity: (kind: ReadingKind, value: number) =>
       `${valueText(kind, value)} ${unit(unitOf(kind))}`,
-    /** For example "21.5°", in the user's unit. */
+    /** Formats a temperature in the user's unit, such as "21.5°". */
     temperature: (degC: number) => `${valueText("temperature", degC)}°`,
-    /** An average in the user's unit, with that unit. For motion, the share of the time. */
+    /**
+     * Formats an average that is already in the user's unit. For a yes-or-no kind such as motion,
+     * the average is a share of the time, and is shown as a percentage.
+     */
     mean: (kind: ReadingKind, value: number) =>
       isBooleanKind(kind)
         ? `${number(value * 100, 0)}${GAP}%`
@@ -123,13 +136,14 @@ function age(seconds: number): string {
   return ageText(seconds * SECOND_MS).replace(" ", GAP);
 }
 
-function isSameDay(one: Date, other: Date): boolean {
-  return Math.floor(one.getTime() / DAY_MS) === Math.floor(other.getTime() / DAY_MS);
+function isSameDay(first: Date, second: Date): boolean {
+  return Math.floor(first.getTime() / DAY_MS) === Math.floor(second.getTime() / DAY_MS);
 }
 
 /**
- * Gives "12/21/2026, 9:41 AM", which `Date` can read. `localDate` would add Temporal to the start
- * page. An old browser may not know the zone, and then uses its own.
+ * Returns a formatter whose output, such as "12/21/2026, 9:41 AM", `Date` can parse. We don't use
+ * `localDate`, because it would add Temporal to the start page's download. If an old browser
+ * doesn't know the time zone, its own zone is used instead.
  */
 function zonedFormat(timeZone: string | undefined): Intl.DateTimeFormat {
   const time = { hour: "numeric", minute: "2-digit" } as const;
@@ -141,20 +155,23 @@ function zonedFormat(timeZone: string | undefined): Intl.DateTimeFormat {
   }
 }
 
-/** "Floor 2" comes before "Floor 10". Comparing 300 names is 20 times slower without a collator. */
+/**
+ * Compares names so that "Floor 2" comes before "Floor 10". The collator is shared, because sorting
+ * 300 names is 20 times slower without one.
+ */
 export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
 
 const knownRooms = new Map<string, RoomDocument>();
 let demoTexts: Readonly<Record<string, string>> = {};
 let floorText = (floor: string) => floor;
 
-/** Sets the translations for floors and the names of simulated rooms. Real ones stay as typed. */
+/** Sets the translations for floors and simulated rooms. Real rooms' names aren't translated. */
 export function translateRooms(t: TFunction<"common">): void {
   floorText = (floor) => t("floor", { floor });
   demoTexts = t("demoRooms", { returnObjects: true });
 }
 
-/** The name of a room, in the user's language if the room is simulated. */
+/** Translates a room's name if the room is simulated, and otherwise returns it unchanged. */
 export function roomText(key: string, text: string): string {
   return (knownRooms.get(key)?.readings.temperature?.simulated && demoTexts[text]) || text;
 }
@@ -164,7 +181,7 @@ export function rememberRoomNames(rooms: readonly RoomDocument[]): void {
   for (const room of rooms) knownRooms.set(room.room, room);
 }
 
-/** The name of a room, by its key. It has the room's place if another room has the same name. */
+/** Returns the name of the room with this key, plus its location if other rooms share the name. */
 export function roomName(key: string): string {
   const room = knownRooms.get(key);
   if (room?.label === undefined) return roomText(key, room?.name || nameOfRoomKey(key));

@@ -1,3 +1,6 @@
+// Downloads the translations for the user's language on demand. English is part of the bundle, and
+// is the fallback if a download fails.
+
 import { useEffect, useState } from "preact/hooks";
 import { LANGUAGE_TAGS, type LanguageCode } from "#base/language/languages";
 import { addCatalogues } from "#base/language/translate";
@@ -13,20 +16,21 @@ const FILES = import.meta.glob<object>(
   },
 );
 
-/** Diagnoses arrive in English, so only other languages need these texts, to recognise them. */
+/** Diagnoses arrive in English. Other languages need the English texts to recognise them. */
 const ENGLISH_DIAGNOSES = import.meta.glob<object>("../../locales/en/diagnoses.json", {
   import: "default",
 });
 
-/** The language to show for each one whose load has ended: itself, or English after a failure. */
+/** Maps each language that has finished loading to itself, or to English if loading failed. */
 const outcomes = new Map<LanguageCode, LanguageCode>([["en", "en"]]);
 
-/** Fetches the catalogues of a language, and gives the language to show. It never rejects. */
+/** Fetches a language's catalogues, and resolves to the language to show. It never rejects. */
 export async function loadLanguage(language: LanguageCode): Promise<LanguageCode> {
-  const own = Object.entries(FILES).filter(([path]) =>
+  const languageFiles = Object.entries(FILES).filter(([path]) =>
     path.includes(`/${LANGUAGE_TAGS[language]}/`),
   );
-  const files = language === "en" ? own : [...own, ...Object.entries(ENGLISH_DIAGNOSES)];
+  const files =
+    language === "en" ? languageFiles : [...languageFiles, ...Object.entries(ENGLISH_DIAGNOSES)];
   const loads = files.map(async ([path, load]) => addCatalogues({ [path]: await load() }));
   const outcome = await Promise.all(loads).then(
     () => language,
@@ -37,7 +41,7 @@ export async function loadLanguage(language: LanguageCode): Promise<LanguageCode
   return outcome;
 }
 
-/** The language to show. The previous one stays while `wanted` loads. */
+/** Returns the language to show, which remains the previous one while `wanted` is loading. */
 export function useLanguage(wanted: LanguageCode) {
   const [last, setLast] = useState({ language: outcomes.get(wanted) ?? "en" });
   useEffect(() => {

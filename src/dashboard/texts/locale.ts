@@ -1,3 +1,5 @@
+// Gives components access to the user's preferences, translated texts and formats.
+
 import type { TFunction } from "i18next";
 import { createContext } from "preact";
 import { useContext, useMemo } from "preact/hooks";
@@ -14,13 +16,13 @@ import { createFormat, type LocaleFormat, translateRooms } from "./format.ts";
 /** The settings of this page, with the texts and number formats that follow from them. */
 export interface Locale {
   readonly settings: PageSettings;
-  /** The common texts, for functions that are no components. */
+  /** The common texts, for functions that aren't components and so can't call `useTexts`. */
   readonly t: TFunction<"common">;
   readonly format: LocaleFormat;
   change(chosen: PageChoices): void;
 }
 
-/** `zone`: the office's time zone, if it is known yet. */
+/** Creates the value for `LocaleContext`. `zone` is the office's time zone, once it is known. */
 export function createLocale(
   settings: PageSettings,
   change: Locale["change"],
@@ -39,7 +41,7 @@ export function useLocale(): Locale {
   return useContext(LocaleContext);
 }
 
-/** The function `t` of i18next for one catalogue of `src/locales`, in the reader's language. */
+/** Returns i18next's `t` function for one catalogue in `src/locales`, in the user's language. */
 export function useTexts<Name extends keyof Catalogues>(catalogue: Name): TFunction<Name> {
   const { language } = useLocale().settings;
   return useMemo(() => textsIn(language, catalogue), [language, catalogue]);

@@ -1,14 +1,19 @@
-// The part of a thermostat that cards and the wall show too. The rest is loaded with the room.
+// The parts of a thermostat that also appear on room cards and on the wall screen. The full
+// thermostat is only loaded with the room's page.
 
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { Icon } from "../parts/icon.tsx";
 import { useTexts } from "../texts/locale.ts";
 
-/** A room's target in °C. Undefined if nothing follows it, or its thermostat aims at another. */
+/**
+ * Returns the target that is in effect in a room, in °C. Returns undefined if nothing follows a
+ * target, or if the thermostat has no setpoint, is saving energy or is protecting against frost.
+ */
 export function appliedTarget(room: RoomDocument, thermostat?: ThermostatDocument) {
   const target = room.followed_targets.includes("temperature") && room.targets.temperature?.value;
   if (thermostat === undefined) return typeof target === "number" ? target : undefined;
+
   const { setpoint, state } = thermostat;
   return setpoint === null || state === "frost" || savingOf(thermostat) ? undefined : setpoint;
 }
@@ -29,7 +34,7 @@ const ICONS = {
   standby: "eco",
 } as const;
 
-/** An icon and a word for what a thermostat does. Nothing while the room just has its target. */
+/** Shows what a thermostat is doing. Renders nothing while it is idle at its normal target. */
 export function ThermostatBadge({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const t = useTexts("common");
   const { state, action } = thermostat;
@@ -38,6 +43,7 @@ export function ThermostatBadge({ thermostat }: { readonly thermostat: Thermosta
   const usual = work ?? saving;
   const badge = state === "off" || state === "frost" || state === "window" ? state : usual;
   if (badge === undefined || state === "unknown") return null;
+
   return (
     <p class={`thermostat-badge ${badge}`}>
       <Icon name={ICONS[badge]} />{" "}

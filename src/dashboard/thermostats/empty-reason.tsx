@@ -1,3 +1,5 @@
+// Explains on a room's card why the room is being heated or cooled although it is empty.
+
 import { useEffect, useState } from "preact/hooks";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
@@ -9,10 +11,9 @@ export function runsWhileEmpty({ occupancy }: RoomDocument, { action }: Thermost
   return occupancy.occupied === false && (action === "heating" || action === "cooling");
 }
 
-/** The sentences are too long for the start page, which seldom needs one. */
+/** The explanations are loaded on demand, because they're large and rarely needed on a card. */
 const loadSentences = () => import("#office/thermostats/shared/states");
 
-/** Says on a card why an empty room is heated or cooled. */
 export function EmptyReason({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const { format } = useLocale();
   const [sentences, setSentences] = useState<Awaited<ReturnType<typeof loadSentences>>>();

@@ -1,3 +1,5 @@
+// A thermostat's standby setting, which saves energy while a room is unused during working hours.
+
 import { useState } from "preact/hooks";
 import { differenceIn, differenceToCelsius } from "#base/language/degrees";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -31,7 +33,7 @@ export function Standby({ room, thermostat: { standby_offset: saved } }: Props) 
     return `${format.formats.number(differenceIn(degC, degrees), 1)}\u00a0°${degrees}`;
   };
   const offered = OFFSETS[degrees].map((offset) => differenceToCelsius(offset, degrees));
-  const offsets = [...new Set([...offered, saved])].sort((one, other) => one - other);
+  const offsets = [...new Set([...offered, saved])].sort((left, right) => left - right);
   const save = () => send("PATCH", `/v1/thermostats/${room.room}`, { standby_offset: chosen });
 
   return (

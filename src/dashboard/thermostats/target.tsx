@@ -1,3 +1,6 @@
+// The control for a room's target temperature, on its card and its page. It also shows who last
+// changed the target, and offers to undo that change.
+
 import type { TFunction } from "i18next";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { AN_ADMINISTRATOR, SOMEONE } from "#office/network/shared/unnamed-authors";
@@ -12,12 +15,14 @@ import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import type { LocaleFormat } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
-/** One press of a button, in the user's unit. People can feel it and a valve can hold it. */
+/**
+ * The change per button press. It's large enough for people to feel and for a valve to maintain.
+ */
 const STEP_C = 0.5;
 const STEP_F = 1;
 /** The new target is sent when no button was pressed for this long. */
 const SEND_DELAY_MS = 700;
-/** A room is on target within this difference: the usual dead band of a thermostat. */
+/** A room counts as on target within this difference, which is a thermostat's usual dead band. */
 const ON_TARGET_C_MAX = 0.5;
 const TARGET_C_MIN = 5;
 const TARGET_C_MAX = 35;
@@ -26,36 +31,40 @@ const DEFAULT_TARGET_C = 21;
 interface Props {
   readonly room: string;
   readonly target: AnyTargetDocument | undefined;
-  /** In °C; undefined if it is unknown or old. */
+  /** The room's temperature in °C, or undefined if it is unknown or stale. */
   readonly temperature?: number | undefined;
   /** The temperature of a thermostat's schedule, in °C. It is shown while there is no `target`. */
   readonly scheduled?: number | undefined;
-  /** In °C. While a thermostat saves, the first press towards this temperature goes there. */
+  /** The comfort temperature in °C. In eco or standby, the first press towards it jumps there. */
   readonly comfort?: number | undefined;
-  /** The target before a recent change, in °C; null: none. The change can then be undone here. */
+  /**
+   * The target that undoing a recent change would restore, in °C, or null if there was no target
+   * before. If this is undefined, no undo button is shown.
+   */
   readonly undo?: number | null | undefined;
   /** The `action` of the room's thermostat, such as "heating". */
   readonly action?: string | undefined;
 }
 
-/** How long a card offers to undo a change. Afterwards the room's own view does. */
+/** How long a card offers to undo a change. After that, only the room's page does. */
 const UNDO_MS = 300_000;
 
-/** The last change that a person made to a room's target. A comfort temperature is not one. */
+/** Returns the target that someone last set or cleared. Comfort temperatures don't count. */
 export function lastTarget({ targets, cleared }: RoomDocument): AnyTargetDocument | undefined {
   return (targets.temperature?.comfort ? undefined : targets.temperature) ?? cleared.temperature;
 }
 
-/** The target before the last change, if that was recent. */
+/** Returns the `undo` property for `Target`, which is undefined unless the change was recent. */
 export function useRecentUndo(target: AnyTargetDocument | undefined): number | null | undefined {
   const { undo, value, visitor, at = "" } = target ?? {};
   const isRecent = useTimedText(() => String(nodeNowMs() - Date.parse(at) < UNDO_MS)) === "true";
   if (!isRecent || undo === value || typeof undo === "boolean") return undefined;
-  // The first targets that an administrator sets are no change that others want to undo.
+
+  // Don't invite people to undo a room's first target, unless a visitor has set it.
   return undo === null && !visitor ? undefined : undo;
 }
 
-/** A room's target temperature, how far the room is from it, and buttons to change it. */
+/** Shows a room's target temperature, how far the room is from it, and buttons to change it. */
 export function Target({ room, target, temperature, scheduled, comfort, undo, action }: Props) {
   const { format, settings } = useLocale();
   const t = useTexts("common");
@@ -64,9 +73,10 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
   const [error, setError] = useState("");
   const timer = useRef<number | undefined>(undefined);
   useEffect(() => () => clearTimeout(timer.current), []);
+
   const stored = typeof target?.value === "number" ? target.value : undefined;
   useEffect(() => {
-    // The answer to an earlier press must not undo those after it.
+    // Keep the edited value while presses are unsent, so that an earlier response can't undo them.
     if (timer.current === undefined) setEdited(undefined);
   }, [stored]);
   const shown = edited ?? stored ?? scheduled;
@@ -78,12 +88,15 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
     const changed = shown === undefined ? from : (Math.round(from / step) + steps) * step;
     const isToComfort =
       comfort !== undefined && start === scheduled && (comfort - start) * steps > 0;
-    // A visitor's presses stop at the limits. Only a new press from there asks them to sign in.
+
+    // A visitor's presses stop at the limits for visitors. Only a further press, after that limit
+    // has been saved, goes beyond it and asks them to sign in.
     const saved = stored ?? scheduled ?? start;
     const [low = 0, high = 0] = (user?.you.kind === "visitor" && VISITOR_TARGETS.temperature) || [];
     const min = saved > low && saved <= high ? low : TARGET_C_MIN;
     const max = saved >= low && saved < high ? high : TARGET_C_MAX;
     const next = Math.min(max, Math.max(min, isToComfort ? comfort : format.toCelsius(changed)));
+
     setEdited(next);
     setError("");
     clearTimeout(timer.current);
@@ -92,18 +105,20 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
       void save(next);
     }, SEND_DELAY_MS);
   };
+
   const save = async (value: number | null) => {
     const result = await saveTarget(room, value);
-    // The same value again changes nothing that would end the wait.
+    // Saving the same value again doesn't change `stored`, so the pending state has to end here.
     if (!result.ok || (value === stored && !timer.current)) setEdited(undefined);
     if (!result.ok) setError(errorText(result, t));
   };
 
-  const others = target === undefined ? "" : concurrentText(target, t, format);
-  // Until the node has answered, most people can.
-  const isFixed = user !== undefined && !may(user, "use", room);
-  if (isFixed && shown === undefined) return null;
-  const undoButton = target && undo !== undefined && !isFixed && edited === undefined && (
+  const conflictNote = target === undefined ? "" : concurrentText(target, t, format);
+  // Show the buttons until we know who the user is, because most people may use them.
+  const isReadOnly = user !== undefined && !may(user, "use", room);
+  if (isReadOnly && shown === undefined) return null;
+
+  const undoButton = target && undo !== undefined && !isReadOnly && edited === undefined && (
     <>
       {target.who !== AN_ADMINISTRATOR && (
         <>
@@ -121,6 +136,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
       </SmallButton>
     </>
   );
+
   const valueClass = edited === undefined ? "value" : "value pending";
   return (
     <div class="target">
@@ -132,7 +148,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
       ) : (
         <>
           <span class="stepper">
-            {!isFixed && (
+            {!isReadOnly && (
               <button type="button" aria-label={t("lowerTarget")} onClick={() => press(-1)}>
                 −
               </button>
@@ -141,16 +157,16 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
               <span class="visually-hidden">{t("target")} </span>
               {format.temperature(shown)}
             </span>
-            {!isFixed && (
+            {!isReadOnly && (
               <button type="button" aria-label={t("raiseTarget")} onClick={() => press(1)}>
                 +
               </button>
             )}
           </span>
-          <span class="target-state" title={others}>
-            {others !== "" && <span class="note poor">{others}</span>}
-            {others === "" && undoButton}
-            {others === "" && undo === undefined && temperature !== undefined && (
+          <span class="target-state" title={conflictNote}>
+            {conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
+            {conflictNote === "" && undoButton}
+            {conflictNote === "" && undo === undefined && temperature !== undefined && (
               <Difference temperature={temperature} target={shown} action={action} />
             )}
           </span>
@@ -170,17 +186,20 @@ function saveTarget(room: string, value: number | null): Promise<WriteResult> {
 interface ActionsProps {
   readonly room: string;
   readonly target: AnyTargetDocument;
-  /** The temperature that a thermostat shows, in °C. It always has one, so nobody removes it. */
+  /**
+   * The temperature that the room's thermostat shows, in °C. A thermostat always has a target, so
+   * setting this hides the button that removes the target.
+   */
   readonly dial?: number;
 }
 
-/** Says who set the target, and can undo that or remove the target. */
+/** Shows who set the target, with buttons to undo that change or to remove the target. */
 export function TargetActions({ room, target, dial }: ActionsProps) {
   const { format } = useLocale();
   const t = useTexts("common");
   const [error, setError] = useState("");
   const { undo } = target;
-  const others = concurrentText(target, t, format);
+  const conflictNote = concurrentText(target, t, format);
   const save = async (value: number | null) => {
     const result = await saveTarget(room, value);
     setError(result.ok ? "" : errorText(result, t));
@@ -193,7 +212,7 @@ export function TargetActions({ room, target, dial }: ActionsProps) {
             who: whoSet(target, t),
           })}
         </span>
-        {dial && others !== "" && <span class="note poor">{others}</span>}
+        {dial && conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
         {may(useUser(), "use", room) && (
           <>
             {typeof undo === "number" && undo !== (dial ?? target.value) && (
@@ -224,9 +243,9 @@ interface DifferenceProps extends Pick<Props, "action"> {
 function Difference({ temperature, target, action }: DifferenceProps) {
   const { format } = useLocale();
   const t = useTexts("common");
-  // Compares the rounded values that the page shows: 22.0 is 0.5 below 22.5.
-  const [now = 0, wanted = 0] = [temperature, target].map((one) =>
-    Math.round(format.toUserUnit("temperature", one) * 10),
+  // Compare the rounded values that are displayed, so that 22.0 is always 0.5 below 22.5.
+  const [now = 0, wanted = 0] = [temperature, target].map((degC) =>
+    Math.round(format.toUserUnit("temperature", degC) * 10),
   );
   const isApproaching = now !== wanted && action === (now < wanted ? "heating" : "cooling");
   if (!isApproaching && Math.abs(temperature - target) <= ON_TARGET_C_MAX) {
@@ -255,7 +274,10 @@ function concurrentText(
   return changes.join("; ");
 }
 
-/** The Pi names a visitor in English, or by an address, which only the log shows. */
+/**
+ * Returns who set a target, in the user's language. The Pi identifies visitors by an English phrase
+ * or by an IP address. We call them "visitor", because addresses only belong in the log.
+ */
 function whoSet(
   { who, phone_of: owner, anonymous }: Pick<AnyTargetDocument, "who" | "phone_of" | "anonymous">,
   t: TFunction<"common">,

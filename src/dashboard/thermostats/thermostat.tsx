@@ -1,3 +1,6 @@
+// The thermostat panel on a room's page. It shows the mode and the target, explains what the
+// thermostat is doing, and says what will happen next.
+
 import "./thermostat.css";
 import { useRef, useState } from "preact/hooks";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -22,56 +25,64 @@ interface Props {
   readonly thermostat: ThermostatDocument;
 }
 
-/** A room's thermostat with its target, the reason for it, and what will happen next. */
 export function Thermostat({ office, room, thermostat }: Props) {
   const locale = useLocale();
   const { t: tCommon, format } = locale;
   const t = useTexts("week");
   const [error, setError] = useState("");
-  const why = useRef<HTMLParagraphElement>(null);
+  const explanation = useRef<HTMLParagraphElement>(null);
   const { room: key, mode, modes, state, preset, target, eco } = thermostat;
-  // The thermostat's copy of this reading arrives seconds later.
+
+  // Use the room's reading, because the thermostat's copy of it arrives a few seconds later.
   const reading = room.readings.temperature;
   const temperature = reading === undefined || reading.stale ? null : Number(reading.value);
+
   const user = useUser();
   const isAllowed = may(user, "use", key);
   const mayConfigure = may(user, "switch", key);
+
   const last = lastTarget(room);
-  const today = typeof last?.value === "number" ? last.value : null;
-  const isTargetUnused = mode === "off" && today !== null;
-  const isByPerson = today !== null || state === "today";
+  const todaysTarget = typeof last?.value === "number" ? last.value : null;
+  const isTargetUnused = mode === "off" && todaysTarget !== null;
+  const isByPerson = todaysTarget !== null || state === "today";
   const isFault =
     (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
   const isEco = preset === "eco" && mode !== "off";
   const standby = state === "standby" ? thermostat.setpoint : null;
   const shown = isEco ? eco : (standby ?? target);
+
   const save = async (update: ThermostatUpdate) => {
     const result = await send("PATCH", `/v1/thermostats/${key}`, update);
     setError(result.ok ? "" : errorText(result, tCommon));
   };
   const press = (update: ThermostatUpdate) => {
-    // The button disappears when its change has arrived.
-    why.current?.focus();
+    // Move the focus away, because the button disappears once its change takes effect.
+    explanation.current?.focus();
     void save(update);
   };
 
   // The first action that applies is a button, and the others are in the menu.
-  const all: readonly (readonly [applies: boolean, text: string, update: ThermostatUpdate])[] = [
-    [mayConfigure && mode === "off", t("turnOn"), { mode: modes.at(-1) ?? mode }],
-    [isByPerson, t("backToSchedule"), { preset: "schedule" }],
-    [mayConfigure && today !== null, t("makeComfort"), { comfort: today ?? target }],
+  const actions: readonly (readonly [applies: boolean, text: string, update: ThermostatUpdate])[] =
     [
-      (isEco || standby !== null) && !isByPerson,
-      t("comfortToday", { value: format.temperature(target) }),
-      { preset: "comfort" },
-    ],
-    [
-      !isEco && mode !== "off",
-      t("saveToday", { value: format.temperature(eco) }),
-      { preset: "eco" },
-    ],
-  ];
-  const [main, ...rare] = all.flatMap(([applies, text, update]) =>
+      [mayConfigure && mode === "off", t("turnOn"), { mode: modes.at(-1) ?? mode }],
+      [isByPerson, t("backToSchedule"), { preset: "schedule" }],
+      [
+        mayConfigure && todaysTarget !== null,
+        t("makeComfort"),
+        { comfort: todaysTarget ?? target },
+      ],
+      [
+        (isEco || standby !== null) && !isByPerson,
+        t("comfortToday", { value: format.temperature(target) }),
+        { preset: "comfort" },
+      ],
+      [
+        !isEco && mode !== "off",
+        t("saveToday", { value: format.temperature(eco) }),
+        { preset: "eco" },
+      ],
+    ];
+  const [main, ...rare] = actions.flatMap(([applies, text, update]) =>
     applies ? { text, update } : [],
   );
 
@@ -98,7 +109,12 @@ export function Thermostat({ office, room, thermostat }: Props) {
           {t("now")} <b>{temperature === null ? "–" : degrees(temperature)}</b>
         </p>
       </div>
-      <p class={isFault ? "because fault" : "because"} role="status" tabindex={-1} ref={why}>
+      <p
+        class={isFault ? "because fault" : "because"}
+        role="status"
+        tabindex={-1}
+        ref={explanation}
+      >
         {explainThermostat({ ...thermostat, temperature }, format.formats, {
           nowMs: nodeNowMs(),
           degrees,
@@ -113,10 +129,10 @@ export function Thermostat({ office, room, thermostat }: Props) {
         <p class="muted">{nextChangeText(next, { actuators, room }, locale)}</p>
       )}
       {actuators
-        .filter((one) => one.desired === null || one.mode !== "automatic")
-        .map((one) => (
-          <p class="fault" key={one.actuator}>
-            {one.name}: {reasonOf(one, locale)}
+        .filter((actuator) => actuator.desired === null || actuator.mode !== "automatic")
+        .map((actuator) => (
+          <p class="fault" key={actuator.actuator}>
+            {actuator.name}: {reasonOf(actuator, locale)}
           </p>
         ))}
       {isByPerson && last && <TargetActions room={key} target={last} dial={shown} />}

@@ -1,3 +1,6 @@
+// The schedule panel on a room's page. It shows when the thermostat will keep the comfort
+// temperature, and lets administrators give the room its own working hours.
+
 import "./week.css";
 import { useState } from "preact/hooks";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
@@ -17,7 +20,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 import { Standby } from "./standby.tsx";
 
 const DAY_MINUTES = DAY_MS / MINUTE_MS;
-/** Holidays are listed this far ahead, and at most this many. */
+/** How far ahead to look for holidays. */
 const DAYS_AHEAD = 60;
 const HOLIDAYS_MAX = 4;
 
@@ -28,15 +31,18 @@ interface Props {
   readonly thermostat: ThermostatDocument;
 }
 
-/** The next seven days of a room, in the office's time zone. Each row also reads as a text. */
+/** Shows the next seven days in the office's time zone, each as a bar and as text. */
 export function Week({ room, thermostat }: Props) {
   const { format } = useLocale();
   const t = useTexts("week");
   const { hours, time_zone: zone, comfort, comfort_cooling = comfort, eco, mode } = thermostat;
   const [office] = usePolled<Settings>("/v1/settings", MINUTE_MS, { values: {} });
   const holidays = office.values.week?.holidays ?? [];
+
+  // Render again every minute, to move the marker for the current time.
   useTimedText(() => String(Math.floor(nodeNowMs() / MINUTE_MS)));
   const isAdministrator = may(useUser(), "administer");
+
   const now = localTime(zone, nodeNowMs());
   const parts = hoursOf(hours);
   const dayAt = (days: number) => {
@@ -46,9 +52,11 @@ export function Week({ room, thermostat }: Props) {
     const noon = `${date}T12:00`;
     return { noon, isHoliday, part: isHoliday ? undefined : parts[weekday], text };
   };
-  const days = Array.from({ length: DAYS_AHEAD }, (_, at) => dayAt(at));
+
+  const days = Array.from({ length: DAYS_AHEAD }, (_, index) => dayAt(index));
   const later = days.slice(WEEKDAYS.length).filter(({ isHoliday }) => isHoliday);
   const dates = later.slice(0, HOLIDAYS_MAX).map(({ noon }) => format.date(noon));
+
   return (
     <section class={`panel room-week ${mode}`} aria-labelledby="week-title">
       <h3 id="week-title">{t("week")}</h3>
@@ -63,15 +71,17 @@ export function Week({ room, thermostat }: Props) {
         </span>
       </p>
       <dl style={{ "--now": now.minute }}>
-        {days.slice(0, WEEKDAYS.length).map(({ noon, isHoliday, part, text }, at) => {
+        {days.slice(0, WEEKDAYS.length).map(({ noon, isHoliday, part, text }, index) => {
           const { fromMinute: from = 0, toMinute: to = 0 } = part ?? {};
-          const { part: last } = dayAt(at - 1);
-          // Hours over midnight go on in the next row.
+          const { part: last } = dayAt(index - 1);
+          // Working hours that run past midnight continue in the next day's row.
           const night = last && last.toMinute < last.fromMinute ? last.toMinute : 0;
           const style = { "--night": night, "--from": from, "--to": to < from ? DAY_MINUTES : to };
           return (
             <div key={noon} style={style}>
-              <dt>{at === 0 ? t("today") : format.formats.weekday(now.weekday + at, "short")}</dt>
+              <dt>
+                {index === 0 ? t("today") : format.formats.weekday(now.weekday + index, "short")}
+              </dt>
               <dd>{isHoliday ? <b>{t("holiday")}</b> : format.hours(text)}</dd>
             </div>
           );
@@ -99,7 +109,7 @@ export function Week({ room, thermostat }: Props) {
   );
 }
 
-/** Gives a room its own hours, or those of the office again. */
+/** Lets an administrator set a room's own working hours, or go back to the office's hours. */
 function OwnHours({ thermostat }: { readonly thermostat: ThermostatDocument }) {
   const tCommon = useTexts("common");
   const t = useTexts("week");

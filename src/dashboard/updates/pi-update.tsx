@@ -1,3 +1,5 @@
+// The section about updates on a Pi's page, and the parts that it shares with the Pis page.
+
 import "./updates.css";
 import { optionalText } from "#base/language/optional-text";
 import type { NodeDocument } from "#office/nodes/schemas";
@@ -9,26 +11,28 @@ import { Form } from "../forms/forms.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { useUpdates } from "./use-updates.ts";
 
-/** The section on the page of one Pi. A Pi without an updater has none. */
+/** Shows the state of a Pi's update. Renders nothing for a Pi that has no updater. */
 export function PiUpdate({ pi }: { readonly pi: NodeDocument }) {
   const t = useTexts("updates");
   const [updates] = useUpdates();
-  const own = updates?.pis.find(({ id }) => id === pi.id);
-  if (own === undefined || own.boot === null) return null;
+  const update = updates?.pis.find(({ id }) => id === pi.id);
+  if (update === undefined || update.boot === null) return null;
 
   return (
     <section class="panel updates" aria-labelledby="updates-title">
       <h3 id="updates-title">{t("title")}</h3>
-      <p>{t(`states.${own.state}`)}</p>
-      {own.failure !== null && <Failure failure={own.failure} />}
-      {own.stops !== null && <a href="#/pis">{t("stopped", { version: own.stops.version })}</a>}
-      {own.needs_restart && <p>{t("needsRestart")}</p>}
-      {(pi.state === "online" || own.is_restarting) && <Restart pi={own} />}
+      <p>{t(`states.${update.state}`)}</p>
+      {update.failure !== null && <Failure failure={update.failure} />}
+      {update.stops !== null && (
+        <a href="#/pis">{t("stopped", { version: update.stops.version })}</a>
+      )}
+      {update.needs_restart && <p>{t("needsRestart")}</p>}
+      {(pi.state === "online" || update.is_restarting) && <Restart pi={update} />}
     </section>
   );
 }
 
-/** Why an update failed, with the last lines of the log. */
+/** Explains why an update failed, and shows the last lines of its log. */
 export function Failure({ failure }: { failure: NonNullable<PiUpdateDocument["failure"]> }) {
   const t = useTexts("updates");
   const isAdministrator = may(useUser(), "administer");
@@ -48,7 +52,7 @@ export function Failure({ failure }: { failure: NonNullable<PiUpdateDocument["fa
   );
 }
 
-/** Restarts the machine, not only the service. */
+/** A button that reboots the whole Pi, rather than only restarting Watercooler. */
 export function Restart({ pi }: { readonly pi: PiUpdateDocument }) {
   const t = useTexts("updates");
   if (pi.is_restarting) return <p role="status">{t("restarting")}</p>;

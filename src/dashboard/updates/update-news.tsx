@@ -1,3 +1,6 @@
+// The notices at the top of the Pis page about a new version, an unfinished rollout, and Pis that
+// need a restart. Each notice only appears while it applies.
+
 import { translateAuthor } from "#office/network/shared/unnamed-authors";
 import "./updates.css";
 import type { PiUpdateDocument, PiUpdateState, UpdatesDocument } from "#office/updates/schemas";
@@ -18,7 +21,7 @@ const PLAIN_STATES: readonly PiUpdateState[] = [
   "off",
   "no-source",
 ];
-/** More names in one line are only counted. */
+/** Any Pis beyond this number are counted instead of named. */
 const NAMES_MAX = 8;
 
 interface Props {
@@ -27,7 +30,6 @@ interface Props {
 
 type VersionProps = Props & { readonly version: string };
 
-/** A new version, a rollout and restarts that are due. Nothing while there is nothing to tell. */
 export function UpdateNews({ office, updates }: Props & { readonly office: LiveOffice }) {
   const { available, state, pis } = updates;
   const version = rolloutVersion(updates);
@@ -48,7 +50,7 @@ function hasFailed({ state }: PiUpdateDocument): boolean {
   return state !== "current" && !PLAIN_STATES.includes(state);
 }
 
-function start(version: string) {
+function startRollout(version: string) {
   return send("POST", ROLLOUT_PATH, { version });
 }
 
@@ -61,7 +63,7 @@ function Available({ updates: { automatic_from: from }, version }: VersionProps)
       <p class="muted">
         {t("updateHelp")} {from !== null && t("automaticFrom", { date: format.date(from) })}
       </p>
-      <Form button={t("update")} submit={() => start(version)} />
+      <Form button={t("update")} submit={() => startRollout(version)} />
     </section>
   );
 }
@@ -81,8 +83,12 @@ function Rollout({ updates, version }: VersionProps) {
           {pi.failure !== null && <Failure failure={pi.failure} />}
         </div>
       ))}
-      {PLAIN_STATES.map((one) => (
-        <Names key={one} state={one} pis={pis.filter((pi) => pi.state === one)} />
+      {PLAIN_STATES.map((plainState) => (
+        <Names
+          key={plainState}
+          state={plainState}
+          pis={pis.filter((pi) => pi.state === plainState)}
+        />
       ))}
       {state === "stopped" && <p class="note">{t("resumeHelp")}</p>}
       <p class="note">{t("cancelHelp")}</p>
@@ -91,7 +97,7 @@ function Rollout({ updates, version }: VersionProps) {
           <Form button={t("resume")} submit={() => send("POST", `${ROLLOUT_PATH}/resume`)} />
         )}
         {state !== "running" && (
-          <Form button={t("tryAgain")} isMinor submit={() => start(version)} />
+          <Form button={t("tryAgain")} isMinor submit={() => startRollout(version)} />
         )}
         <Form button={t("cancel")} isMinor submit={() => send("DELETE", ROLLOUT_PATH)} />
       </div>
@@ -119,9 +125,9 @@ function Names({ state, pis }: { state: PiUpdateState; pis: readonly PiUpdateDoc
   const t = useTexts("updates");
   if (pis.length === 0) return null;
 
-  const links = pis.slice(0, NAMES_MAX).map(({ id, name }, at) => (
+  const links = pis.slice(0, NAMES_MAX).map(({ id, name }, index) => (
     <span key={id}>
-      {at > 0 && ", "}
+      {index > 0 && ", "}
       <a href={piHref(id)}>{name}</a>
     </span>
   ));
@@ -133,7 +139,10 @@ function Names({ state, pis }: { state: PiUpdateState; pis: readonly PiUpdateDoc
   );
 }
 
-/** A fix of the kernel concerns all Pis at once. The next ones move up as these are done. */
+/**
+ * Lists the first few Pis that need a restart. A kernel update affects all Pis at once, so the
+ * remaining Pis move up in the list as these are restarted.
+ */
 function Restarts({ pis }: { readonly pis: readonly PiUpdateDocument[] }) {
   const t = useTexts("updates");
   return (

@@ -1,3 +1,6 @@
+// The panel on the Pis page that sets how the office gets new versions: automatically, when an
+// administrator starts a rollout, or by running the install command on each Pi.
+
 import "./updates.css";
 import { useState } from "preact/hooks";
 import type { UpdatesDocument } from "#office/updates/schemas";
@@ -15,11 +18,10 @@ interface Props {
   refresh(): Promise<void>;
 }
 
-/** How the office gets new versions: by itself, by a tap, or by a line on each Pi. */
 export function UpdateSettings({ office, updates, refresh }: Props) {
   const t = useTexts("updates");
   const hasSource = updates?.pis.some(({ state, boot }) => state !== "no-source" && boot !== null);
-  const needsLine = !hasSource || updates?.pis.some(({ state }) => state === "no-source");
+  const needsCommand = !hasSource || updates?.pis.some(({ state }) => state === "no-source");
   const isQuiet = updates?.available === null && updates.state === "idle";
   return (
     <section class="panel updates" aria-labelledby="updates-title">
@@ -31,7 +33,7 @@ export function UpdateSettings({ office, updates, refresh }: Props) {
       {updates && !hasSource && <p>{t("noReleases")}</p>}
       {hasSource && isQuiet && <p>{t("noneKnown")}</p>}
       {updates && hasSource && <Automatic isOn={updates.automatic} refresh={refresh} />}
-      {updates && needsLine && (
+      {updates && needsCommand && (
         <Folded title={t("byLine")}>
           <p>{t("byLineHelp")}</p>
           <Allowed to="administer">
@@ -46,7 +48,7 @@ export function UpdateSettings({ office, updates, refresh }: Props) {
 function Automatic({ isOn, refresh }: Pick<Props, "refresh"> & { readonly isOn: boolean }) {
   const tCommon = useTexts("common");
   const t = useTexts("updates");
-  // Shown until the Pi has answered, so that the box does not jump back.
+  // Show the requested value until the Pi has responded, so that the checkbox doesn't jump back.
   const [desired, setDesired] = useState<boolean>();
   const [error, setError] = useState("");
 

@@ -29,24 +29,24 @@ const ROW_TOPS = [20, 215, 360, 555];
 const FILLS = ["#eef4fb", "#f3effa", "#edf6f1", "#fbf4ea"];
 const WALL = 'stroke="#4a5866" stroke-linejoin="round"';
 
-function cornerOf(at: number) {
-  const row = Math.floor(at / COLUMNS);
-  return { row, left: PICTURE.margin + (at % COLUMNS) * ROOM.width, top: ROW_TOPS[row] ?? 0 };
+function cornerOf(index: number) {
+  const row = Math.floor(index / COLUMNS);
+  return { row, left: PICTURE.margin + (index % COLUMNS) * ROOM.width, top: ROW_TOPS[row] ?? 0 };
 }
 
-/** The middle of a floor's room with this index, as parts of the picture's width and height. */
-export function middleOf(at: number) {
-  const { left, top } = cornerOf(at);
+/** Returns the centre of the room with this index, as shares of the picture's width and height. */
+export function middleOf(index: number) {
+  const { left, top } = cornerOf(index);
   return {
     x: Number(((left + ROOM.width / 2) / PICTURE.width).toFixed(3)),
     y: Number(((top + ROOM.height / 2) / PICTURE.height).toFixed(3)),
   };
 }
 
-/** The picture of a floor with these rooms, as SVG for a light background. */
-export function pictureOf(rooms: readonly string[]): string {
-  const shapes = rooms.map((_, at) => {
-    const { row, left, top } = cornerOf(at);
+/** Draws a floor with these rooms as an SVG, for a light background. */
+export function drawFloor(rooms: readonly string[]): string {
+  const shapes = rooms.map((_, index) => {
+    const { row, left, top } = cornerOf(index);
     const doorY = row % 2 === 0 ? top + ROOM.height : top;
     return (
       `<path d="M${left} ${top}h${ROOM.width}v${ROOM.height}H${left}z" fill="${FILLS[row]}" ` +

@@ -1,4 +1,4 @@
-// The people and meetings of the large office, besides those of the small one.
+// The people and meetings of the large demo office, which adds to those of the small office.
 
 import { roomKey } from "#base/text/room-name";
 import { MEETINGS, type Meeting, PEOPLE, type Person, type WeekPlan } from "../habits.ts";
@@ -30,7 +30,7 @@ const SHIFTS = [
 ];
 const SHIFT_HOURS = 8;
 
-/** The rooms with a calendar, and who meets there. Nobody meets in two of them. */
+/** The rooms with a calendar, and the people who meet there. No one is listed for two rooms. */
 export const MEETING_ROOMS = {
   Lisbon: TEAMS.Sales,
   Porto: TEAMS["Customer success"],
@@ -43,7 +43,7 @@ export const MEETING_ROOMS = {
 };
 const TITLES = ["Team meeting", "Roadmap", "Customer call", "Retrospective", "Quarterly figures"];
 
-/** The rooms that need no booking, and who makes calls there. Each floor has three in turn. */
+/** The rooms without a calendar in which someone makes calls. They're listed three per floor. */
 export const BOOTHS = {
   "Interview room": "Noah",
   "Visitor booth": "Diego",
@@ -59,10 +59,10 @@ const CALL_STARTS = [10, 13.5, 16];
 
 const dayWorkers = Object.entries(TEAMS)
   .flatMap(([room, names]) => names.map((name) => ({ name, desk: roomKey(room) })))
-  .map((person, at): Person => {
-    const from = 7.75 + (at % 4) * 0.5;
-    const days = ["12345", "1234", "12345", "2345", "1245"][at % 5] ?? "";
-    const breakRoom = ["coffee-corner", "roof-lounge", "pantry", "winter-garden"][at % 4] ?? "";
+  .map((person, index): Person => {
+    const from = 7.75 + (index % 4) * 0.5;
+    const days = ["12345", "1234", "12345", "2345", "1245"][index % 5] ?? "";
+    const breakRoom = ["coffee-corner", "roof-lounge", "pantry", "winter-garden"][index % 4] ?? "";
     return { ...person, breakRoom, stays: [[days, from, from + 8.5]] };
   });
 
@@ -75,17 +75,17 @@ const shiftWorkers = SHIFTS.flatMap(({ from, ...rooms }) =>
   ),
 );
 
-const bookings = Object.entries(MEETING_ROOMS).flatMap(([name, people], at) =>
-  [9.5 + (at % 3) * 0.5, 14 + (at % 2) * 0.5].map((from, turn): Meeting => {
-    const days = ["12345", "135", "1234", "245"][(at + turn) % 4] ?? "";
-    const title = TITLES[(at + 2 * turn) % TITLES.length] ?? "";
+const bookings = Object.entries(MEETING_ROOMS).flatMap(([name, people], index) =>
+  [9.5 + (index % 3) * 0.5, 14 + (index % 2) * 0.5].map((from, turn): Meeting => {
+    const days = ["12345", "135", "1234", "245"][(index + turn) % 4] ?? "";
+    const title = TITLES[(index + 2 * turn) % TITLES.length] ?? "";
     return { title, room: roomKey(name), hours: [days, from, from + 1.5], people };
   }),
 );
 
 // The booths of one floor are never in use at the same time, so each floor always has a free room.
-const calls = Object.entries(BOOTHS).map(([name, person], at): Meeting => {
-  const from = CALL_STARTS[at % CALL_STARTS.length] ?? 0;
+const calls = Object.entries(BOOTHS).map(([name, person], index): Meeting => {
+  const from = CALL_STARTS[index % CALL_STARTS.length] ?? 0;
   const hours = ["12345", from, from + 0.75] as const;
   return { title: "Call", room: roomKey(name), hours, people: [person] };
 });

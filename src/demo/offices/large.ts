@@ -1,6 +1,9 @@
+// The demo office for `--large`. It extends the small office to 60 rooms on three floors, with 40
+// people.
+
 import { roomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
-import { FLOORS, middleOf, pictureOf } from "./large-floors.ts";
+import { drawFloor, FLOORS, middleOf } from "./large-floors.ts";
 import { BOOTHS, LARGE_WEEK, MEETING_ROOMS } from "./large-week.ts";
 import { type HostPlan, type OfficePlan, ORDINARY_AIR, type RoomPlan } from "./plan.ts";
 import { SMALL_OFFICE } from "./small.ts";
@@ -19,7 +22,7 @@ const HEATED = [
   ...["Finance", "Legal", "Marketing", "Boardroom", "Director's office", "Winter garden"],
 ];
 
-/** The rooms with a contact on the window, and its battery in percent. Four are low. */
+/** The rooms with a window contact, and its battery level in percent. Four batteries are low. */
 const WINDOWS = Object.entries({
   Lisbon: 9,
   Sales: 72,
@@ -32,19 +35,23 @@ const WINDOWS = Object.entries({
   Marketing: 47,
 });
 
-/** The full report of last week needs up to two weeks. */
+/** A complete report of last week needs up to two weeks of history. */
 const PAST_DAYS = 14;
 
-function roomOf(name: string, at: number): RoomPlan {
+function planRoom(name: string, index: number): RoomPlan {
   const key = roomKey(name);
   const hasCalendar = name in MEETING_ROOMS;
-  const heater = { id: `${key}-heater`, switchName: `${name} heater`, comfort: 21 + (at % 2) / 2 };
+  const heater = {
+    id: `${key}-heater`,
+    switchName: `${name} heater`,
+    comfort: 21 + (index % 2) / 2,
+  };
   return {
     ...ORDINARY_AIR,
     key,
     name,
-    warmth: ((at * 7) % 10) / 10 - 0.3,
-    co2PerPersonPpm: 65 + (at % 4) * 5,
+    warmth: ((index * 7) % 10) / 10 - 0.3,
+    co2PerPersonPpm: 65 + (index % 4) * 5,
     hasCalendar,
     isBookable: hasCalendar || name in BOOTHS,
     ...(HEATED.includes(name) && { warmth: -2.5, actuator: { ...heater, kind: "heating" } }),
@@ -54,18 +61,18 @@ function roomOf(name: string, at: number): RoomPlan {
 }
 
 function windowOf(name: string): Pick<RoomPlan, "window"> {
-  const at = WINDOWS.findIndex(([room]) => room === name);
-  const [, battery] = WINDOWS[at] ?? [];
+  const index = WINDOWS.findIndex(([room]) => room === name);
+  const [, battery] = WINDOWS[index] ?? [];
   if (battery === undefined) return {};
 
-  const mac = `00:00:5e:00:53:f${at}`;
+  const mac = `00:00:5e:00:53:f${index}`;
   return { window: { id: `${roomKey(name)}-window`, name: `${name} window`, mac, battery } };
 }
 
 const rooms = Object.entries(FLOORS).flatMap(([floor, names]) =>
-  names.map((name, at) => {
-    const plan = SMALL_OFFICE.rooms.find((one) => one.name === name) ?? roomOf(name, at);
-    return { ...plan, place: { floor, ...middleOf(at) } };
+  names.map((name, index) => {
+    const plan = SMALL_OFFICE.rooms.find((room) => room.name === name) ?? planRoom(name, index);
+    return { ...plan, place: { floor, ...middleOf(index) } };
   }),
 );
 
@@ -85,16 +92,15 @@ const onEachFloor = (...stems: readonly string[]) =>
 const inMeetingRooms = (stem: string) =>
   Object.keys(MEETING_ROOMS).map((room) => `${stem}-${roomKey(room)}`);
 
-/** The office of `--large`: the small one, grown to 60 rooms on three floors and 40 people. */
 export const LARGE_OFFICE: OfficePlan = {
   ...LARGE_WEEK,
-  // The rooms of the small office come first, so that the Pis are in the same rooms.
+  // The small office's rooms come first, so that the Pis are in the same rooms in both offices.
   rooms: [
     ...SMALL_OFFICE.rooms.flatMap(({ key }) => rooms.filter((room) => room.key === key)),
     ...rooms.filter((room) => !SMALL_OFFICE.rooms.some(({ key }) => key === room.key)),
   ],
   pictures: Object.fromEntries(
-    Object.entries(FLOORS).map(([floor, names]) => [floor, pictureOf(names)]),
+    Object.entries(FLOORS).map(([floor, names]) => [floor, drawFloor(names)]),
   ),
   hosts: [
     ...laptops,

@@ -1,3 +1,5 @@
+// The types that describe a simulated office. small.ts and large.ts each define such an office.
+
 import type { ActuatorKind } from "#base/readings/actuator";
 import type { Millis } from "#base/time/time";
 import type { SimulatedKind } from "#firmware-bridge/sensors/simulated-office";
@@ -8,7 +10,9 @@ export interface ActuatorPlan {
   /** The id of its device. */
   readonly id: string;
   readonly kind: ActuatorKind;
-  /** The name of a simulated switch. Without it, a real driver talks to a fake. */
+  /**
+   * If set, the device is a simulated switch of this name. Otherwise a real driver talks to a fake.
+   */
   readonly switchName?: string;
   /** The comfort temperature of the room's thermostat, in °C. */
   readonly comfort?: number;
@@ -19,17 +23,17 @@ export interface ActuatorPlan {
 export interface RoomPlan {
   readonly key: string;
   readonly name: string;
-  /** How many °C warmer than an ordinary room it is while nothing heats or cools it. */
+  /** How many °C warmer this room is than an ordinary room, without heating or cooling. */
   readonly warmth: number;
   readonly co2PerPersonPpm: number;
   readonly kinds: readonly (SimulatedKind | "count" | "energy")[];
-  /** Its floor, and its middle on that floor's picture as parts of width and height. */
+  /** The room's floor, and its centre as shares of the floor picture's width and height. */
   readonly place?: { readonly floor: string; readonly x: number; readonly y: number };
   readonly isBookable?: boolean;
   readonly hasCalendar?: boolean;
-  /** Its door stays closed when the others are opened for the start of the demo. */
+  /** Whether the room's door stays closed while the other rooms are aired as the demo starts. */
   readonly isNeverAired?: boolean;
-  /** Its door has a contact, provided that the room has a Pi to wire it to. */
+  /** Whether the door has a contact sensor. This only applies if there's a Pi in the room. */
   readonly hasDoorContact?: boolean;
   readonly actuator?: ActuatorPlan;
   /** A Bluetooth contact on a closed window. `battery` is in percent. */
@@ -42,26 +46,26 @@ export interface RoomPlan {
 }
 
 export interface HostPlan {
-  /** The name that it announces by mDNS, without ".local". */
+  /** The name that the host announces through mDNS, without ".local". */
   readonly name: string;
   readonly maker: string;
-  /** The index of the person who takes it home. */
+  /** The index of the person who carries this host, and takes it home. */
   readonly owner?: number;
 }
 
-/** Describes a simulated office. Its sensors, network, calendars and past all follow from this. */
+/** A simulated office. Its sensors, network, calendars and history are all derived from this. */
 export interface OfficePlan extends WeekPlan {
-  /** The Pis are in the first rooms. */
+  /** The Pis are placed in the first rooms of this list. */
   readonly rooms: readonly RoomPlan[];
   /** The picture of each floor, as SVG. */
   readonly pictures: Readonly<Record<string, string>>;
-  /** The hosts besides the phones, and besides the few that every demo has. */
+  /** Additional hosts, besides people's phones and the few hosts that every demo has. */
   readonly hosts: readonly HostPlan[];
   /** The time between two readings of a sensor. */
   readonly readingMs: Millis;
   /** The temperature to which empty rooms are heated outside working hours, in °C. */
   readonly ecoDegC: number;
-  /** The start of the stored past, for a demo that starts at `start`. */
+  /** Returns when the simulated history begins, for a demo that starts at `start`. */
   pastFrom(start: Date): Date;
 }
 

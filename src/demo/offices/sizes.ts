@@ -1,3 +1,5 @@
+// The offices that the demo can simulate, by size.
+
 import { LARGE_OFFICE } from "./large.ts";
 import { SMALL_OFFICE } from "./small.ts";
 

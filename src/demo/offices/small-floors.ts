@@ -1,4 +1,6 @@
-/** Each room's floor, and its middle on that floor's picture as parts of width and height. */
+// The floor plans of the small demo office, and the positions of its rooms on them.
+
+/** Each room's floor, and its centre as shares of the floor picture's width and height. */
 export const PLACES = {
   kitchen: { floor: "1", x: 0.19, y: 0.43 },
   reception: { floor: "1", x: 0.75, y: 0.55 },

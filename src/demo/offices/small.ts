@@ -1,16 +1,17 @@
+// The default demo office, which has five rooms and five people.
+
 import { SECOND_MS } from "#base/time/time";
 import { MEETINGS, PEOPLE } from "../habits.ts";
 import { CLIMATE_KINDS, type OfficePlan, ORDINARY_AIR } from "./plan.ts";
 import { FLOOR_PLANS, PLACES } from "./small-floors.ts";
 
-/** The device on the plug of `heater-plug.ts`. */
+/** The heater that `heater-plug.ts` simulates. */
 export const HEATER = { id: "heater", room: "lab" };
-/** The unit of `air-conditioner.ts`. */
+/** The air conditioner that `air-conditioner.ts` simulates. */
 export const AIR_CONDITIONER = { id: "air-conditioner", room: "open-space" };
-/** From the range for documentation (RFC 7042). */
+/** A MAC address from the range that is reserved for documentation (RFC 7042). */
 export const WINDOW_MAC = "00:00:5e:00:53:a0";
 
-/** The ordinary demo: five rooms and five people. */
 export const SMALL_OFFICE: OfficePlan = {
   people: PEOPLE,
   meetings: MEETINGS,
@@ -24,7 +25,7 @@ export const SMALL_OFFICE: OfficePlan = {
       key: "open-space",
       name: "Open space",
       place: PLACES["open-space"],
-      // It has no heater, and must stay near its comfort temperature at night.
+      // This room has no heater, so it has to stay near its comfort temperature at night by itself.
       warmth: 1.4,
       co2PerPersonPpm: 110,
       kinds: [...CLIMATE_KINDS, "sound"],
@@ -56,7 +57,7 @@ export const SMALL_OFFICE: OfficePlan = {
       key: "lab",
       name: "Lab",
       place: PLACES.lab,
-      // Only its heater makes it warm enough, so a higher target has an effect at any hour.
+      // The lab is too cold without its heater, so raising the target has an effect at any hour.
       warmth: -3,
       isBookable: true,
       // The thermostat has just been turned up, so the heater is running when the demo starts.

@@ -1,3 +1,6 @@
+// Plays a recording on the demo's Pis. Readings up to the present are imported as history, and
+// later ones are sent live when their time comes.
+
 import { setTimeout as delay } from "node:timers/promises";
 import { groupBy } from "#base/group-by";
 import { isHistoryKind } from "#base/readings/kind";
@@ -15,12 +18,12 @@ const READING_MS = 5 * SECOND_MS;
 const COPY_MS_MAX = 120 * SECOND_MS;
 const COPY_POLL_MS = 200;
 
-/** The name and the room of each Pi. With more Pis than rooms, a room has several. */
+/** Returns the name and room of each Pi. If there are more Pis than rooms, some share a room. */
 export function recordedPlaces({ tracks }: Recording, count: number) {
   const rooms = [...new Set(tracks.map(({ sensor }) => sensor.room))];
   const stems: string[] = [];
-  return Array.from({ length: count }, (_, at) => {
-    const room = rooms[at % rooms.length] ?? "";
+  return Array.from({ length: count }, (_, index) => {
+    const room = rooms[index % rooms.length] ?? "";
     const stem = numberedId(room, stems);
     stems.push(stem);
     return { name: `${stem}-pi`, rooms: [room] };
@@ -45,9 +48,9 @@ export async function importRecordedPast(
   });
   const stored = (await Promise.all(uploads)).filter((result) => result.import !== null);
 
-  const lateMs = performance.now() + COPY_MS_MAX;
+  const deadlineMs = performance.now() + COPY_MS_MAX;
   for (const pi of pis) {
-    while ((await countImports(pi)) < stored.length && performance.now() < lateMs) {
+    while ((await countImports(pi)) < stored.length && performance.now() < deadlineMs) {
       await delay(COPY_POLL_MS, undefined, { signal });
     }
   }
@@ -58,29 +61,29 @@ async function countImports(pi: PiProcess): Promise<number> {
   return imports.filter(({ complete }) => complete).length;
 }
 
-/** Starts the Pis, and sends them the recording until `ended`. Resolves when all have begun. */
+/** Starts the Pis and sends them readings until `ended` aborts. Resolves once all have started. */
 export async function playRecording(
   pis: readonly PiProcess[],
   recording: Recording,
   ended: AbortSignal,
 ): Promise<void> {
-  const begun = pis.map(async (pi, at) => {
+  const begun = pis.map(async (pi, index) => {
     const tracks = tracksOn(pi, pis, recording).filter(({ kind }) => !isHistoryKind(kind));
     await pi.plugIn();
-    if (at === 0) await addAdministrator(pi);
+    if (index === 0) await addAdministrator(pi);
     if (tracks.length === 0) return;
 
     await addSensors(pi, tracks);
-    // It ends by an error when the demo does.
+    // The loop ends with an abort error when the demo stops.
     sendLive(pi, tracks, ended).catch(() => {});
   });
   await Promise.all(begun);
 }
 
-/** The rooms are dealt out to the Pis, and one Pi has all sensors of a room. */
+/** Returns the tracks that a Pi plays. Rooms are assigned to the Pis in turn, and never split. */
 function tracksOn(pi: DemoPi, pis: readonly DemoPi[], { tracks }: Recording): readonly Track[] {
   const rooms = [...groupBy(tracks, ({ sensor }) => sensor.room).values()];
-  return rooms.filter((_, at) => pis[at % pis.length] === pi).flat();
+  return rooms.filter((_, index) => pis[index % pis.length] === pi).flat();
 }
 
 async function addSensors(pi: PiProcess, tracks: readonly Track[]): Promise<void> {

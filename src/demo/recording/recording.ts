@@ -1,4 +1,5 @@
-// A recording is one or more CSV files that the demo plays in place of its simulated office.
+// Loads a recording, which is a set of CSV files that the demo plays instead of simulating an
+// office.
 
 import { basename } from "node:path";
 import { type Corrections, checkAllApply } from "#base/readings/files/corrections";
@@ -6,27 +7,27 @@ import { readCsvFiles } from "#base/readings/files/from-disk";
 import type { Explanation } from "#base/readings/files/interpret";
 import { SECOND_MS } from "#base/time/time";
 import type { RecordingDocument } from "../schemas.ts";
-import { daysToShift, shifted, spanOfTracks } from "./shift.ts";
+import { daysToShift, shiftTrack, spanOfTracks } from "./shift.ts";
 import { type Track, tracksOf } from "./tracks.ts";
 
 const PROGRESS_MS = 2 * SECOND_MS;
 
 export interface Recording {
   readonly document: RecordingDocument;
-  /** They are already shifted to the present. */
+  /** The recorded readings, already shifted to the present. */
   readonly tracks: readonly Track[];
 }
 
 interface RecordingPorts {
   readonly signal: AbortSignal;
   stderr(text: string): void;
-  /** Gets how all files were understood, also if none of them has a reading. */
+  /** Called with how each file was interpreted, even if none of them contains a reading. */
   explain(files: readonly Explanation[]): void;
 }
 
 /**
- * Reads files, and the CSV files in folders, and shifts them to the present. Reports its progress.
- * Throws a message for the user.
+ * Reads the given files and the CSV files in the given folders, and shifts their readings to the
+ * present. It prints its progress, and throws errors whose messages are meant for the user.
  */
 export async function loadRecording(
   paths: readonly string[],
@@ -43,7 +44,7 @@ export async function loadRecording(
 
   const recorded = tracksOf(series);
   const days = daysToShift(recorded, Date.now());
-  const tracks = recorded.map((track) => shifted(track, days));
+  const tracks = recorded.map((track) => shiftTrack(track, days));
   const ends_at = new Date(spanOfTracks(tracks).toMs).toISOString();
   const file = paths.map((path) => basename(path)).join(", ");
   return { tracks, document: { file, shifted_days: days, ends_at } };

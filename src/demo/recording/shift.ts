@@ -1,47 +1,52 @@
+// Moves a recording to the present, so that the demo can play it as if it were happening now. It is
+// moved by whole days, so that every reading keeps its time of day.
+
 import { combineTimes } from "#base/readings/files/series";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import { type Track, valueAt } from "./tracks.ts";
 
 const WEEK_DAYS = 7;
 
-/** The times of the first and the last reading. */
+/** Returns the times of the first and the last reading. */
 export function spanOfTracks(tracks: readonly Track[]): { fromMs: Millis; toMs: Millis } {
   const times = tracks.flatMap((track) => [...track.times.slice(0, 1), ...track.times.slice(-1)]);
   return { fromMs: Math.min(...times), toMs: Math.max(...times) };
 }
 
 /**
- * By how many days to move a recording. Today becomes its last day on which it runs at this time
- * and an hour later, so that there are both a past and live values. Without such a day, it has
- * just ended.
+ * Returns the number of days by which to move a recording. It looks for the last recorded day that
+ * has readings at the current time of day and an hour later, and makes that day today. The demo
+ * then has both history and live readings. If there is no such day, the recording ends around now.
  */
 export function daysToShift(tracks: readonly Track[], nowMs: Millis): number {
   const { fromMs, toMs } = spanOfTracks(tracks);
-  const runsAt = (atMs: Millis) =>
+  const hasReadingAt = (atMs: Millis) =>
     atMs <= toMs && tracks.some((track) => valueAt(track, atMs) !== undefined);
-  const goesOn = (days: number) =>
-    [0, HOUR_MS].every((aheadMs) => runsAt(daysLater(nowMs + aheadMs, -days)));
+  const lastsAnotherHour = (days: number) =>
+    [0, HOUR_MS].every((aheadMs) => hasReadingAt(daysLater(nowMs + aheadMs, -days)));
 
   const fewest = Math.floor((nowMs - toMs) / DAY_MS);
   const length = Math.ceil((toMs - fromMs) / DAY_MS) + 2;
-  const shifts = Array.from({ length }, (_, at) => fewest + at);
-  const days = shifts.find(goesOn) ?? shifts.find((one) => runsAt(daysLater(nowMs, -one)));
+  const shifts = Array.from({ length }, (_, index) => fewest + index);
+  const days =
+    shifts.find(lastsAnotherHour) ?? shifts.find((shift) => hasReadingAt(daysLater(nowMs, -shift)));
   if (days === undefined) return fewest;
 
-  // The report counts working days, so weekends stay weekends if that leaves a week of past.
+  // Prefer a shift by whole weeks, because the report distinguishes working days from weekends.
+  // Only do so if it still leaves a week of history.
   const sameWeekday = Math.ceil(days / WEEK_DAYS) * WEEK_DAYS;
   const hasPast = daysLater(fromMs, sameWeekday + WEEK_DAYS) <= nowMs;
-  return hasPast && goesOn(sameWeekday) ? sameWeekday : days;
+  return hasPast && lastsAnotherHour(sameWeekday) ? sameWeekday : days;
 }
 
 /** Moves a track by whole days. Each reading keeps its local time of day. */
-export function shifted(track: Track, days: number): Track {
+export function shiftTrack(track: Track, days: number): Track {
   const times = track.times.map((atMs) => daysLater(atMs, days));
-  // When the clocks go forward, two hours become one.
+  // When the clocks go forward, readings from two hours can land on the same times, so merge them.
   return { ...track, ...combineTimes(track.kind, { times, values: track.values }) };
 }
 
-/** The same local time of day, so many days later, also across a change of the clocks. */
+/** Adds days to a time, and keeps its local time of day even if the clocks change in between. */
 function daysLater(atMs: Millis, days: number): Millis {
   const date = new Date(atMs);
   return date.setDate(date.getDate() + days);

@@ -1,3 +1,5 @@
+// Organises the readings of a recording into tracks, one for each sensor and kind of reading.
+
 import { groupBy } from "#base/group-by";
 import type { TimedValues } from "#base/readings/files/points";
 import { joinSeries, type SeriesPart } from "#base/readings/files/series";
@@ -29,16 +31,19 @@ export function tracksOf(parts: readonly SeriesPart[]): readonly Track[] {
   const tracks: Track[] = [];
   const ids: string[] = [];
   for (const [roomName, inRoom] of groupBy(joinSeries(parts), ({ room }) => room)) {
-    for (const [name, own] of groupBy(inRoom, ({ sensor }) => sensor)) {
+    for (const [name, sensorSeries] of groupBy(inRoom, ({ sensor }) => sensor)) {
       const sensor = { id: numberedId(name, ids), name, room: roomKey(roomName), roomName };
       ids.push(sensor.id);
-      tracks.push(...own.map((series) => ({ ...series, sensor })));
+      tracks.push(...sensorSeries.map((series) => ({ ...series, sensor })));
     }
   }
   return tracks;
 }
 
-/** Returns `desk`, or `desk-2` if that is taken, so that a recording always gets the same IDs. */
+/**
+ * Derives an ID from a name, such as `desk`, or `desk-2` if that is taken. Nothing is random, so a
+ * recording always gets the same IDs.
+ */
 export function numberedId(name: string, takenIds: readonly string[]): string {
   const taken = new Set([...RESERVED_DEVICE_IDS, ...takenIds]);
   const stem = idStem(name);
@@ -47,7 +52,7 @@ export function numberedId(name: string, takenIds: readonly string[]): string {
   return id;
 }
 
-/** The value at a time. Undefined in a gap, by the same rule as in the charts. */
+/** Returns a track's value at a time, or undefined wherever a chart would show a gap. */
 export function valueAt({ times, values, intervalMs }: Track, atMs: Millis): number | undefined {
   const last = times.findLastIndex((timeMs) => timeMs <= atMs);
   return atMs < (times[last] ?? 0) + freshMs(intervalMs) ? values[last] : undefined;

@@ -21,15 +21,15 @@ export type FirewallConfig = Pick<Config, "mesh" | "api" | "isInstalled">;
 export type LocalNetwork = Pick<Packet, "device" | "subnet">;
 
 /**
- * Names the ports that a firewall closes to the neighbours, and the command that opens them. Only
- * root can read the rules. There is no finding if the machine has no firewall.
+ * Reports the ports that the firewall blocks for other hosts on the local network, with the command
+ * that opens them. Only root can read the rules. Returns no finding if there is no firewall.
  */
 export async function checkFirewall(
   config: FirewallConfig,
   run: RunProgram,
   networks: readonly LocalNetwork[] = localNetworks(),
 ): Promise<readonly Finding[]> {
-  if (process.getuid?.() !== 0) return withoutRoot();
+  if (process.getuid?.() !== 0) return checkWithoutRoot();
 
   const saved = await run("iptables-save", "-t", "filter");
   const ruleset = await run("nft", "--json", "list", "ruleset");
@@ -43,21 +43,24 @@ export async function checkFirewall(
   return hasRules ? [fine("firewall", "The firewall allows Watercooler's ports.")] : [];
 }
 
+/** Returns a warning if any packet is dropped. `saved` comes from iptables, `ruleset` from nft. */
 function findingsFor(packets: readonly Packet[], saved: string, ruleset: string): Finding[] {
   const byIptables = packets.filter((packet) => iptablesDrops(saved, packet));
   if (byIptables.length > 0) {
-    if (saved.includes(":ufw-user-input ")) return [blocked("ufw", byIptables, ufwCommand)];
-    if (saved.includes(":INPUT_ZONES ")) return [blocked("firewalld", byIptables, zoneCommand)];
-    return [blocked("iptables", byIptables, iptablesCommand)];
+    if (saved.includes(":ufw-user-input "))
+      return [warnOfBlockedPorts("ufw", byIptables, ufwCommand)];
+    if (saved.includes(":INPUT_ZONES "))
+      return [warnOfBlockedPorts("firewalld", byIptables, zoneCommand)];
+    return [warnOfBlockedPorts("iptables", byIptables, iptablesCommand)];
   }
 
   const chains = packets.map((packet) => droppingChain(ruleset, packet));
-  const chain = chains.find((one) => one !== undefined);
+  const chain = chains.find((candidate) => candidate !== undefined);
   if (chain === undefined) return [];
 
   const byChain = packets.filter((_, index) => chains[index]?.table === chain.table);
-  if (chain.table === "firewalld") return [blocked("firewalld", byChain, zoneCommand)];
-  return [blocked("nftables", byChain, (ports) => nftCommand(chain, ports))];
+  if (chain.table === "firewalld") return [warnOfBlockedPorts("firewalld", byChain, zoneCommand)];
+  return [warnOfBlockedPorts("nftables", byChain, (ports) => nftCommand(chain, ports))];
 }
 
 /** The blocked ports of one protocol. */
@@ -66,6 +69,7 @@ interface Ports {
   readonly numbers: readonly number[];
 }
 
+/** The text that follows the suggested commands, to apply the new rules or make them permanent. */
 const AFTERWARDS = {
   ufw: "",
   firewalld: "; sudo firewall-cmd --reload",
@@ -73,7 +77,7 @@ const AFTERWARDS = {
   nftables: " (to keep this rule after a restart, add it to /etc/nftables.conf)",
 };
 
-function blocked(
+function warnOfBlockedPorts(
   firewall: keyof typeof AFTERWARDS,
   packets: readonly Packet[],
   commandFor: (ports: Ports) => string,
@@ -81,7 +85,7 @@ function blocked(
   const groups = (["tcp", "udp"] as const)
     .map((protocol) => ({
       protocol,
-      numbers: packets.filter((one) => one.protocol === protocol).map(({ port }) => port),
+      numbers: packets.filter((packet) => packet.protocol === protocol).map(({ port }) => port),
     }))
     .filter(({ numbers }) => numbers.length > 0);
 
@@ -113,8 +117,8 @@ function nftCommand({ family, table, name }: NftChain, { protocol, numbers }: Po
   return `sudo nft insert rule ${family} ${table} ${name} ${rule}`;
 }
 
-/** Any user can see that ufw is on. That is no reason for a warning, as the ports may be open. */
-function withoutRoot(): readonly Finding[] {
+/** Without root, we can only see whether ufw is on. That's no warning, as the ports may be open. */
+function checkWithoutRoot(): readonly Finding[] {
   if (!/^ENABLED=yes$/m.test(textOrEmpty("/etc/ufw/ufw.conf"))) return [];
 
   const message =
@@ -122,6 +126,7 @@ function withoutRoot(): readonly Finding[] {
   return [fine("firewall", message)];
 }
 
+/** Returns a sample packet for each port on which this node must be reachable from a network. */
 function packetsTo({ mesh, api, isInstalled }: FirewallConfig, network: LocalNetwork): Packet[] {
   const [destination = ""] = network.subnet.split("/");
   const portOf = (listen = "") => {
@@ -140,7 +145,7 @@ function packetsTo({ mesh, api, isInstalled }: FirewallConfig, network: LocalNet
   return usesMdns ? [...tcp, { ...network, ...MDNS }] : tcp;
 }
 
-/** The IPv4 networks of this machine, without those of containers and VPNs. */
+/** Returns this machine's IPv4 networks, except those of containers and VPNs. */
 export function localNetworks(): readonly LocalNetwork[] {
   return Object.entries(networkInterfaces()).flatMap(([device, addresses = []]) =>
     addresses.flatMap(({ family, mac, address, cidr }) => {

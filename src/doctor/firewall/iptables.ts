@@ -1,4 +1,5 @@
-// Reads the output of `iptables-save -t filter`. It includes the rules of ufw.
+// Parses the output of `iptables-save -t filter` into the rules that rules.ts evaluates. That
+// output includes the rules of ufw.
 
 import {
   allOf,
@@ -15,14 +16,14 @@ import {
 
 const VERDICTS = new Map<string, FirewallRule["action"]>([
   ["ACCEPT", "accept"],
-  // Another program decides about these packets.
+  // Another program decides about these packets, so they may be accepted.
   ["NFQUEUE", "accept"],
   ["DROP", "drop"],
   ["REJECT", "drop"],
   ["RETURN", "return"],
 ]);
 
-/** These modules have no condition besides those of their options. */
+/** Loading one of these modules with `-m` adds no condition. Only the module's options do. */
 const PLAIN_MODULES = ["tcp", "udp", "multiport", "conntrack", "state", "comment"];
 
 /** Whether these rules certainly drop or reject the packet. */
@@ -30,14 +31,14 @@ export function iptablesDrops(saved: string, packet: Packet): boolean {
   const chains = new Map<string, FirewallRule[]>();
   for (const [, chain = "", text = ""] of saved.matchAll(/^-A (\S+)(.*)$/gm)) {
     const rules = chains.get(chain) ?? [];
-    rules.push(ruleOf(text, packet));
+    rules.push(parseRule(text, packet));
     chains.set(chain, rules);
   }
 
   return isDropped(chains, "INPUT", /^:INPUT DROP /m.test(saved) ? "drop" : "accept");
 }
 
-function ruleOf(text: string, packet: Packet): FirewallRule {
+function parseRule(text: string, packet: Packet): FirewallRule {
   const withoutQuoted = text.replace(/"(?:[^"\\]|\\.)*"/g, "text");
   const [conditions = "", option, target = ""] = withoutQuoted.split(/ (-[jg]) (\S+)/);
 
@@ -79,7 +80,10 @@ function matchOption(name: string, value: string, packet: Packet): Match {
   }
 }
 
-/** The value lists the flags to examine, and then those that must be set. Only SYN is set. */
+/**
+ * Matches `--tcp-flags`, whose value lists the flags to examine and then those that must be set.
+ * The first packet of a connection only has SYN set.
+ */
 function matchFlags(value: string): Match {
   const [examined = "", set] = value.split(" ");
   return matchIf(set === (/SYN|ALL/.test(examined) ? "SYN" : "NONE"));

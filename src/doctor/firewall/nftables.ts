@@ -1,5 +1,5 @@
-// Reads the output of `nft --json list ruleset`, which libnftables-json(5) describes. It includes
-// the rules of firewalld.
+// Parses the output of `nft --json list ruleset` into the rules that rules.ts evaluates. That
+// output includes the rules of firewalld, and its format is described in libnftables-json(5).
 
 import * as v from "valibot";
 import { parseJson } from "#base/text/json";
@@ -36,27 +36,30 @@ export type NftChain = v.InferOutput<typeof chainSchema>;
 type Item = v.InferOutput<typeof itemSchema>;
 type Statement = v.InferOutput<typeof statementSchema>;
 
-/** A packet, and the items of the table that it passes. */
+/** A packet, with the rules and named sets of the table that it is passing through. */
 interface Passage {
   readonly packet: Packet;
   readonly items: readonly Item[];
 }
 
-/** These statements never keep a packet from the rest of its rule. */
+/** The statements that aren't conditions, and so never stop a rule from matching. */
 const UNCONDITIONAL = ["counter", "log", "accept", "drop", "reject", "return", "jump", "goto"];
 
-/** The chain that certainly drops or rejects the packet. Undefined if the text is no ruleset. */
+/**
+ * Returns the input chain that is certain to drop or reject the packet. Returns undefined if there
+ * is none, or if the text isn't a valid ruleset.
+ */
 export function droppingChain(json: string, packet: Packet): NftChain | undefined {
   const ruleset = v.safeParse(rulesetSchema, parseJson(json));
   if (!ruleset.success) return undefined;
 
-  const all = ruleset.output.nftables;
-  const entries = all
+  const allItems = ruleset.output.nftables;
+  const inputChains = allItems
     .flatMap(({ chain }) => chain ?? [])
     .filter(({ hook, family }) => hook === "input" && ["ip", "inet"].includes(family));
 
-  return entries.find(({ family, table, name, policy }) => {
-    const items = all.filter(({ rule, set }) => {
+  return inputChains.find(({ family, table, name, policy }) => {
+    const items = allItems.filter(({ rule, set }) => {
       const place = rule ?? set;
       return place?.family === family && place.table === table;
     });
@@ -68,21 +71,21 @@ function chainsOf(passage: Passage): Map<string, FirewallRule[]> {
   const chains = new Map<string, FirewallRule[]>();
   for (const { chain, expr } of passage.items.flatMap(({ rule }) => rule ?? [])) {
     const rules = chains.get(chain) ?? [];
-    rules.push(...withoutMaps(expr).map((statements) => ruleOf(statements, passage)));
+    rules.push(...expandVerdictMap(expr).map((statements) => parseRule(statements, passage)));
     chains.set(chain, rules);
   }
   return chains;
 }
 
 /** Turns a rule with a verdict map, such as `ct state vmap { ... }`, into one rule for each key. */
-function withoutMaps(statements: readonly Statement[]): (readonly Statement[])[] {
+function expandVerdictMap(statements: readonly Statement[]): (readonly Statement[])[] {
   const last = statements.at(-1);
   if (last?.vmap === undefined) return [statements];
 
   const before = statements.slice(0, -1);
   const { key: left, data } = Object(last.vmap);
   const pairs: unknown = Object(data).set;
-  // The content of a named map is not read, so it may accept the packet.
+  // We don't read named maps, so assume that this one may accept the packet.
   if (!Array.isArray(pairs)) return [[...statements, { accept: null }]];
 
   return pairs.map(([right, verdict]) => [
@@ -92,7 +95,7 @@ function withoutMaps(statements: readonly Statement[]): (readonly Statement[])[]
   ]);
 }
 
-function ruleOf(statements: readonly Statement[], passage: Passage): FirewallRule {
+function parseRule(statements: readonly Statement[], passage: Passage): FirewallRule {
   const matches = statements.map((statement): Match => {
     if (statement.match !== undefined) return matchExpression(statement.match, passage);
     return UNCONDITIONAL.some((name) => name in statement) ? "yes" : "maybe";
@@ -131,7 +134,9 @@ function matchExpression(expression: unknown, passage: Passage): Match {
   return op === "!=" ? not(match) : match;
 }
 
-/** A name such as "tcp dport" or "meta iifname". */
+/**
+ * Returns the packet field that an expression reads, such as "tcp dport", or "" if it's unknown.
+ */
 function fieldOf(expression: unknown): string {
   const { payload, meta, ct } = Object(expression);
   if (payload !== undefined) return `${payload.protocol} ${payload.field}`;
@@ -139,9 +144,9 @@ function fieldOf(expression: unknown): string {
   return ct === undefined ? "" : `ct ${ct.key}`;
 }
 
-/** The alternatives on the right side of a comparison. An unknown one is undefined. */
+/** Lists the alternatives on the right side of a comparison. An unknown set yields undefined. */
 function valuesOf(right: unknown, passage: Passage): readonly unknown[] {
-  if (Array.isArray(right)) return right.flatMap((one) => valuesOf(one, passage));
+  if (Array.isArray(right)) return right.flatMap((alternative) => valuesOf(alternative, passage));
   if (typeof right === "string" && right.startsWith("@")) {
     const named = passage.items.find(({ set }) => `@${set?.name}` === right)?.set;
     return named === undefined ? [undefined] : valuesOf(named.elem ?? [], passage);

@@ -1,7 +1,8 @@
 // Follows the first packet of a new connection through the rules of a firewall.
 //
-// The readers for iptables and nftables understand only the common conditions. Any other one may or
-// may not match, and both cases are followed. So a port is only called blocked if that is certain.
+// The parsers for iptables and nftables only understand common conditions. Any other condition is a
+// "maybe", and we follow both the case in which it matches and the case in which it doesn't. A port
+// is therefore only reported as blocked if that is certain.
 
 import { isInSubnet } from "#base/ip";
 
@@ -33,11 +34,14 @@ const DEPTH_MAX = 16;
 
 /** Whether the packet can't get through the chain `entry`, whose default action is `policy`. */
 export function isDropped(chains: Chains, entry: string, policy: "accept" | "drop"): boolean {
-  const outcomes = outcomesOf(chains, entry, 0);
+  const outcomes = findOutcomes(chains, entry, 0);
   return !outcomes.has("accept") && (policy === "drop" || !outcomes.has("return"));
 }
 
-function outcomesOf(chains: Chains, name: string, depth: number): Set<Outcome> {
+/**
+ * Returns every outcome that the packet could have in a chain, including the chains it jumps to.
+ */
+function findOutcomes(chains: Chains, name: string, depth: number): Set<Outcome> {
   const outcomes = new Set<Outcome>();
   if (depth > DEPTH_MAX) return outcomes.add("accept");
 
@@ -45,7 +49,7 @@ function outcomesOf(chains: Chains, name: string, depth: number): Set<Outcome> {
     if (match === "no" || action === undefined) continue;
 
     const isVerdict = typeof action === "string";
-    const results = isVerdict ? new Set([action]) : outcomesOf(chains, action.chain, depth + 1);
+    const results = isVerdict ? new Set([action]) : findOutcomes(chains, action.chain, depth + 1);
     const comesBack = !isVerdict && action.kind === "jump" && results.delete("return");
     for (const result of results) outcomes.add(result);
     if (match === "yes" && !comesBack) return outcomes;
@@ -71,7 +75,7 @@ export function not(match: Match): Match {
   return match === "maybe" ? match : matchIf(match === "no");
 }
 
-/** Whether the sender is in a subnet. A rule may be for only some of the neighbours. */
+/** Whether the sender is in `wanted`. It's "maybe" if that covers only part of the local subnet. */
 export function matchSender({ subnet }: Packet, wanted: string): Match {
   const [ownIp = "", ownPrefix] = subnet.split("/");
   const [ip = "", prefix = "32"] = wanted.split("/");
@@ -83,7 +87,7 @@ export function matchDestination({ destination }: Packet, wanted: string): Match
   return matchIf(destination === wanted || isInSubnet(destination, wanted));
 }
 
-/** A name can end in a wildcard, which is `+` for iptables and `*` for nftables. */
+/** Matches the interface's name, which can end in a wildcard (`+` in iptables, `*` in nftables). */
 export function matchDevice({ device }: Packet, wanted: string): Match {
   return matchIf(/[+*]$/.test(wanted) ? device.startsWith(wanted.slice(0, -1)) : device === wanted);
 }

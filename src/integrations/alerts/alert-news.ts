@@ -1,5 +1,9 @@
-// Decides when the alerts of one severity, and their all-clears, are due at one destination. Every
-// Pi times the alerts, so that any of them can take over, but only the announcer sends.
+// Decides when one destination is notified about the alerts of one severity. It gets one message
+// when a problem has lasted long enough, and an all-clear when the problem is resolved.
+//
+// Every Pi keeps track of how long the alerts have lasted, so that any Pi can take over, but only
+// the announcer sends messages. A topic is the ID of a problem, or of the cause under which the
+// problem is announced. See `../announcements.ts` for the other terms.
 
 import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
@@ -8,49 +12,62 @@ import { type Problem, partsOfProblemId } from "#base/problems/problem";
 import { isBooleanKind, type Kind, unitOf } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
-import { type AnnouncerRole, fitting, type News, type NewsSource } from "../announcements.ts";
+import {
+  type AnnouncerRole,
+  type News,
+  type NewsSource,
+  selectTopicsThatFit,
+} from "../announcements.ts";
 import type { IntegrationContext } from "../context.ts";
 import { Conditions, isAmong } from "../news.ts";
 import type { Content, Notifier } from "../notifier.ts";
 import { AlertText, type EndedProblem } from "./alert-text.ts";
 import { Episodes, type TimedProblem, UNSTEADY_MS } from "./episodes.ts";
 
-/** News waits at most this long for more. With it, an alert still arrives within five minutes. */
+/**
+ * The longest time that a due message waits for other alerts to join it. Even with this delay, an
+ * alert arrives within five minutes.
+ */
 const GATHER_MS = 75 * SECOND_MS;
-/** A problem must be gone this long to be over. */
-const CALM_MS = 90 * SECOND_MS;
-/** A dead device can seem to work this long, while another Pi takes it over. */
+/** A problem must be gone for this long before its all-clear is sent. */
+const ALL_CLEAR_DELAY_MS = 90 * SECOND_MS;
+/** A broken device can appear to work for this long, while another Pi takes it over. */
 const FAILOVER_MS = 30 * SECOND_MS;
-/** Each time a problem returns within a day, it must be gone this many times longer. */
+/** Each time a problem returns within a day, the delay of its all-clear grows by this factor. */
 const FLAPPING_FACTOR = 5;
 /** A critical alert that returns after this long is always sent again. */
-const CRITICAL_CALM_MS_MAX = 5 * MINUTE_MS;
+const CRITICAL_ALL_CLEAR_DELAY_MS_MAX = 5 * MINUTE_MS;
 
-/** Lists the present alerts. A Pi on standby doesn't run the checks of rooms. */
+/** Lists the current alerts. A Pi on standby skips the checks for problems in rooms. */
 export type AlertSource = (role: AnnouncerRole) => readonly AlertDocument[];
 
 interface PastTopic {
-  /** How often it was announced. */
+  /** How many times the topic was announced. */
   readonly times: number;
+  /** When the topic was last among the announced topics, on the monotonic clock. */
   readonly toldMs: Millis;
+  /** The problem as this Pi last saw it. */
   readonly last: Problem | undefined;
 }
 
-/** One message when problems have lasted, and one when they are over. Topics are problems' ids. */
 export class AlertNews implements NewsSource {
   private readonly episodes = new Episodes();
   private readonly absent = new Conditions();
   private readonly text: AlertText;
-  /** The topics of the last day. */
+  /** The topics that were announced during the last day. */
   private readonly past = new Map<string, PastTopic>();
-  /** The told topics that are over for now, and since when. */
+  /** The announced topics whose problems are currently gone. */
   private gone: ReadonlyMap<string, EndedProblem> = new Map();
   private goneSince: ReadonlyMap<string, Millis> = new Map();
-  /** The told topics that were over meanwhile, and when they last had no failure that lasted. */
+  /**
+   * The announced topics whose problems were gone for a while, so that a new lasting failure needs
+   * a new message. The value is the last time at which the topic had no such failure.
+   */
   private readonly recovered = new Map<string, Millis>();
-  private told: readonly string[] = [];
-  /** All problems of the office by id, and those for this destination with their times. */
+  private previouslyAnnounced: readonly string[] = [];
+  /** All current alerts by ID, including those that aren't meant for this destination. */
   private listed: ReadonlyMap<string, AlertDocument> = new Map();
+  /** The alerts for this destination, with the times at which they are due. */
   private timed: readonly TimedProblem[] = [];
   private sendable: readonly AlertDocument[] = [];
   /** Critical alerts wait here until they are delivered, even if they are resolved meanwhile. */
@@ -58,48 +75,56 @@ export class AlertNews implements NewsSource {
 
   constructor(
     private readonly context: IntegrationContext,
-    private readonly to: Notifier,
+    private readonly notifier: Notifier,
     private readonly severity: Severity,
     private readonly listAlerts: AlertSource,
   ) {
     this.text = new AlertText(context);
   }
 
-  watch(told: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
+  watch(announced: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
     const waiting = [...this.undelivered.values()].map(({ alert }) => alert);
     const alerts = [...waiting, ...this.listAlerts(role), ...this.findMissed()];
-    this.listed = new Map(alerts.map((one) => [one.id, one]));
-    this.sendable = [...this.listed.values()].filter((one) => this.mayTell(one));
-    this.remember(told, nowMs);
-    if (this.severity === "critical") this.keepUndelivered(told, nowMs);
+    this.listed = new Map(alerts.map((alert) => [alert.id, alert]));
+    this.sendable = [...this.listed.values()].filter((alert) => this.isSendable(alert));
+
+    this.remember(announced, nowMs);
+    if (this.severity === "critical") this.keepUndelivered(announced, nowMs);
     this.timed = this.episodes.update(this.sendable, nowMs);
 
+    // A Pi on standby doesn't check rooms, so it can't tell whether a room's problem is gone.
     const isVisible = (topic: string) =>
       role === "announcer" || partsOfProblemId(topic).kind !== "room";
-    this.gone = this.endedAmong(told.filter((one) => isVisible(one) && !this.listed.has(one)));
+    this.gone = this.findEndedProblems(
+      announced.filter((topic) => isVisible(topic) && !this.listed.has(topic)),
+    );
     this.goneSince = this.absent.update([...this.gone.keys()], nowMs);
-    if (this.severity !== "info") this.noteRecoveries(told, nowMs);
+    if (this.severity !== "info") this.noteRecoveries(announced, nowMs);
   }
 
-  next(told: readonly string[], nowMs: Millis): News | undefined {
-    // An old message must not hide a new failure that lasts. Without its record, it is told again.
+  next(announced: readonly string[], nowMs: Millis): News | undefined {
+    // An old message must not hide a new, lasting failure. Removing the topic from the record,
+    // without an all-clear, causes it to be announced again.
     const relapsed = [...this.recovered.keys()].filter((topic) => this.episodes.hasLasted(topic));
     if (relapsed.length > 0) return { begun: [], ended: relapsed };
 
-    const over = this.over(nowMs);
+    const allClear = this.findAllClear(nowMs);
 
-    const untold = this.timed.filter(({ topic }) => !told.includes(topic));
-    const topics = groupBy(untold, ({ topic }) => topic);
-    const times = [...topics].map(([topic, some]) => ({
+    const unannounced = this.timed.filter(({ topic }) => !announced.includes(topic));
+    const topics = groupBy(unannounced, ({ topic }) => topic);
+    const times = [...topics].map(([topic, group]) => ({
       topic,
-      dueMs: Math.min(...some.map(({ dueMs }) => dueMs)),
+      dueMs: Math.min(...group.map(({ dueMs }) => dueMs)),
     }));
-    // A suggestion is meant for the people in one room, so it gets a message of its own.
-    const due = fitting(told, gathered(times, nowMs));
-    const begun = this.severity === "info" ? due.slice(0, 1) : due;
-    if (begun.length === 0) return over;
 
-    const problems = begun.flatMap((topic) => topics.get(topic) ?? []).map((one) => one.problem);
+    // An info alert is a suggestion for the people in one room, so it gets a message of its own.
+    const due = selectTopicsThatFit(announced, gatherDueTopics(times, nowMs));
+    const begun = this.severity === "info" ? due.slice(0, 1) : due;
+    if (begun.length === 0) return allClear;
+
+    const problems = begun
+      .flatMap((topic) => topics.get(topic) ?? [])
+      .map((timed) => timed.problem);
     const content = () => ({ ...this.describe(problems), severity: this.severity, causes: begun });
     return { begun, ended: [], content };
   }
@@ -131,60 +156,66 @@ export class AlertNews implements NewsSource {
     });
   }
 
-  private mayTell(problem: AlertDocument): boolean {
-    const { name, chat, rooms, kinds } = this.to;
+  private isSendable(problem: AlertDocument): boolean {
+    const { name, chat, rooms, kinds } = this.notifier;
     const { figures, room, severity, silenced_until } = problem;
     if (severity !== this.severity || silenced_until) return false;
     if (severity === "info" && !isAmong(kinds, String(figures.kind))) return false;
 
-    // A destination is not told of its own failure, which is over when the message arrives.
+    // Don't notify a destination of its own failure, which would be over when the message arrives.
     if (isOfType(problem, "destination-failing") && figures.destination === name) return false;
     if (isOfType(problem, "chat-failing") && figures.service === chat) return false;
     return isAmong(rooms, room);
   }
 
-  private remember(told: readonly string[], nowMs: Millis): void {
+  /** Updates the history of announced topics, which is used to detect flapping. */
+  private remember(announced: readonly string[], nowMs: Millis): void {
     for (const [topic, { toldMs }] of this.past) {
       if (nowMs - toldMs > DAY_MS) this.past.delete(topic);
     }
 
-    for (const topic of told) {
+    for (const topic of announced) {
       const before = this.past.get(topic);
-      const times = (before?.times ?? 0) + (this.told.includes(topic) ? 0 : 1);
+      const times = (before?.times ?? 0) + (this.previouslyAnnounced.includes(topic) ? 0 : 1);
       const last = this.listed.get(topic) ?? before?.last;
       this.past.set(topic, { times, toldMs: nowMs, last });
       if (this.listed.has(topic)) this.absent.end(topic);
     }
-    this.told = told;
+    this.previouslyAnnounced = announced;
   }
 
-  /** The wait is limited, because a Pi that was cut off may have missed another Pi's delivery. */
-  private keepUndelivered(told: readonly string[], nowMs: Millis): void {
+  /**
+   * Keeps critical alerts until they are announced, but for at most a day. The limit is needed
+   * because a Pi that was cut off may not have learned that another Pi delivered the alert.
+   */
+  private keepUndelivered(announced: readonly string[], nowMs: Millis): void {
     const before = new Map(this.undelivered);
     this.undelivered.clear();
 
-    for (const alert of this.sendable.filter(({ id }) => !told.includes(id))) {
+    for (const alert of this.sendable.filter(({ id }) => !announced.includes(id))) {
       const sinceMs = before.get(alert.id)?.sinceMs ?? nowMs;
       if (nowMs - sinceMs < DAY_MS) this.undelivered.set(alert.id, { alert, sinceMs });
     }
   }
 
-  private noteRecoveries(told: readonly string[], nowMs: Millis): void {
+  private noteRecoveries(announced: readonly string[], nowMs: Millis): void {
     const { recovered, episodes } = this;
     for (const [topic, sinceMs] of this.goneSince) {
-      // Long failures in a row stay one message, or a loose contact would flood the destination.
+      // Treat a series of long failures as one, or a loose cable would flood the destination.
       const neededMs = episodes.isUnsteady(topic) ? FAILOVER_MS : UNSTEADY_MS;
       if (nowMs - sinceMs >= neededMs) recovered.set(topic, nowMs);
     }
 
-    // The announcer has told a relapse by then, so a Pi that takes over later must not repeat it.
+    // After `GATHER_MS`, the announcer has reported the new failure. Forget the recovery then, so
+    // that a Pi that takes over later doesn't repeat the message.
     for (const [topic, lastMs] of recovered) {
-      if (!told.includes(topic) || nowMs - lastMs > GATHER_MS) recovered.delete(topic);
+      if (!announced.includes(topic) || nowMs - lastMs > GATHER_MS) recovered.delete(topic);
       else if (!episodes.hasLasted(topic)) recovered.set(topic, nowMs);
     }
   }
 
-  private over(nowMs: Millis): News | undefined {
+  /** Returns the news about resolved problems, or undefined if none is due. */
+  private findAllClear(nowMs: Millis): News | undefined {
     const { gone, severity } = this;
     if (severity === "info") {
       // There is no all-clear. The alert isn't sent again until its reading has recovered.
@@ -194,9 +225,11 @@ export class AlertNews implements NewsSource {
 
     const times = [...this.goneSince].map(([topic, sinceMs]) => ({
       topic,
-      dueMs: sinceMs + (gone.get(topic)?.isRemoved ? CALM_MS : this.calmMs(topic)),
+      dueMs:
+        sinceMs +
+        (gone.get(topic)?.isRemoved ? ALL_CLEAR_DELAY_MS : this.computeAllClearDelayMs(topic)),
     }));
-    const ended = gathered(times, nowMs);
+    const ended = gatherDueTopics(times, nowMs);
     if (ended.length === 0) return undefined;
 
     const problems = ended.flatMap((topic) => gone.get(topic) ?? []);
@@ -205,8 +238,8 @@ export class AlertNews implements NewsSource {
     return { begun: [], ended, content };
   }
 
-  /** The missing topics of which this Pi can tell that they are over. */
-  private endedAmong(missing: readonly string[]): ReadonlyMap<string, EndedProblem> {
+  /** Returns those of the missing topics for which this Pi can confirm that the problem ended. */
+  private findEndedProblems(missing: readonly string[]): ReadonlyMap<string, EndedProblem> {
     const { alerts } = this.context.services;
     const ended = new Map<string, EndedProblem>();
     for (const topic of missing) {
@@ -224,23 +257,26 @@ export class AlertNews implements NewsSource {
     return ended;
   }
 
-  private calmMs(topic: string): Millis {
-    const returns = Math.max(0, (this.past.get(topic)?.times ?? 0) - 1);
-    const usualMs = Math.min(DAY_MS, CALM_MS * FLAPPING_FACTOR ** returns);
-    if (this.severity === "critical") return Math.min(usualMs, CRITICAL_CALM_MS_MAX);
+  private computeAllClearDelayMs(topic: string): Millis {
+    const recurrences = Math.max(0, (this.past.get(topic)?.times ?? 0) - 1);
+    const usualMs = Math.min(DAY_MS, ALL_CLEAR_DELAY_MS * FLAPPING_FACTOR ** recurrences);
+    if (this.severity === "critical") return Math.min(usualMs, CRITICAL_ALL_CLEAR_DELAY_MS_MAX);
 
-    // Its episode is forgotten after that time.
+    // For an intermittent problem, wait until `Episodes` has forgotten its short failures.
     return this.episodes.isUnsteady(topic) ? Math.max(usualMs, UNSTEADY_MS) : usualMs;
   }
 }
 
-/** The topics that are due. None while others are about to follow them. */
-function gathered(
-  all: readonly Pick<TimedProblem, "topic" | "dueMs">[],
+/**
+ * Returns the topics that are due. Returns none while further topics will become due shortly, so
+ * that they can all share one message.
+ */
+function gatherDueTopics(
+  candidates: readonly Pick<TimedProblem, "topic" | "dueMs">[],
   nowMs: Millis,
 ): readonly string[] {
-  const due = all.filter(({ dueMs }) => dueMs <= nowMs);
+  const due = candidates.filter(({ dueMs }) => dueMs <= nowMs);
   const untilMs = Math.min(...due.map(({ dueMs }) => dueMs)) + GATHER_MS;
-  const isGrowing = all.some(({ dueMs }) => dueMs > nowMs && dueMs <= untilMs);
+  const isGrowing = candidates.some(({ dueMs }) => dueMs > nowMs && dueMs <= untilMs);
   return isGrowing ? [] : due.map(({ topic }) => topic);
 }

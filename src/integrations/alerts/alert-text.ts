@@ -1,4 +1,5 @@
-// The messages about problems, in the office's language and degrees.
+// Writes the text of alert notifications and all-clears, in the office's language and temperature
+// unit.
 
 import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
@@ -13,14 +14,17 @@ import { problemSentence, withoutFullStop } from "#base/problems/sentence";
 import { problemTitle } from "#office/alerts/shared/title";
 import { labelOf } from "#office/rooms/identity/namesakes";
 import type { IntegrationContext } from "../context.ts";
-import { harmless } from "../notifier.ts";
+import { sanitiseLine } from "../notifier.ts";
 
 const NAMES_MAX = 6;
 const LINES_MAX = 10;
 
 type Phrase = keyof Catalogues["alert-messages"];
 
-/** The other types of a device say "working", and all the rest quote their title. */
+/**
+ * The all-clear phrase for each type of problem. Any other problem of a device uses "working", and
+ * the remaining problems quote their title.
+ */
 const SOLVED = new Map<string, Phrase>([
   ["pi-offline", "contact"],
   ["pi-stopped", "contact"],
@@ -33,7 +37,7 @@ const SOLVED = new Map<string, Phrase>([
   ["thermostat-paused", "thermostat"],
 ] satisfies [ProblemType, Phrase][]);
 
-/** A problem that is over. Nobody may remember the name of a subject that was removed. */
+/** A problem that has ended. `subject` is undefined if it was removed and its name is unknown. */
 export interface EndedProblem extends Pick<Problem, "type" | "text" | "room" | "figures"> {
   readonly subject: Problem["subject"] | undefined;
   readonly isRemoved: boolean;
@@ -50,26 +54,32 @@ export class AlertText {
     this.t = textsIn(this.language, "alert-messages");
   }
 
+  /** Returns the message that announces these problems. */
   alert(problems: readonly Problem[], heading: "alert" | "critical" | "reminder"): string {
     const { temperature_unit: unit, locale } = this.context.config.office;
     const formats = new Formats(this.language, locale);
     const degrees = (degC: number) => `${formats.number(fromCelsius(degC, unit), 1)} °${unit}`;
 
     const lines = problems.map((problem) => {
-      // The line lists the names, so that Pis with the same problem can share a sentence.
+      // Leave the name out of the sentence, so that subjects with the same problem can share a
+      // line.
       const unnamed = { ...problem, subject: undefined };
       const text = problemSentence(unnamed, this.language, { formats, degrees });
       return { ...problem, text };
     });
-    return this.message(this.t(heading), lines);
+    return this.buildMessage(this.t(heading), lines);
   }
 
+  /** Returns the all-clear message for these problems. */
   solved(problems: readonly EndedProblem[]): string {
-    const lines = problems.map((problem) => ({ ...problem, text: this.endOf(problem) }));
-    return this.message(this.t("solved"), lines);
+    const lines = problems.map((problem) => ({
+      ...problem,
+      text: this.describeResolution(problem),
+    }));
+    return this.buildMessage(this.t("solved"), lines);
   }
 
-  private endOf({ type, subject, text, figures, isRemoved }: EndedProblem): string {
+  private describeResolution({ type, subject, text, figures, isRemoved }: EndedProblem): string {
     const { t, language } = this;
     if (type === "rule" && figures.say !== undefined) {
       return t(isRemoved ? "unwatched" : "over", { title: withoutFullStop(String(figures.say)) });
@@ -77,16 +87,18 @@ export class AlertText {
     if (isRemoved || subject === undefined) return t("removed");
     if (type === "rule") return t("cleared");
 
-    const usual = SOLVED.get(type) ?? (subject.kind === "device" ? "working" : undefined);
-    if (usual !== undefined) return t(usual);
+    const phrase = SOLVED.get(type) ?? (subject.kind === "device" ? "working" : undefined);
+    if (phrase !== undefined) return t(phrase);
     return t("over", { title: problemTitle({ type, subject, text, figures }, language) });
   }
 
-  /** One line for each different text, with the subjects that have it. */
-  private message(heading: string, all: readonly Line[]): string {
+  /** Builds a message with one line for each distinct text, which names all affected subjects. */
+  private buildMessage(heading: string, items: readonly Line[]): string {
     const { t } = this;
-    const rooms = new Map(this.context.services.office.knownRooms().map((one) => [one.room, one]));
-    const named = ({ subject, room }: Line) => {
+    const rooms = new Map(
+      this.context.services.office.knownRooms().map((known) => [known.room, known]),
+    );
+    const nameSubject = ({ subject, room }: Line) => {
       if (subject === undefined) return t("unknown");
       if (subject.kind === "office") return t("office");
       const isNamedAfterRoom = subject.kind === "room" || subject.kind === "calendar";
@@ -94,18 +106,23 @@ export class AlertText {
       return `${subject.name} (${labelOf(rooms.get(room) ?? { room })})`;
     };
 
-    const lines = [...groupBy(all, ({ text }) => text)].map(([text, some]) => {
-      const [floor, ...others] = new Set(some.map(({ room }) => rooms.get(room)?.floor));
-      const isOneFloor = floor && others.length === 0 && some.length > 1;
-      const names = this.shortened([...new Set(some.map(named))], NAMES_MAX).join(", ");
-      return harmless(t(isOneFloor ? "lineOnFloor" : "line", { names, floor, text }));
+    const lines = [...groupBy(items, ({ text }) => text)].map(([text, group]) => {
+      const [floor, ...others] = new Set(group.map(({ room }) => rooms.get(room)?.floor));
+      const isOneFloor = floor && others.length === 0 && group.length > 1;
+      const names = this.truncate([...new Set(group.map(nameSubject))], NAMES_MAX).join(", ");
+      return sanitiseLine(t(isOneFloor ? "lineOnFloor" : "line", { names, floor, text }));
     });
-    const shown = this.shortened(lines, LINES_MAX);
+
+    const shown = this.truncate(lines, LINES_MAX);
     return [`${heading}:`, ...shown].join(lines.length > 1 ? "\n" : " ");
   }
 
-  private shortened(items: readonly string[], most: number): readonly string[] {
-    if (items.length <= most) return items;
-    return [...items.slice(0, most - 1), this.t("more", { count: items.length - most + 1 })];
+  /** Limits a list to `maxLength` items. If it is too long, the last item counts the rest. */
+  private truncate(items: readonly string[], maxLength: number): readonly string[] {
+    if (items.length <= maxLength) return items;
+    return [
+      ...items.slice(0, maxLength - 1),
+      this.t("more", { count: items.length - maxLength + 1 }),
+    ];
   }
 }

@@ -1,48 +1,56 @@
-// How long each problem has lasted. Short failures add up, so a Pi with a weak power supply is
-// announced although it is never off for long.
+// Tracks how long each problem has lasted, to decide when it is due to be announced.
+//
+// A run is a period in which a problem is present without a break, and an episode is a series of
+// runs. Short runs add up, so a Pi with a weak power supply is announced even though it is never
+// offline for long. A problem that is only the effect of another problem is announced together with
+// that cause.
 
 import { type Problem, partsOfProblemId } from "#base/problems/problem";
 import { LASTING_MS, rulesOf } from "#base/problems/problem-types";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 
-/** A shorter gap counts as part of the problem: another Pi may be taking over. */
+/** A shorter gap counts as part of the problem, because another Pi may be taking over. */
 const GAP_MS = MINUTE_MS;
 /** Short failures add up until there has been none for this long. */
 export const UNSTEADY_MS = 30 * MINUTE_MS;
-/** A problem that has lasted this long without a cause is not just an effect. */
+/** A problem that has lasted this long without a cause is announced as a topic of its own. */
 const INDEPENDENT_MS = MINUTE_MS;
 
-/** A problem that is there now. */
+/** A current problem, and the time at which to announce it. */
 export interface TimedProblem {
   readonly problem: Problem;
-  /** The id under which it is announced: that of its cause, or its own. */
+  /** The ID under which the problem is announced, which is either its cause's ID or its own. */
   readonly topic: string;
-  /** When it has lasted for the time of its type, monotonic. */
+  /** When the problem has lasted as long as its type requires, on the monotonic clock. */
   readonly dueMs: Millis;
 }
 
 interface Episode {
-  /** When the problem was last seen, and since when without a break. */
+  /** When the problem was last seen. */
   seenMs: Millis;
+  /** When the current run began. */
   runSinceMs: Millis;
   runs: number;
   totalMs: Millis;
-  /** The part of `totalMs` in which it had no cause. */
+  /** The part of `totalMs` during which no other problem was the cause. */
   aloneMs: Millis;
-  /** One run alone was long enough for an announcement. */
+  /** Whether a single run was long enough to be announced. */
   hasLasted: boolean;
-  /** It is no effect, whatever cause it has or gets. */
+  /** Whether the problem counts as independent, even if it has a cause now or gets one later. */
   readonly isOwn: boolean;
 }
 
 export class Episodes {
-  private readonly all = new Map<string, Episode>();
+  private readonly episodes = new Map<string, Episode>();
   private polledMs: Millis | undefined;
 
-  /** Notes the problems that are there now. Returns those of types that are announced. */
+  /**
+   * Records the current problems, and returns their due times. Problems of a type that is never
+   * announced are left out.
+   */
   update(problems: readonly Problem[], nowMs: Millis): readonly TimedProblem[] {
-    for (const [id, { seenMs, hasLasted }] of this.all) {
-      if (nowMs - seenMs > (hasLasted ? GAP_MS : UNSTEADY_MS)) this.all.delete(id);
+    for (const [id, { seenMs, hasLasted }] of this.episodes) {
+      if (nowMs - seenMs > (hasLasted ? GAP_MS : UNSTEADY_MS)) this.episodes.delete(id);
     }
 
     const timed = problems.flatMap((problem) => {
@@ -53,48 +61,59 @@ export class Episodes {
       episode.hasLasted ||= nowMs - episode.runSinceMs >= announceAfterMs;
       const isIndependent = episode.isOwn || episode.aloneMs >= INDEPENDENT_MS;
       const topic = isIndependent ? problem.id : problem.cause;
-      // An effect may outlive its cause for a moment.
+
+      // An effect can briefly outlast its cause, so wait before announcing it separately.
       const isLeftOver = topic === problem.id && !isIndependent;
       const leftMs = announceAfterMs - episode.totalMs;
       const waitMs = isLeftOver ? Math.max(leftMs, INDEPENDENT_MS - episode.aloneMs) : leftMs;
       return { problem, topic, dueMs: nowMs + waitMs };
     });
+
     this.polledMs = nowMs;
     return timed;
   }
 
   /** Whether the problem with this id comes and goes, and never stays for long. */
   isUnsteady(id: string): boolean {
-    const episode = this.all.get(id);
+    const episode = this.episodes.get(id);
     return episode !== undefined && episode.runs > 1 && !episode.hasLasted;
   }
 
   /** Whether the problem with this id has stayed long enough, without a break, to be announced. */
   hasLasted(id: string): boolean {
-    return this.all.get(id)?.hasLasted === true;
+    return this.episodes.get(id)?.hasLasted === true;
   }
 
-  /** A device that fails before its Pi does, or minutes later, has a reason of its own. */
-  private isOwn({ id, type, subject, cause }: Problem): boolean {
+  /**
+   * Whether a new problem is independent of any cause. A rule's alert always is. So is the failure
+   * of a device that fails before its Pi does, or minutes afterwards.
+   */
+  private startsIndependently({ id, type, subject, cause }: Problem): boolean {
     if (type === "rule") return true;
     if (subject.kind !== "device") return false;
     if (cause === id) return true;
 
     const isPi = partsOfProblemId(cause).kind === "pi";
-    return isPi && (this.all.get(cause)?.totalMs ?? 0) >= LASTING_MS;
+    return isPi && (this.episodes.get(cause)?.totalMs ?? 0) >= LASTING_MS;
   }
 
+  /** Adds the time since the problem was last seen to its episode, or starts a new episode. */
   private extend(problem: Problem, nowMs: Millis): Episode {
     const { id, cause } = problem;
-    const episode = this.all.get(id);
+    const episode = this.episodes.get(id);
     if (episode === undefined) {
       const times = { seenMs: nowMs, runSinceMs: nowMs, totalMs: 0, aloneMs: 0 };
-      const first = { ...times, runs: 1, hasLasted: false, isOwn: this.isOwn(problem) };
-      this.all.set(id, first);
+      const first = {
+        ...times,
+        runs: 1,
+        hasLasted: false,
+        isOwn: this.startsIndependently(problem),
+      };
+      this.episodes.set(id, first);
       return first;
     }
 
-    // A Pi that was frozen does not know what happened meanwhile, so that is a gap too.
+    // A Pi that was frozen doesn't know what happened in the meantime, so that is a gap too.
     const passedMs = nowMs - episode.seenMs;
     const isShort = passedMs <= GAP_MS;
     if (isShort) episode.totalMs += passedMs;

@@ -6,7 +6,12 @@
 import { hashOf } from "#base/text/room-name";
 import { HOUR_MS, type Millis } from "#base/time/time";
 import type { AlertDocument } from "#office/alerts/schemas";
-import { type AnnouncerRole, fitting, type News, type NewsSource } from "../announcements.ts";
+import {
+  type AnnouncerRole,
+  type News,
+  type NewsSource,
+  selectTopicsThatFit,
+} from "../announcements.ts";
 import type { IntegrationContext } from "../context.ts";
 import type { AlertNews } from "./alert-news.ts";
 import { AlertText } from "./alert-text.ts";
@@ -50,7 +55,7 @@ export class Reminders implements NewsSource {
     const ended = due.flatMap(({ id }) => findMarks(told, id));
     const kept = told.filter((topic) => !ended.includes(topic));
     const marks = due.map((alert) => this.markOf(alert, told));
-    const begun = fitting(kept, marks);
+    const begun = selectTopicsThatFit(kept, marks);
     if (begun.length === 0) return undefined;
 
     const content = () => {

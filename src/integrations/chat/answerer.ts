@@ -1,3 +1,9 @@
+// Makes sure that only one node answers each question in a chat, although several may receive it.
+//
+// Rendezvous hashing gives each question its own order of nodes. A node waits for its turn, claims
+// the question in a replicated table, and posts the answer. If the node fails after its claim, the
+// claim expires and the next node takes over. During a network partition, both sides may answer.
+
 import { rendezvous } from "#base/rendezvous";
 import type { Service } from "#base/service";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -5,22 +11,22 @@ import type { IntegrationContext } from "../context.ts";
 import { pauseMs } from "../delivery.ts";
 import type { ChatQuestion, ChatService } from "./service.ts";
 
-/** The next node claims a question if the one before has not done so by then. */
+/** How long each node has to claim a question before it is the next node's turn. */
 const TURN_MS = 2 * SECOND_MS;
-/** Time for two simultaneous claims to reach each other: a few times the delay of a connection. */
+/** How long a node waits for competing claims. This is a few times a connection's latency. */
 const CLAIM_MS = 300;
 /** A claim that was not renewed for this long is no longer valid. */
 const CLAIM_MS_MAX = 5 * SECOND_MS;
 const RENEW_MS = 1.5 * SECOND_MS;
-/** Later answers are useless. */
+/** A question is dropped after this time, because a later answer would be useless. */
 const QUESTION_MS_MAX = 5 * MINUTE_MS;
-/** Slack sends a message again for up to 5 minutes. */
+/** How long an answered question is remembered. Slack redelivers a message for up to 5 minutes. */
 const ANSWERED_MS = 10 * MINUTE_MS;
-/** Many more than an office asks. */
+/** The limit on unanswered questions, which is far more than an office normally asks. */
 const OPEN_COUNT_MAX = 64;
 const ANSWERED_COUNT_MAX = 128;
 
-interface Open {
+interface OpenQuestion {
   readonly id: string;
   readonly service: ChatService;
   question: ChatQuestion;
@@ -30,15 +36,8 @@ interface Open {
   cancelTimer: () => void;
 }
 
-/**
- * Answers questions in chats, each by one node of the mesh.
- *
- * Each question has its own order of nodes (rendezvous hashing). A node waits for its turn, claims
- * the question, and posts the answer. If a node dies after its claim, the next one takes over. Two
- * halves of a split mesh can both answer.
- */
 export class Answerer implements Service {
-  private readonly open = new Map<string, Open>();
+  private readonly open = new Map<string, OpenQuestion>();
 
   constructor(
     private readonly context: IntegrationContext,
@@ -47,7 +46,7 @@ export class Answerer implements Service {
 
   start(): void {
     const { records } = this.context;
-    // Claims of an earlier process of this node.
+    // Release the claims that this node held before it restarted.
     for (const { id, state } of records.ownClaims()) {
       if (state === "claimed") records.deleteClaim(id);
     }
@@ -62,6 +61,7 @@ export class Answerer implements Service {
     this.open.clear();
   }
 
+  /** Schedules the answer to a question, unless it is already being handled or was answered. */
   receive(service: ChatService, question: ChatQuestion): void {
     const { records, counters } = this.context;
     const id = records.idOf(service.name, service.id() ?? "", question.message);
@@ -70,12 +70,14 @@ export class Answerer implements Service {
       known.question = question;
       return;
     }
+
     if (records.claims(id).some(({ state }) => state === "answered")) return question.done();
     if (this.open.size >= OPEN_COUNT_MAX) {
       counters.warn(`too many questions in ${service.name}`, "some will not be answered");
       return question.done();
     }
-    const one: Open = {
+
+    const pending: OpenQuestion = {
       id,
       service,
       question,
@@ -84,83 +86,95 @@ export class Answerer implements Service {
       failures: 0,
       cancelTimer: () => {},
     };
-    this.open.set(id, one);
-    const turn = question.receivedBy === "one" ? 0 : this.turnOf(one);
-    this.continueAfter(turn * TURN_MS, one);
+    this.open.set(id, pending);
+
+    const turn = question.receivedBy === "one" ? 0 : this.findTurn(pending);
+    this.continueAfter(turn * TURN_MS, pending);
   }
 
-  private turnOf({ id, service }: Open): number {
+  /** Returns this node's position in the order of nodes for a question, starting at 0. */
+  private findTurn({ id, service }: OpenQuestion): number {
     const { records } = this.context;
-    const order = rendezvous(id, records.able(service.id() ?? ""), records.hash);
+    const order = rendezvous(id, records.findCapableNodes(service.id() ?? ""), records.hash);
     const turn = order.indexOf(records.self);
     return turn < 0 ? order.length : turn;
   }
 
-  private continueAfter(pause: Millis, one: Open): void {
-    one.cancelTimer();
-    one.cancelTimer = this.context.timers.set(pause, () => this.continue(one));
+  private continueAfter(delayMs: Millis, pending: OpenQuestion): void {
+    pending.cancelTimer();
+    pending.cancelTimer = this.context.timers.set(delayMs, () => this.continue(pending));
   }
 
-  private continue(one: Open): void {
+  /** Takes the next step for a question: drops it, waits, claims it, or posts the answer. */
+  private continue(pending: OpenQuestion): void {
     const { records } = this.context;
-    const others = records.claims(one.id).filter(({ by }) => by !== records.self);
-    if (others.some(({ state }) => state === "answered")) return this.close(one, "by another Pi");
-    if (this.nowMs() - one.receivedMs > QUESTION_MS_MAX) return this.close(one, "too late");
+    const others = records.claims(pending.id).filter(({ by }) => by !== records.self);
+    if (others.some(({ state }) => state === "answered"))
+      return this.close(pending, "by another Pi");
+    if (this.nowMs() - pending.receivedMs > QUESTION_MS_MAX) return this.close(pending, "too late");
+
+    // Give way to an existing claim. If claims were simultaneous, the first node in the order wins.
     const competitors = others.filter(({ ageMs }) => ageMs < CLAIM_MS_MAX).map(({ by }) => by);
-    const [winner] = rendezvous(one.id, [records.self, ...competitors], records.hash);
-    if (competitors.length > 0 && (one.state === "waiting" || winner !== records.self)) {
-      if (one.state === "claimed") records.deleteClaim(one.id);
-      one.state = "waiting";
-      return this.continueAfter(SECOND_MS, one);
+    const [winner] = rendezvous(pending.id, [records.self, ...competitors], records.hash);
+    if (competitors.length > 0 && (pending.state === "waiting" || winner !== records.self)) {
+      if (pending.state === "claimed") records.deleteClaim(pending.id);
+      pending.state = "waiting";
+      return this.continueAfter(SECOND_MS, pending);
     }
-    if (one.state === "waiting") {
-      one.state = "claimed";
-      records.claim(one.id, "claimed");
-      return this.continueAfter(CLAIM_MS, one);
+
+    if (pending.state === "waiting") {
+      pending.state = "claimed";
+      records.claim(pending.id, "claimed");
+      return this.continueAfter(CLAIM_MS, pending);
     }
-    void this.post(one);
+
+    void this.post(pending);
   }
 
-  private async post(one: Open): Promise<void> {
+  private async post(pending: OpenQuestion): Promise<void> {
     const { counters, random, records } = this.context;
-    const { service, question } = one;
-    one.state = "posting";
+    const { service, question } = pending;
+    pending.state = "posting";
+
     const { channel, thread } = question;
     const text = await this.answer(question.text);
     const posted = await service.post({ channel, text, thread });
     counters.add("watercooler_chat_answers_total", posted.outcome);
-    if (!this.open.has(one.id)) return;
+
+    if (!this.open.has(pending.id)) return;
     if (posted.outcome !== "later") {
       if (posted.outcome === "refused") {
         counters.warn(`${service.name} refused an answer`, posted.reason);
       }
-      records.claim(one.id, "answered");
-      return this.close(one, "here");
+      records.claim(pending.id, "answered");
+      return this.close(pending, "here");
     }
+
     counters.warn(`can't post an answer in ${service.name} yet`, posted.reason);
-    one.state = "claimed";
-    one.failures += 1;
-    const pause = Math.max(posted.afterMs ?? 0, pauseMs(one.failures, random.next()));
-    this.continueAfter(pause, one);
+    pending.state = "claimed";
+    pending.failures += 1;
+    const delayMs = Math.max(posted.afterMs ?? 0, pauseMs(pending.failures, random.next()));
+    this.continueAfter(delayMs, pending);
   }
 
-  private close(one: Open, how: "here" | "by another Pi" | "too late"): void {
-    if (how !== "here" && one.state !== "waiting") this.context.records.deleteClaim(one.id);
-    one.cancelTimer();
-    one.question.done();
-    this.open.delete(one.id);
+  private close(pending: OpenQuestion, how: "here" | "by another Pi" | "too late"): void {
+    if (how !== "here" && pending.state !== "waiting") this.context.records.deleteClaim(pending.id);
+    pending.cancelTimer();
+    pending.question.done();
+    this.open.delete(pending.id);
   }
 
-  /** Also deletes the records of old answers. */
+  /** Renews this node's claims, and deletes the records of old answers. */
   private renewClaims(): void {
     const { records } = this.context;
     for (const { id, state } of this.open.values()) {
       if (state !== "waiting") records.claim(id, "claimed");
     }
+
     const answered = records.ownClaims().filter(({ id }) => !this.open.has(id));
-    const tooMany = Math.max(0, answered.length - ANSWERED_COUNT_MAX);
-    for (const [at, { id, ageMs }] of answered.entries()) {
-      if (at < tooMany || ageMs > ANSWERED_MS) records.deleteClaim(id);
+    const excessCount = Math.max(0, answered.length - ANSWERED_COUNT_MAX);
+    for (const [index, { id, ageMs }] of answered.entries()) {
+      if (index < excessCount || ageMs > ANSWERED_MS) records.deleteClaim(id);
     }
   }
 

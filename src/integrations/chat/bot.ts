@@ -1,3 +1,7 @@
+// The base class of the Slack and Mattermost bots. It keeps one session with the chat service open,
+// and reconnects with increasing delays. Only a few nodes connect, which are chosen by rendezvous
+// hashing. The other nodes stay on standby.
+
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
@@ -8,36 +12,32 @@ import type { IntegrationDocument } from "../schemas.ts";
 import type { ChatQuestion, ChatService, Post } from "./service.ts";
 
 export interface ChatSession {
-  /** The account of the bot, for people. */
+  /** The name of the bot's account, for display. */
   readonly as: string;
   /** Resolves with the reason when the connection has ended. */
   readonly lost: Promise<string>;
   close(): Promise<void>;
 }
 
-/** Slack allows an app ten connections. With three, two Pis can fail at once. */
+/** How many Pis connect. Slack allows ten connections per app, and three survive two failures. */
 const CONNECTED_MAX = 3;
-/** How often to check who is to be connected. */
+/** How often a node checks whether it is one of the nodes that should be connected. */
 const STANDBY_MS = 5 * SECOND_MS;
-/** After a start, the other nodes first have to say that they have the same chat. */
-const FIRST_MS = SECOND_MS;
+/** How long a starting node waits to hear which other nodes use the same chat service. */
+const STARTUP_DELAY_MS = SECOND_MS;
 
-/** After a connection of at least this length, the next pause is short again. */
-const GOOD_MS = 5 * SECOND_MS;
+/** A connection that lasts at least this long resets the reconnection delay. */
+const STABLE_CONNECTION_MS = 5 * SECOND_MS;
 
 type State =
   | { readonly type: "connecting" | "standby" }
   | { readonly type: "connected"; readonly as: string }
   | { readonly type: "failing"; readonly reason: string };
 
-/**
- * The part that all chat bots share. It keeps one session with the service open, with growing
- * pauses between the attempts. Of many nodes with the same chat, only a few connect.
- */
 export abstract class ChatBot implements ChatService {
   abstract readonly name: ChatService["name"];
   protected listener: (question: ChatQuestion) => void = () => {};
-  private standing: State = { type: "connecting" };
+  private status: State = { type: "connecting" };
   private session: ChatSession | undefined;
   private isStopped = false;
   private wake: () => void = () => {};
@@ -51,11 +51,11 @@ export abstract class ChatBot implements ChatService {
   protected abstract open(): Promise<ChatSession | Failure>;
 
   isConnected(): boolean {
-    return this.standing.type === "connected";
+    return this.status.type === "connected";
   }
 
   isFailing(): boolean {
-    return this.standing.type !== "connected";
+    return this.status.type !== "connected";
   }
 
   onQuestion(listener: (question: ChatQuestion) => void): void {
@@ -76,13 +76,13 @@ export abstract class ChatBot implements ChatService {
   }
 
   faults(): readonly Fault[] {
-    const { name: service, standing } = this;
+    const { name: service, status: standing } = this;
     if (standing.type !== "failing") return [];
     return [fault("chat-failing", { service, reason: standing.reason })];
   }
 
   state(): IntegrationDocument {
-    const { name, standing } = this;
+    const { name, status: standing } = this;
     const waiting = standing.type === "standby" ? "handled by other Pis" : "connecting";
     const detail = standing.type === "connected" ? `connected as ${standing.as}` : waiting;
     return { system: "chat", name, detail };
@@ -90,36 +90,42 @@ export abstract class ChatBot implements ChatService {
 
   private async run(): Promise<void> {
     const { clock, random, records } = this.context;
-    // New office settings reach all nodes, so the first ones need not wait for the others. After a
-    // start, a node does not know yet who is online.
+
+    // A change to the settings reaches all nodes, so the first nodes in the order can connect at
+    // once. A node that has just started must wait, because it doesn't know yet who is online.
     const online = records.online();
     const isFirst = online.length > CONNECTED_MAX && this.isAmongFirst(online);
-    if (records.known > CONNECTED_MAX && !isFirst) await this.sleep(FIRST_MS);
+    if (records.known > CONNECTED_MAX && !isFirst) await this.sleep(STARTUP_DELAY_MS);
+
     while (!this.isStopped) {
       if (!this.isNeeded()) {
-        this.standing = { type: "standby" };
+        this.status = { type: "standby" };
         await this.sleep(STANDBY_MS);
         continue;
       }
+
       const opened = await this.open();
       if ("outcome" in opened) {
-        await this.sleep(this.fail(opened));
+        await this.sleep(this.recordFailure(opened));
         continue;
       }
+
       const openedMs = clock.monotonicMs();
-      const reason = await this.use(opened);
+      const reason = await this.runSession(opened);
       if (this.isStopped) return;
-      this.failures = clock.monotonicMs() - openedMs >= GOOD_MS ? 0 : this.failures + 1;
+
+      this.failures =
+        clock.monotonicMs() - openedMs >= STABLE_CONNECTION_MS ? 0 : this.failures + 1;
       this.log("info", `lost the connection to ${this.name}`, reason);
       await this.sleep(pauseMs(this.failures, random.next()));
     }
   }
 
-  /** Whether this node is among those that connect, if it can. */
+  /** Whether this node should be connected, assuming that it is able to connect. */
   private isNeeded(): boolean {
     const { records } = this.context;
-    const able = records.able(this.chatId());
-    return this.isAmongFirst([...new Set([...able, records.self])]);
+    const candidates = records.findCapableNodes(this.chatId());
+    return this.isAmongFirst([...new Set([...candidates, records.self])]);
   }
 
   private isAmongFirst(nodes: readonly NodeId[]): boolean {
@@ -131,37 +137,42 @@ export abstract class ChatBot implements ChatService {
     return this.context.records.idOf("chat", this.name);
   }
 
-  private async use(session: ChatSession): Promise<string> {
+  /** Waits until the session ends, and returns the reason. */
+  private async runSession(session: ChatSession): Promise<string> {
     this.session = session;
-    this.standing = { type: "connected", as: session.as };
+    this.status = { type: "connected", as: session.as };
     this.log("info", `connected to ${this.name}`, session.as);
+
     // `stop` was called while the session was opening.
     if (this.isStopped) await session.close();
     const reason = await session.lost;
     this.session = undefined;
-    this.standing = { type: "connecting" };
+    this.status = { type: "connecting" };
     return reason;
   }
 
-  private fail({ reason, ...failure }: Failure): Millis {
+  /** Records a failed attempt to connect, and returns the delay before the next attempt. */
+  private recordFailure({ reason, ...failure }: Failure): Millis {
     this.failures += 1;
-    this.standing = { type: "failing", reason };
+    this.status = { type: "failing", reason };
     this.log("warn", `can't connect to ${this.name}`, reason);
+
     if (failure.outcome === "refused") return REFUSED_MS;
     return Math.max(failure.afterMs ?? 0, pauseMs(this.failures, this.context.random.next()));
   }
 
-  /** Leaves out repetitions. */
+  /** Logs a message, unless it is the same as the previous message. */
   private log(level: "info" | "warn", message: string, detail: string): void {
     if (this.lastLogged === message + detail) return;
     this.lastLogged = message + detail;
     this.context.log.write(level, message, { detail });
   }
 
-  private sleep(pause: Millis): Promise<void> {
+  /** Waits for the given time, or until the bot is stopped. */
+  private sleep(delayMs: Millis): Promise<void> {
     if (this.isStopped) return Promise.resolve();
     return new Promise((resolve) => {
-      const cancel = this.context.timers.set(pause, resolve);
+      const cancel = this.context.timers.set(delayMs, resolve);
       this.wake = () => {
         cancel();
         resolve();

@@ -1,11 +1,16 @@
+// Writes a chat bot's answer to a question, and makes the answer safe to post in a channel.
+
 import type { Problem } from "#base/problems/problem";
 import { visibleLines } from "#base/text/visible-text";
 import { answerQuestion } from "#office/ask/ask";
 import { askView } from "#office/ask/view";
 import type { IntegrationContext } from "../context.ts";
-import { harmless } from "../notifier.ts";
+import { sanitiseLine } from "../notifier.ts";
 
-/** Answers like `watercooler ask`, without mentions and, if configured, without names. */
+/**
+ * Answers a question with the `ask` feature. The answer never notifies anyone, and only contains
+ * people's names if the chat settings allow that.
+ */
 export async function replyTo(
   question: string,
   { config, services, clock }: IntegrationContext,
@@ -13,38 +18,42 @@ export async function replyTo(
   const audience = config.chat.people === "named" ? "all" : "public";
   const hidesDevices = config.neighbours.record !== "all";
   const office = askView(services, audience, clock.wallMs());
-  const view = { ...office, hidesDevices, problems: forChat(office.problems) };
+  const view = { ...office, hidesDevices, problems: sanitiseProblems(office.problems) };
+
   const names = view.people.map(({ person }) => person);
   const options = { ...config.office, degrees: config.office.temperature_unit };
   const { answer, suggestions = [] } = await answerQuestion(question || "help", view, options);
-  return withoutMentions([answer, ...suggestions.map((one) => `• ${one}`)].join("\n"), names);
+  return withoutMentions(
+    [answer, ...suggestions.map((suggestion) => `• ${suggestion}`)].join("\n"),
+    names,
+  );
 }
 
-/** Like announcements, answers quote no URL. */
-function forChat(problems: readonly Problem[]): readonly Problem[] {
+/** Removes URLs and mentions from problems, in the same way as for notifications. */
+function sanitiseProblems(problems: readonly Problem[]): readonly Problem[] {
   return problems.map((problem) => {
     const figures = Object.entries(problem.figures).map(([name, value]) => [
       name,
-      typeof value === "string" ? harmless(value) : value,
+      typeof value === "string" ? sanitiseLine(value) : value,
     ]);
-    return { ...problem, figures: Object.fromEntries(figures), text: harmless(problem.text) };
+    return { ...problem, figures: Object.fromEntries(figures), text: sanitiseLine(problem.text) };
   });
 }
 
-/** A zero-width joiner: invisible between letters, but services no longer recognize the name. */
+/** A zero-width joiner. It is invisible, but stops chat services from recognising a name. */
 const JOINER = "\u200d";
 
-/** Slack allows 40,000 characters, Mattermost 16,383. */
+/** The longest answer that we post. Slack allows 40,000 characters, and Mattermost 16,383. */
 const TEXT_LENGTH_MAX = 3_000;
 
 /**
- * Changes a text so that it notifies nobody. Services notify people at an @ and, if somebody has
- * configured it, at their bare name.
+ * Changes a text so that it notifies nobody. Chat services notify a person of an @ mention and,
+ * depending on their preferences, of any use of their name.
  */
 export function withoutMentions(text: string, names: readonly string[]): string {
   let changed = visibleLines(text.slice(0, TEXT_LENGTH_MAX), "off");
   const words = new Set(names.flatMap((name) => name.split(/\s+/)).filter((word) => word !== ""));
-  // The longest first: one name can be the beginning of another.
+  // Replace the longest names first, because one name can be a prefix of another.
   const sorted = [...words].sort((left, right) => right.length - left.length);
   for (const word of sorted) changed = changed.replaceAll(word, withJoiner(word));
   return changed.replaceAll("@", `@${JOINER}`);

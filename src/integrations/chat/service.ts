@@ -1,14 +1,16 @@
+// The interface that the Slack and Mattermost bots offer to the rest of the integrations.
+
 import type { Integration } from "../context.ts";
 import type { Delivery } from "../delivery.ts";
 
 export interface ChatQuestion {
   /** The id of the message, unique in its service. */
   readonly message: string;
-  /** Without the mention of the bot. */
+  /** The question, without the mention of the bot. */
   readonly text: string;
   readonly channel: string;
   readonly thread?: string | undefined;
-  /** "all": every node with this service gets the question. "one": the service chose this node. */
+  /** Whether the service sends the question to all connected nodes, or only to this one. */
   readonly receivedBy: "all" | "one";
   /** Acknowledges the question, so that the service does not send it to another node. */
   done(): void;
@@ -23,8 +25,8 @@ export interface Post {
 /** A chat service in which this node has a bot. Nodes with the same bot have the same id. */
 export interface ChatService extends Integration {
   readonly name: "slack" | "mattermost";
-  /** Sets who gets the questions. Call it before `start`. */
+  /** Sets the listener for questions. Call this before `start`. */
   onQuestion(listener: (question: ChatQuestion) => void): void;
-  /** Never rejects. */
+  /** Posts a message. The promise never rejects, because a failure is part of the result. */
   post(post: Post): Promise<Delivery>;
 }

@@ -1,3 +1,5 @@
+// Turns notifications into plain-text emails, with each all-clear in the thread of its alert.
+
 import type { SendMailOptions } from "nodemailer";
 import { cutToBytes } from "#base/bytes/bytes";
 import { visibleText } from "#base/text/visible-text";
@@ -8,7 +10,6 @@ const SUBJECT_BYTES_MAX = 120;
 /** A large outage has hundreds of causes, and servers limit the size of a header. */
 const REFERENCES_MAX = 10;
 
-/** Turns notifications into plain-text e-mails, with each all-clear in the thread of its alert. */
 export class Composer {
   /** The Message-ID of the open alert in each thread. */
   private readonly alerts = new Map<string, string>();
@@ -18,7 +19,7 @@ export class Composer {
     private readonly idOf: (...words: readonly string[]) => string,
   ) {}
 
-  /** Each attempt to send a notification gets the same Message-ID. */
+  /** Builds the email for a notification. Every attempt to send it gets the same Message-ID. */
   mail(message: Notification): SendMailOptions {
     const { from, recipients } = this.settings;
     const text = message.room === undefined ? message.text : textOf(message);
@@ -26,21 +27,27 @@ export class Composer {
     return {
       from: { name: "Watercooler", address: from },
       to: to.map((address) => ({ name: "", address })),
-      subject: `[Watercooler] ${subjectOf(message.type, text)}`,
+      subject: `[Watercooler] ${buildSubject(message.type, text)}`,
       text: `${text}\n`,
       messageId: this.messageId(message.id),
-      ...this.threadOf(message),
+      ...this.buildThreadHeaders(message),
       ...(isUrgent(message) && { priority: "high" }),
-      // These keep out-of-office replies away. Exchange has its own header for that.
+      // These headers suppress out-of-office replies. Exchange needs a header of its own.
       headers: { "Auto-Submitted": "auto-generated", "X-Auto-Response-Suppress": "All" },
     };
   }
 
   /**
-   * An alert and its all-clear both refer to an id that is derived from their cause. That joins
-   * them even if the all-clear comes from another Pi, which does not know the alert's Message-ID.
+   * Returns the threading headers. An alert and its all-clear both refer to an ID that is derived
+   * from their cause. This puts them in one thread even if the all-clear comes from another Pi,
+   * which doesn't know the alert's Message-ID.
    */
-  private threadOf({ type, id, causes = [], recipient = "" }: Notification): SendMailOptions {
+  private buildThreadHeaders({
+    type,
+    id,
+    causes = [],
+    recipient = "",
+  }: Notification): SendMailOptions {
     const threads = causes
       .toSorted()
       .slice(0, REFERENCES_MAX)
@@ -61,8 +68,8 @@ export class Composer {
   }
 }
 
-/** One line without control characters, so that no name can add a header. */
-function subjectOf(type: Notification["type"], text: string): string {
+/** Builds a one-line subject without control characters, so that a name can't inject a header. */
+function buildSubject(type: Notification["type"], text: string): string {
   const [first = "", ...rest] = text.split("\n");
   const summary = type === "report" ? first.replace(/:$/, "") : `${first} ${rest.join("; ")}`;
   const line = visibleText(summary).trim();

@@ -1,5 +1,5 @@
-// Sends announcements by e-mail. `start.ts` loads this file, and nodemailer with it, only in an
-// office that has such a destination.
+// Sends notifications by email. `start.ts` only loads this file, and with it nodemailer, if the
+// office has an email destination.
 
 import { domainToASCII } from "node:url";
 import { createTransport } from "nodemailer";
@@ -10,10 +10,10 @@ import type { IntegrationContext } from "../context.ts";
 import type { Delivery, Failure } from "../delivery.ts";
 import type { Notification, Sender } from "../notifier.ts";
 import { Composer } from "./composer.ts";
-import { failureOf, isLoginRefused, type SmtpError } from "./failures.ts";
+import { classifySmtpError, isLoginRefused, type SmtpError } from "./failures.ts";
 
 const TLS_PORT = 465;
-/** A command waits 10 s for the result of a test, and should still get the reason. */
+/** This is below the 10 s that the command line waits for a test, so that it gets the reason. */
 const CONNECT_MS_MAX = 8 * SECOND_MS;
 /** A server may scan a message before it accepts it. Giving up early would send it twice. */
 const SILENCE_MS_MAX = MINUTE_MS;
@@ -25,12 +25,13 @@ type EmailContext = Pick<IntegrationContext, "clock"> & {
 };
 
 /**
- * Sends one message at a time, so a wrong password is tried once and not for each recipient. A test
- * is always tried, and a change of the settings creates a new sender without the pause.
+ * Creates the sender for an email destination. It sends one message at a time, so that a wrong
+ * password is tried only once, and not for every recipient. Test messages ignore the pause after a
+ * refused login. Changing the settings also ends the pause, because it creates a new sender.
  */
 export function create(settings: EmailSettings, { records, clock }: EmailContext): Sender {
   const server = settings.server.toLowerCase();
-  const transport = transportOf(settings);
+  const transport = createSmtpTransport(settings);
   const composer = new Composer(settings, (...words) => records.idOf(...words));
   let queue: Promise<unknown> = Promise.resolve();
   let refusedLogin: { readonly failure: Failure; readonly untilMs: Millis } | undefined;
@@ -43,10 +44,10 @@ export function create(settings: EmailSettings, { records, clock }: EmailContext
       const { rejectedErrors: [rejected] = [] } = await transport.sendMail(composer.mail(message));
       refusedLogin = undefined;
       // Only a test has several recipients, of which the server may refuse some.
-      if (rejected) return failureOf(rejected, settings);
+      if (rejected) return classifySmtpError(rejected, settings);
       return { outcome: "delivered", answer: "SMTP 250" };
     } catch (error) {
-      const failure = failureOf(error as SmtpError, settings);
+      const failure = classifySmtpError(error as SmtpError, settings);
       if (isLoginRefused(error as SmtpError)) {
         refusedLogin = { failure, untilMs: clock.monotonicMs() + LOGIN_PAUSE_MS };
       }
@@ -68,7 +69,14 @@ export function create(settings: EmailSettings, { records, clock }: EmailContext
   };
 }
 
-function transportOf({ server, port, encryption, username, password, from }: EmailSettings) {
+function createSmtpTransport({
+  server,
+  port,
+  encryption,
+  username,
+  password,
+  from,
+}: EmailSettings) {
   const secure = encryption === "tls" || (encryption === "automatic" && port === TLS_PORT);
   return createTransport({
     // A Pi's host name has no domain, so nodemailer would greet with "[127.0.0.1]". Relays such as

@@ -22,7 +22,7 @@ const UNPROVEN_SENDER = /\b5\.7\.(?:2[0-46]|509)\b/;
 /** The fields that nodemailer adds to an error. */
 export interface SmtpError extends Error {
   readonly code?: string | undefined;
-  /** The code of Node.js or OpenSSL, such as ECONNREFUSED. */
+  /** The error code from Node.js or OpenSSL, such as ECONNREFUSED. */
   readonly originalCode?: string | undefined;
   readonly command?: string | undefined;
   readonly response?: string | undefined;
@@ -35,18 +35,25 @@ export function isLoginRefused({ code }: SmtpError): boolean {
   return code === "EAUTH";
 }
 
-/** The reason never contains the password, and has no full stop at its end. */
-export function failureOf(thrown: SmtpError, settings: EmailSettings): Failure {
+/**
+ * Decides whether an SMTP error is temporary or permanent, and explains it. The reason never
+ * contains the password, and doesn't end with a full stop.
+ */
+export function classifySmtpError(thrown: SmtpError, settings: EmailSettings): Failure {
   const error = thrown.rejectedErrors?.[0] ?? thrown;
   const { responseCode, command } = error;
   if (isLoginRefused(error)) {
-    return { outcome: "refused", reason: loginReason(error, settings), isSameForAllPis: true };
+    return {
+      outcome: "refused",
+      reason: explainRefusedLogin(error, settings),
+      isSameForAllPis: true,
+    };
   }
   if (responseCode === undefined) {
-    return { outcome: "later", reason: connectionReason(error, settings) };
+    return { outcome: "later", reason: explainConnectionError(error, settings) };
   }
 
-  const answer = answerOf(error, settings);
+  const answer = quoteResponse(error, settings);
   const policy = explainPolicy(error, answer);
   if (policy !== undefined) {
     if (responseCode < 500) return { outcome: "later", reason: policy, isAnswer: true };
@@ -62,12 +69,15 @@ export function failureOf(thrown: SmtpError, settings: EmailSettings): Failure {
     return { outcome: "later", reason, isAnswer: true };
   }
 
-  const reason = refusalReason(error, answer, settings);
+  const reason = explainRefusal(error, answer, settings);
   const isUnknownMailbox = command === "RCPT TO" && /\b5\.1\.1\b/.test(answer);
   return { outcome: "refused", reason, ...(isUnknownMailbox && { isSameForAllPis: true }) };
 }
 
-/** Servers enforce these rules at any step, so the step doesn't show what they object to. */
+/**
+ * Explains a refusal by a relay or anti-spam policy, or returns undefined for other errors. Servers
+ * enforce such policies at any step, so the failed command doesn't reveal the cause.
+ */
 function explainPolicy({ command, response = "" }: SmtpError, answer: string): string | undefined {
   if (/\b5\.7\.68\b/.test(response)) return diagnose("email-direct-send");
   if (RELAY_DENIED.test(response) || NO_CONNECTOR.test(response)) {
@@ -80,8 +90,14 @@ function explainPolicy({ command, response = "" }: SmtpError, answer: string): s
   return isGreeting ? diagnose("email-greeting", { answer }) : undefined;
 }
 
-/** Quotes only the status of the answer, because its text may repeat the encoded password. */
-function loginReason({ response = "" }: SmtpError, { server, password }: EmailSettings): string {
+/**
+ * Explains a refused login. It only quotes the response's status code, because the text may repeat
+ * the encoded password.
+ */
+function explainRefusedLogin(
+  { response = "" }: SmtpError,
+  { server, password }: EmailSettings,
+): string {
   if (password === undefined) return diagnose("email-needs-password");
 
   const status = /^\d{3}(?:[ -]\d\.\d+\.\d+)?/.exec(response)?.[0].replace("-", " ");
@@ -97,23 +113,26 @@ function loginReason({ response = "" }: SmtpError, { server, password }: EmailSe
   return diagnose("email-login", { reason });
 }
 
-function refusalReason(error: SmtpError, answer: string, { from }: EmailSettings): string {
+function explainRefusal(error: SmtpError, answer: string, { from }: EmailSettings): string {
   const { command, responseCode, recipient = "" } = error;
   if (command === "STARTTLS") return diagnose("email-no-starttls");
   if (responseCode === 530 && /STARTTLS/i.test(answer)) return diagnose("email-needs-encryption");
   if (responseCode === 530) return diagnose("email-needs-login", { answer });
-  // Microsoft 365 refuses a sender only at the end, and Postfix together with the recipient.
+
+  // The command alone doesn't identify a refused sender. Microsoft 365 only refuses the sender at
+  // the end of the message, and Postfix does so when it receives the recipient.
   if (
     command === "MAIL FROM" ||
     /SendAsDenied|5\.7\.60|sender address|from address/i.test(answer)
   ) {
     return diagnose("email-sender", { sender: from, answer });
   }
+
   if (command === "RCPT TO") return diagnose("email-recipient", { recipient, answer });
   return diagnose("email-message", { answer });
 }
 
-function connectionReason(error: SmtpError, { server, port }: EmailSettings): string {
+function explainConnectionError(error: SmtpError, { server, port }: EmailSettings): string {
   const { message, originalCode: code = error.code ?? "" } = error;
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") {
     return diagnose("email-certificate-name", { server });
@@ -122,6 +141,7 @@ function connectionReason(error: SmtpError, { server, port }: EmailSettings): st
     return diagnose("email-certificate-date");
   }
   if (CERTIFICATE.test(code)) return diagnose("email-certificate-authority");
+
   if (/wrong version number|packet length too long/i.test(message)) {
     return diagnose("email-not-tls", { port });
   }
@@ -129,7 +149,8 @@ function connectionReason(error: SmtpError, { server, port }: EmailSettings): st
   return diagnose("email-unreachable", { server, port, reason: reasonOf({ code, message }) });
 }
 
-function answerOf({ response = "" }: SmtpError, { password }: EmailSettings): string {
+/** Returns the start of the server's response as one line, without the password. */
+function quoteResponse({ response = "" }: SmtpError, { password }: EmailSettings): string {
   const answer = password === undefined ? response : response.replaceAll(password, "(password)");
   return cutToBytes(visibleText(answer.replace(/\s+/g, " ")), ANSWER_BYTES_MAX);
 }

@@ -1,3 +1,13 @@
+// Publishes the state of the whole office to an MQTT broker, with Home Assistant's discovery
+// messages, and receives commands from the broker.
+//
+// Rendezvous hashing chooses two nodes to connect to the broker. Each has a slot, which is a topic
+// that the node sets to "online", and that its MQTT will sets to "offline". The node in the first
+// slot publishes. The second node is on standby, and publishes whenever the first slot isn't
+// online. This makes failover fast, because the broker reports a failed node long before the mesh
+// is sure of it. Both nodes may briefly publish at once, which is harmless, because they publish
+// the same retained state.
+
 import { reasonOf } from "#base/http-request";
 import { type Fault, fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
@@ -9,35 +19,37 @@ import type { IntegrationDocument } from "../schemas.ts";
 import { type BrokerLink, type BrokerMessage, brokerOpener, type OpenBroker } from "./broker.ts";
 import { Commands } from "./commands.ts";
 import {
+  buildMessages,
+  buildOfficeDevices,
+  buildRoomDevices,
+  buildSensorDevices,
   type DiscoverySettings,
-  devicesOf,
-  messagesOf,
-  roomDevicesOf,
-  sensorDevicesOf,
 } from "./devices.ts";
 import { Retained, type RetainedMessage } from "./retained.ts";
 import { Topics } from "./topics.ts";
 
 const UPDATE_MS = SECOND_MS;
-/** By then, the other nodes have said whether they have the broker configured too. */
+/** A short wait, in which other nodes can report whether they also use the broker. */
 const SOON_MS = SECOND_MS / 4;
 /** Changes within this time are published together. */
 const GATHER_MS = 100;
 /**
- * A large office is polled as a whole less often: from 500 devices on, every 30 s. Such a poll
- * computes all rooms, and finds slow values and what time has changed, such as a schedule.
+ * The interval between polls of the whole office. It grows with the number of devices, and reaches
+ * 30 s at 500. Such a poll computes all rooms. It picks up slowly changing values, and changes that
+ * only depend on the time, such as schedules.
  */
 const POLL_MS = { perDevice: 60, max: 30 * SECOND_MS };
-/** Single devices are updated less often when there are many: 500 once a minute. */
+/** Individual sensors are updated less often as their number grows: once a minute for 500. */
 const MS_PER_SENSOR_DEVICE = 120;
 /** The longest pause between attempts to connect. */
 const PAUSE_MS_MAX = 30 * SECOND_MS;
-/** A refused login is tried again after this, in case somebody fixed it. */
+/** A refused login is retried after this time, in case someone has fixed the problem. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
 /** The standby node waits this long for the retained status of the publishing node. */
 const LISTEN_MS = 2 * SECOND_MS;
 /**
- * After this time a node has received all rooms, so it can delete the devices of others.
+ * A node waits this long before it deletes devices that it doesn't know from the broker. By then,
+ * it has received all rooms from the mesh.
  */
 const DELETE_AFTER_MS = 10 * SECOND_MS;
 
@@ -47,20 +59,21 @@ const CLIENT_DIGITS = 8;
 const ONLINE = "online";
 const OFFLINE = "offline";
 
+/** The state of one connection to the broker. Its times are on the monotonic clock. */
 interface ActiveLink {
   readonly slot: 0 | 1;
   link: BrokerLink | undefined;
-  /** Undefined until it is connected. */
+  /** When the connection was established, or undefined while it is still connecting. */
   connectedMs: Millis | undefined;
   /** The status in the topic of the first slot. */
   firstStatus: string;
-  /** Since when this node publishes. Undefined while it is on standby. */
+  /** When this node started publishing, or undefined while it is on standby. */
   publishingMs: Millis | undefined;
-  /** When to poll the whole office next. 0 after urgent news that is not about single rooms. */
+  /** When to poll the whole office next. An urgent change to unknown rooms sets this to 0. */
   pollMs: Millis;
   /** When a message that has been held back is due. */
   dueMs: Millis;
-  /** The rooms with urgent news since the last poll. */
+  /** The rooms that have had urgent changes since the last poll. */
   readonly changedRooms: Set<string>;
 }
 
@@ -68,29 +81,21 @@ export function create(settings: MqttSettings, context: IntegrationContext): Int
   return new Bridge(settings, context, brokerOpener(settings));
 }
 
-/**
- * Publishes the state of the whole mesh to an MQTT broker, with Home Assistant's discovery.
- *
- * Two nodes connect to the broker: rendezvous hashing chooses them among those that have it
- * configured. Each has a slot: a topic that it sets to "online", and that its will sets to
- * "offline". The first node publishes. The second is on standby, and publishes while the first slot
- * is not online. So the broker reports a dead node long before the mesh is sure of it. For a moment
- * both can publish, which is harmless, because they publish the same retained state.
- */
 export class Bridge implements Integration {
   private readonly host: string;
   private readonly topics: Topics;
-  private readonly devices: DiscoverySettings;
+  private readonly discoverySettings: DiscoverySettings;
   private readonly retained: Retained;
   private readonly commands: Commands;
   private active: ActiveLink | undefined;
   private readonly attempts: Attempts;
-  private nextMs: Millis = 0;
+  private nextConnectMs: Millis = 0;
   private deviceCount = 0;
   /** The messages of the last poll, by topic. */
   private wanted = new Map<string, RetainedMessage>();
+  /** The cached messages of individual sensors, and when to compute them again. */
   private sensors = { count: 0, untilMs: 0, topics: new Map<string, RetainedMessage>() };
-  /** Which Pis were online at the last update. No entry tells that one has fallen silent. */
+  /** The online Pis at the last update. We compare this, because going offline writes no entry. */
   private presence = "";
   private isPublishing = false;
   private isStopped = false;
@@ -106,14 +111,16 @@ export class Bridge implements Integration {
     const { topic: base, discovery, targets, actuators } = settings;
     this.host = new URL(settings.url).host;
     this.attempts = new Attempts(context.clock);
+
     const idOf = (...words: readonly string[]) => records.idOf(...words);
     this.topics = new Topics({ base, discovery, mesh: services.status.view().mesh, idOf });
-    this.devices = {
+    this.discoverySettings = {
       topics: this.topics,
       targets,
       actuators,
       version: services.node.view().version,
     };
+
     this.retained = new Retained(this.topics);
     this.commands = new Commands({
       topics: this.topics,
@@ -130,9 +137,10 @@ export class Bridge implements Integration {
 
   start(): void {
     const { records } = this.context;
-    // New office settings reach all nodes, so the first one need not wait for the others.
+    // A change to the settings reaches all nodes, so the first node in the order can start at once.
     const [first] = rendezvous(this.id(), records.online(), records.hash);
     if (first === records.self) this.update();
+
     this.context.records.every(SOON_MS, () => {
       this.update();
       return "stop";
@@ -187,8 +195,9 @@ export class Bridge implements Integration {
     const slot = this.ownSlot();
     if (slot === undefined || (this.active && this.active.slot !== slot)) void this.disconnect();
     if (slot === undefined) return;
+
     if (this.active === undefined) {
-      if (this.nowMs() >= this.nextMs) void this.connect(slot);
+      if (this.nowMs() >= this.nextConnectMs) void this.connect(slot);
       return;
     }
     void this.publishChanges(this.active);
@@ -208,13 +217,14 @@ export class Bridge implements Integration {
     });
   }
 
-  /** Undefined if two other nodes have the slots. */
+  /** Returns this node's slot, or undefined if this node shouldn't be connected. */
   private ownSlot(): 0 | 1 | undefined {
     if (this.isStopped || !this.context.readiness.isReady()) return undefined;
+
     const { records } = this.context;
     const id = this.id();
-    const at = rendezvous(id, records.able(id), records.hash).indexOf(records.self);
-    return at === 0 || at === 1 ? at : undefined;
+    const rank = rendezvous(id, records.findCapableNodes(id), records.hash).indexOf(records.self);
+    return rank === 0 || rank === 1 ? rank : undefined;
   }
 
   private async connect(slot: 0 | 1): Promise<void> {
@@ -230,9 +240,11 @@ export class Bridge implements Integration {
       changedRooms: new Set(),
     };
     this.active = active;
-    const own = records.idOf("client", records.self, this.id()).slice(0, CLIENT_DIGITS);
-    const clientId = `watercooler-${own}-${slot + 1}`;
+
+    const clientTag = records.idOf("client", records.self, this.id()).slice(0, CLIENT_DIGITS);
+    const clientId = `watercooler-${clientTag}-${slot + 1}`;
     const will = { clientId, topic: this.topics.slots[slot], text: OFFLINE };
+
     try {
       const link = await this.open(will, {
         connected: () => void this.subscribe(active),
@@ -247,9 +259,10 @@ export class Bridge implements Integration {
   }
 
   private async subscribe(active: ActiveLink): Promise<void> {
-    // `link` is set: a client reports its connection later than it is created.
+    // `link` is set by now, because a client is created before it reports its connection.
     const { link } = active;
     if (link === undefined || this.active !== active) return;
+
     const { topics } = this;
     try {
       await link.publish(topics.slots[active.slot], ONLINE);
@@ -264,6 +277,7 @@ export class Bridge implements Integration {
 
   private receive(active: ActiveLink, message: BrokerMessage): void {
     if (this.active !== active) return;
+
     const { topic, text } = message;
     const [first] = this.topics.slots;
     if (topic === this.topics.birth) {
@@ -271,15 +285,18 @@ export class Bridge implements Integration {
       this.retained.reset();
       return this.updateSoon();
     }
+
     if (topic === this.topics.slots[active.slot]) {
-      // The node that had this slot before has left.
+      // The slot's previous node marks it as offline when it leaves, so mark it as online again.
       if (text !== ONLINE) void active.link?.publish(topic, ONLINE).catch(() => {});
       return;
     }
+
     if (topic === first) {
       active.firstStatus = text;
       return this.update();
     }
+
     if (this.topics.isOwnConfig(topic)) return this.retained.remember(topic, text);
     if (active.publishingMs !== undefined) this.commands.receive(message);
     this.updateSoon();
@@ -288,8 +305,9 @@ export class Bridge implements Integration {
   private async publishChanges(active: ActiveLink): Promise<void> {
     const { link } = active;
     if (link === undefined || active.connectedMs === undefined || this.isPublishing) return;
-    // The broker's old discovery messages come first: they say which entities to remove.
+    // Wait for the broker's retained discovery messages, which show what entities to remove.
     if (this.nowMs() - active.connectedMs < SOON_MS) return;
+
     this.isPublishing = true;
     try {
       if (!(await this.isPublisher(active, link))) return;
@@ -301,7 +319,7 @@ export class Bridge implements Integration {
 
       await this.publishWanted(active, link);
 
-      // More news may have arrived while the broker was acknowledging.
+      // More changes may have arrived while we were waiting for the broker's acknowledgements.
       if (active.pollMs === 0) this.updateSoon();
       else if (active.changedRooms.size > 0) this.updateSoon(active.changedRooms);
     } catch {
@@ -322,9 +340,9 @@ export class Bridge implements Integration {
   private pollOffice(active: ActiveLink): void {
     if (this.commands.isWaiting) this.commands.apply(this.context.services.office.rooms());
 
-    this.wanted = this.wantedTopics();
-    const restMs = Math.min(POLL_MS.max, this.deviceCount * POLL_MS.perDevice);
-    active.pollMs = this.nowMs() + restMs;
+    this.wanted = this.buildAllMessages();
+    const intervalMs = Math.min(POLL_MS.max, this.deviceCount * POLL_MS.perDevice);
+    active.pollMs = this.nowMs() + intervalMs;
   }
 
   /** Computes the messages of some rooms again, and keeps all others. */
@@ -340,7 +358,10 @@ export class Bridge implements Integration {
       people: [],
     };
 
-    const messages = messagesOf(roomDevicesOf(state, this.devices), this.devices);
+    const messages = buildMessages(
+      buildRoomDevices(state, this.discoverySettings),
+      this.discoverySettings,
+    );
     for (const [topic, message] of messages) this.wanted.set(topic, message);
   }
 
@@ -355,7 +376,7 @@ export class Bridge implements Integration {
     active.dueMs = this.retained.dueMs(nowMs);
   }
 
-  /** Decides whether this node publishes or is on standby, and prepares a change. */
+  /** Whether this node should publish now. Also switches between publishing and standby. */
   private async isPublisher(active: ActiveLink, link: BrokerLink): Promise<boolean> {
     const { slot, firstStatus, connectedMs = 0 } = active;
     const isStatusKnown = firstStatus !== "" || this.nowMs() - connectedMs >= LISTEN_MS;
@@ -364,6 +385,7 @@ export class Bridge implements Integration {
       this.commands.forget();
       return false;
     }
+
     if (active.publishingMs === undefined) {
       const { filters } = this.commands;
       if (filters.length > 0) await link.subscribe(filters);
@@ -374,7 +396,7 @@ export class Bridge implements Integration {
     return true;
   }
 
-  private wantedTopics(): Map<string, RetainedMessage> {
+  private buildAllMessages(): Map<string, RetainedMessage> {
     const { office, people, actuators, thermostats, node } = this.context.services;
     const state = {
       url: node.view().office_url ?? undefined,
@@ -385,14 +407,20 @@ export class Bridge implements Integration {
       thermostats: thermostats.all(),
       people: this.settings.people === "named" ? people.list() : [],
     };
+
     if (this.nowMs() >= this.sensors.untilMs) {
-      const sensors = sensorDevicesOf(state, this.devices);
+      const sensors = buildSensorDevices(state, this.discoverySettings);
       const untilMs = this.nowMs() + sensors.length * MS_PER_SENSOR_DEVICE;
-      this.sensors = { count: sensors.length, untilMs, topics: messagesOf(sensors, this.devices) };
+      this.sensors = {
+        count: sensors.length,
+        untilMs,
+        topics: buildMessages(sensors, this.discoverySettings),
+      };
     }
-    const devices = devicesOf(state, this.devices);
+
+    const devices = buildOfficeDevices(state, this.discoverySettings);
     this.deviceCount = devices.length + this.sensors.count;
-    const wanted = messagesOf(devices, this.devices);
+    const wanted = buildMessages(devices, this.discoverySettings);
     for (const [topic, message] of this.sensors.topics) wanted.set(topic, message);
     return wanted;
   }
@@ -407,10 +435,15 @@ export class Bridge implements Integration {
   private handleLoss(active: ActiveLink, reason: string, kind: "lost" | "refused"): void {
     if (this.active !== active) return;
     this.active = undefined;
+
     const { attempts } = this;
     attempts.fail({ outcome: kind === "refused" ? kind : "later", reason });
-    const pause = Math.min(PAUSE_MS_MAX, pauseMs(attempts.failures, this.context.random.next()));
-    this.nextMs = this.nowMs() + (kind === "refused" ? LOGIN_PAUSE_MS : pause);
+
+    const backoffMs = Math.min(
+      PAUSE_MS_MAX,
+      pauseMs(attempts.failures, this.context.random.next()),
+    );
+    this.nextConnectMs = this.nowMs() + (kind === "refused" ? LOGIN_PAUSE_MS : backoffMs);
     this.context.counters.warn(`can't connect to the MQTT broker at ${this.host}`, reason);
   }
 

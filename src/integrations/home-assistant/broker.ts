@@ -1,3 +1,6 @@
+// The MQTT connection that the Home Assistant bridge uses. It wraps the MQTT library in a small
+// interface, so that tests can replace it.
+
 import { reasonOf } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
 import { SECOND_MS } from "#base/time/time";
@@ -6,20 +9,20 @@ import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "../mqtt/login.t
 
 /** After 1.5 times this, the broker considers a silent client dead (MQTT 3.1.1, 3.1.2.10). */
 const KEEP_ALIVE_S = 15;
-/** For the connection and its acknowledgement. */
+/** The time limit for connecting and receiving the broker's acknowledgement. */
 const CONNECT_MS_MAX = 10 * SECOND_MS;
 
 export interface BrokerMessage {
   readonly topic: string;
   readonly text: string;
-  /** "retained": published before this node subscribed. */
+  /** This is "retained" if the message was published before this node subscribed. */
   readonly published: "now" | "retained";
 }
 
 export interface BrokerEvents {
   connected(): void;
   received(message: BrokerMessage): void;
-  /** The last event. "refused": another attempt would fail too. */
+  /** The last event of a connection. "refused" means that another attempt would fail too. */
   closed(reason: string, kind: "lost" | "refused"): void;
 }
 
@@ -33,6 +36,7 @@ export interface BrokerLink {
   drop(): void;
 }
 
+/** The message that the broker publishes if the client disconnects unexpectedly. */
 export interface BrokerWill {
   readonly clientId: string;
   readonly topic: string;
@@ -41,7 +45,7 @@ export interface BrokerWill {
 
 export type OpenBroker = (will: BrokerWill, events: BrokerEvents) => Promise<BrokerLink>;
 
-/** Opens a connection to a broker (MQTT 3.1.1), which does not reconnect by itself. */
+/** Returns a function that opens an MQTT 3.1.1 connection, which never reconnects by itself. */
 export function brokerOpener(settings: MqttSettings): OpenBroker {
   return async ({ clientId, topic, text }, events) => {
     const { connect } = await import("../mqtt/connect.ts");
@@ -55,8 +59,9 @@ export function brokerOpener(settings: MqttSettings): OpenBroker {
       will: { topic, payload: Buffer.from(text), qos: 1, retain: true },
       ...loginOptions(settings),
     });
+
     let failure: Error | undefined;
-    const answers = new Answers();
+    const pending = new PendingRequests();
     client.on("connect", () => events.connected());
     client.on("error", (error) => {
       failure = error;
@@ -68,17 +73,18 @@ export function brokerOpener(settings: MqttSettings): OpenBroker {
     });
     client.once("close", () => {
       const reason = failure === undefined ? diagnose("broker-closed") : reasonOf(failure);
-      answers.fail(new Error(reason));
+      pending.fail(new Error(reason));
       if (isRefusedLogin(failure)) events.closed("the broker refused the login", "refused");
       else events.closed(reason, "lost");
     });
+
     return {
       publish: (name, payload) =>
-        answers.of(client.publishAsync(name, payload, { qos: 1, retain: true })),
-      subscribe: (names) => answers.of(client.subscribeAsync([...names], { qos: 1 })),
+        pending.track(client.publishAsync(name, payload, { qos: 1, retain: true })),
+      subscribe: (names) => pending.track(client.subscribeAsync([...names], { qos: 1 })),
       end: async (name, payload) => {
         const published = client.publishAsync(name, payload, { qos: 1, retain: true });
-        await answers.of(published).catch(() => {});
+        await pending.track(published).catch(() => {});
         await client.endAsync();
       },
       drop: () => client.end(true),
@@ -87,14 +93,15 @@ export function brokerOpener(settings: MqttSettings): OpenBroker {
 }
 
 /**
- * Ends the wait for answers when the connection is lost. A `Promise.race` with one promise for the
- * loss would keep every message in memory for as long as the connection lasts.
+ * Rejects all requests that are waiting for an acknowledgement when the connection is lost. Racing
+ * each request against one shared promise would keep every message in memory for as long as the
+ * connection lasts.
  */
-class Answers {
+class PendingRequests {
   private readonly waiting = new Set<(error: Error) => void>();
   private loss: Error | undefined;
 
-  of(answer: Promise<unknown>): Promise<unknown> {
+  track(answer: Promise<unknown>): Promise<unknown> {
     return new Promise((resolve, reject) => {
       answer.then(resolve, reject).finally(() => this.waiting.delete(reject));
       if (this.loss === undefined) this.waiting.add(reject);

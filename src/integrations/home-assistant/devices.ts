@@ -1,3 +1,7 @@
+// Presents the office as Home Assistant devices: one for each room, Pi and sensor, and one for all
+// people. Each device has a discovery message that lists its entities, and a JSON state message
+// with their values. `entities.ts` describes the individual entities.
+
 import { groupBy } from "#base/group-by";
 import { isBooleanKind, isRoomKind, isSlowKind, type Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
@@ -26,7 +30,7 @@ import {
 import type { RetainedMessage } from "./retained.ts";
 import type { Topics } from "./topics.ts";
 
-/** An absent value means "unknown". */
+/** Maps a boolean to the state of a binary sensor. Undefined has no entry, and means "unknown". */
 const FLAGS: ReadonlyMap<boolean | undefined, string> = new Map([
   [true, YES],
   [false, NO],
@@ -40,7 +44,7 @@ export interface OfficeView {
   readonly thermostats: readonly ThermostatDocument[];
   /** Empty if people are not published. */
   readonly people: readonly PersonDocument[];
-  /** The page that any Pi answers, if there is one. */
+  /** The dashboard address that works while any Pi is running, if the office has one. */
   readonly url?: string | undefined;
 }
 
@@ -55,7 +59,7 @@ export interface DiscoverySettings extends MqttAccess {
   readonly version: string;
 }
 
-/** A device of Home Assistant, with its discovery message and its state. */
+/** A Home Assistant device, with the contents of its discovery message and its state. */
 export interface AnnouncedDevice {
   readonly id: string;
   readonly stateTopic: string;
@@ -66,20 +70,20 @@ export interface AnnouncedDevice {
   readonly slowKeys?: readonly string[];
 }
 
-/** One for each room and Pi and, if they are published, one for the people. */
-export function devicesOf(
+/** Builds a device for each room and each Pi, and one for the people if they are published. */
+export function buildOfficeDevices(
   office: OfficeView,
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
   const others = [
-    ...byName(office.nodes).map((node) => nodeDevice(node, office, settings)),
+    ...deduplicateByName(office.nodes).map((node) => nodeDevice(node, office, settings)),
     ...(office.people.length === 0 ? [] : [peopleDevice(office.people, settings)]),
   ];
-  return [...roomDevicesOf(office, settings), ...others];
+  return [...buildRoomDevices(office, settings), ...others];
 }
 
-/** One for each room that has anything to show. */
-export function roomDevicesOf(
+/** Builds a device for each room that has at least one entity. */
+export function buildRoomDevices(
   office: OfficeView,
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
@@ -90,37 +94,41 @@ export function roomDevicesOf(
   return devices.filter(({ components }) => Object.keys(components).length > 0);
 }
 
-export function sensorDevicesOf(
+/** Builds a Home Assistant device for each of the office's devices that has readings. */
+export function buildSensorDevices(
   { readings }: OfficeView,
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
   const byDevice = groupBy(readings, ({ sensorKey }) => deviceOfSensor(sensorKey));
-  return [...byDevice].map(([id, own]) => sensorDevice(id, own, settings));
+  return [...byDevice].map(([id, deviceReadings]) => sensorDevice(id, deviceReadings, settings));
 }
 
-/** The messages of these devices by topic, with discovery before the states. */
-export function messagesOf(
+/** Returns the devices' messages by topic. Discovery messages come before state messages. */
+export function buildMessages(
   devices: readonly AnnouncedDevice[],
   settings: DiscoverySettings,
 ): Map<string, RetainedMessage> {
   const { topics } = settings;
   const messages = new Map<string, RetainedMessage>();
   for (const device of topics.hasDiscovery ? devices : []) {
-    const text = discoveryOf(device, settings);
+    const text = buildDiscoveryMessage(device, settings);
     messages.set(topics.config(device.id), { text, essence: text });
   }
 
   for (const { stateTopic, state, slowKeys = [] } of devices) {
     const essence = { ...state };
-    // A value that becomes unknown, or known again, does not wait.
+    // Mask slow values but keep null, so that a change to or from "unknown" is published at once.
     for (const key of slowKeys) essence[key] &&= 0;
     messages.set(stateTopic, { text: JSON.stringify(state), essence: JSON.stringify(essence) });
   }
   return messages;
 }
 
-/** The discovery message of a device, in JSON. */
-function discoveryOf(device: AnnouncedDevice, { topics, version }: DiscoverySettings): string {
+/** Builds a device's discovery message, as JSON. */
+function buildDiscoveryMessage(
+  device: AnnouncedDevice,
+  { topics, version }: DiscoverySettings,
+): string {
   return JSON.stringify({
     device: device.info,
     origin: { name: "Watercooler", sw_version: version },
@@ -132,13 +140,16 @@ function discoveryOf(device: AnnouncedDevice, { topics, version }: DiscoverySett
   });
 }
 
-/** The targets that something follows, and those that are set, so that one can clear them. */
+/**
+ * Returns the kinds of target to offer for a room. These are the targets that something acts on,
+ * and also any other targets that are set, so that people can clear them.
+ */
 export function targetKinds({ followedTargets, targets }: FullRoomView): Kind[] {
   const kinds = [...followedTargets, ...targets.map(({ kind }) => kind)];
   return [...new Set(kinds.filter((kind) => !isBooleanKind(kind)))].sort();
 }
 
-/** `office` has only the readings of contacts, and its nodes are sorted. */
+/** Builds a room's device. `office` must have only contact readings, and sorted nodes. */
 function roomDevice(
   room: FullRoomView,
   office: OfficeView,
@@ -151,60 +162,71 @@ function roomDevice(
   const id = topics.deviceId("room", room.room);
   const components: Record<string, Component> = {};
   const state: Record<string, string | number | null> = {};
+
   for (const { kind } of [...room.readings].sort(byKind)) {
     if (kind === "contact") continue;
     components[kind] = readingComponent(kind, kind, `${id}_${kind}`);
     state[kind] = stateOf(kind, currentRoomValue(room, kind));
   }
+
   if (room.occupancy !== undefined) {
     const { state: occupancy } = room.occupancy;
     components.occupancy = flagComponent("occupancy", `${id}_occupancy`);
     state.occupancy = FLAGS.get(occupancy && occupancy === "taken") ?? null;
   }
-  const use = roomState(room);
-  if (use.state_reason !== "no-source") {
+
+  const usage = roomState(room);
+  if (usage.state_reason !== "no-source") {
     components.state = {
       platform: "sensor",
       name: "State",
       device_class: "enum",
-      options: ROOM_STATES.filter((one) => one !== "unknown"),
+      options: ROOM_STATES.filter((option) => option !== "unknown"),
       value_template: valueAt("state"),
       unique_id: `${id}_state`,
     };
-    state.state = use.state === "unknown" ? null : use.state;
+    state.state = usage.state === "unknown" ? null : usage.state;
   }
-  const contacts = office.readings.filter((one) => one.room === room.room);
+
+  const contacts = office.readings.filter((reading) => reading.room === room.room);
   for (const key of ["door", "window"] as const) {
-    const own = contacts.filter(({ mountedOn }) => mountedOn === key);
-    if (own.length === 0) continue;
-    const fresh = own.filter(({ stale }) => !stale);
+    const mounted = contacts.filter(({ mountedOn }) => mountedOn === key);
+    if (mounted.length === 0) continue;
+    const fresh = mounted.filter(({ stale }) => !stale);
     components[key] = flagComponent(key, `${id}_${key}`);
     const openFlag = fresh.every(({ value }) => value) ? NO : YES;
     state[key] = fresh.length === 0 ? null : openFlag;
   }
+
   for (const kind of targetKinds(room)) {
     const key = `target_${kind}`;
     const commandTopic = commandOf("target", kind);
-    const value = room.targets.find((one) => one.kind === kind)?.value;
+    const value = room.targets.find((target) => target.kind === kind)?.value;
     const wanted = value === undefined ? undefined : Number(value);
     components[key] = targetComponent(kind, wanted, { key, id: `${id}_${key}`, commandTopic });
     state[key] = wanted ?? null;
   }
-  for (const { actuator, name, state: now } of actuators.filter((one) => one.room === room.room)) {
+
+  for (const { actuator, name, state: current } of actuators.filter(
+    (view) => view.room === room.room,
+  )) {
     const key = `actuator_${actuator}`;
     const commandTopic = commandOf("actuator", actuator);
     components[key] = actuatorComponent(name, { key, id: `${id}_${key}`, commandTopic });
-    const onFlag = now === "on" ? YES : NO;
-    state[key] = now === null ? null : onFlag;
+    const onFlag = current === "on" ? YES : NO;
+    state[key] = current === null ? null : onFlag;
   }
-  const thermostat = thermostats.find((one) => one.room === room.room);
+
+  const thermostat = thermostats.find((candidate) => candidate.room === room.room);
   if (thermostat !== undefined) {
     components.thermostat = thermostatComponent(thermostat, topics, settings.targets);
     Object.assign(state, thermostatState(thermostat));
   }
+
   const title = labelOf(room);
-  const home = nodes.find((one) => one.room === room.room && one.api.length > 0);
-  const page = url === undefined ? home?.api[0] : `${url}/#/room/${encodeURIComponent(room.room)}`;
+  const piInRoom = nodes.find((node) => node.room === room.room && node.api.length > 0);
+  const page =
+    url === undefined ? piInRoom?.api[0] : `${url}/#/room/${encodeURIComponent(room.room)}`;
   const info = { ...infoOf(id, title, "Room", page), suggested_area: title };
   const slowKeys = room.readings.map(({ kind }) => kind).filter(isSlowKind);
   return { id, stateTopic: topics.state("room", room.room), info, components, state, slowKeys };
@@ -227,6 +249,7 @@ function nodeDevice(
   const state: Record<string, string | number | null> = {
     [key]: FLAGS.get(node.state === "online") ?? null,
   };
+
   const info = {
     ...infoOf(id, node.name, "Pi", node.api[0]),
     suggested_area: roomName(node.room, office),
@@ -235,7 +258,7 @@ function nodeDevice(
   return { id, stateTopic: topics.state("node", node.name), info, components, state };
 }
 
-/** Its ids have no name, room or Pi in them, so they stay when those change. */
+/** Builds a sensor's device. Its IDs don't depend on its name, room or Pi, which can change. */
 function sensorDevice(
   device: string,
   readings: readonly ReadingView[],
@@ -246,21 +269,24 @@ function sensorDevice(
   const state: Record<string, string | number | null> = {};
   const slowKeys: string[] = [];
   let name = device;
+
   for (const reading of [...readings].sort(bySensor)) {
     const { sensor, sensorKey, kind, mountedOn } = reading;
     const channel = channelOf(sensorKey, kind);
     const part = sensorKey.slice(device.length);
     name = sensor.slice(sensor.indexOf("/") + 1, sensor.length - part.length);
+
     components[channel.replaceAll(/[^a-z0-9-]/g, "_")] = {
       ...readingComponent(kind, channel, `${id}_${channel}`),
       ...(mountedOn && { device_class: mountedOn }),
       name: nameOfRoomKey(channel.replaceAll(".", "-")).replace(/co2$/i, "CO₂"),
-      // If the room already has the value, single sensors are only for people who need them.
+      // The room's device already shows this kind, so the sensor's entity is disabled by default.
       ...(isRoomKind(kind) && { enabled_by_default: false, entity_category: "diagnostic" }),
     };
     state[channel] = stateOf(kind, currentValue(reading));
     if (isSlowKind(kind)) slowKeys.push(channel);
   }
+
   const info = infoOf(id, name, "Device", undefined);
   return { id, stateTopic: topics.state("device", device), info, components, state, slowKeys };
 }
@@ -272,6 +298,7 @@ function peopleDevice(
   const id = topics.deviceId("people", "all");
   const components: Record<string, Component> = {};
   const state: Record<string, string | number | null> = {};
+
   for (const { person, in: isIn } of [...people].sort(byPerson)) {
     const key = topics.tag(person);
     components[key] = {
@@ -285,6 +312,7 @@ function peopleDevice(
     // Null becomes "None", which resets a tracker to "unknown".
     state[key] = isIn === null ? null : presence;
   }
+
   const info = infoOf(id, "People", "People", undefined);
   return { id, stateTopic: topics.state("people"), info, components, state };
 }
@@ -299,8 +327,8 @@ function infoOf(
   return url === undefined ? base : { ...base, configuration_url: url };
 }
 
-/** Chooses among several Pis with one name: the one that is or was last online. */
-function byName(nodes: readonly NodeView[]): readonly NodeView[] {
+/** Keeps one Pi for each name, preferring the Pi that is online or was online most recently. */
+function deduplicateByName(nodes: readonly NodeView[]): readonly NodeView[] {
   const chosen = new Map<string, NodeView>();
   for (const node of [...nodes].sort(onlineFirst)) {
     if (!chosen.has(node.name)) chosen.set(node.name, node);
@@ -313,12 +341,17 @@ function onlineFirst(left: NodeView, right: NodeView): number {
   return isOnline(right) - isOnline(left) || left.ageMs - right.ageMs || byId(left, right);
 }
 
-/** All nodes use the same order, so that a change of the publishing node sends nothing again. */
-function by<T>(keyOf: (item: T) => string): (left: T, right: T) => number {
+/**
+ * Creates a comparator. All nodes must build their messages in the same order, so that the messages
+ * don't change when another node takes over publishing.
+ */
+function compareBy<T>(keyOf: (item: T) => string): (left: T, right: T) => number {
   return (left, right) => (keyOf(left) < keyOf(right) ? -1 : 1);
 }
 
-const byId = by<NodeView>(({ id }) => id);
-const byKind = by<ReadingView>(({ kind }) => kind);
-const bySensor = by<ReadingView>(({ sensorKey, kind, node }) => `${sensorKey}/${kind}/${node}`);
-const byPerson = by<PersonDocument>(({ person }) => person);
+const byId = compareBy<NodeView>(({ id }) => id);
+const byKind = compareBy<ReadingView>(({ kind }) => kind);
+const bySensor = compareBy<ReadingView>(
+  ({ sensorKey, kind, node }) => `${sensorKey}/${kind}/${node}`,
+);
+const byPerson = compareBy<PersonDocument>(({ person }) => person);

@@ -1,3 +1,6 @@
+// Describes readings, targets, actuators and thermostats as Home Assistant entities, which its
+// discovery messages call components.
+
 import { isBooleanKind, KINDS, type Kind, UNITS } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 import { PRESETS } from "#config/shared/thermostat-modes";
@@ -6,9 +9,9 @@ import type { ThermostatDocument } from "#office/thermostats/schemas";
 import type { Topics } from "./topics.ts";
 
 /**
- * An entity in the discovery message of a device. The keys are those of Home Assistant's MQTT
- * schemas (`homeassistant/components/mqtt`), the classes and units those of its `sensor`,
- * `binary_sensor` and `number` platforms (2026).
+ * An entity in a device's discovery message. The keys follow Home Assistant's MQTT schemas
+ * (`homeassistant/components/mqtt`). The classes and units follow its `sensor`, `binary_sensor` and
+ * `number` platforms, as of 2026.
  */
 export interface Component {
   readonly platform:
@@ -25,7 +28,7 @@ interface KindClass {
   readonly platform: "sensor" | "binary_sensor";
   /** Home Assistant derives the name from the class, in the language of the user. */
   readonly device_class?: string;
-  /** For entities without a class. */
+  /** The name of an entity that has no device class. */
   readonly name?: string;
   readonly unit_of_measurement?: string;
   readonly suggested_display_precision?: number;
@@ -59,6 +62,7 @@ function classOf(kind: Kind): KindClass {
   const device_class = DEVICE_CLASSES[kind];
   const named = device_class === undefined ? { name: titleOf(kind) } : { device_class };
   if (isBooleanKind(kind)) return { platform: "binary_sensor", ...named };
+
   const { unit, decimals } = KINDS[kind];
   const { symbol } = UNITS[unit];
   return {
@@ -74,32 +78,32 @@ function titleOf(kind: Kind): string {
   return name.charAt(0).toUpperCase() + name.slice(1);
 }
 
-/** The step of a target in Home Assistant. */
+/** The step size of a target's input in Home Assistant. The default is 1. */
 const TARGET_STEPS: Partial<Record<Kind, number>> = { temperature: 0.5, voltage: 0.1 };
 
 /** Home Assistant's values for yes and no. */
 export const YES = "ON";
 export const NO = "OFF";
 
-/** A template for a key of the state's JSON. A missing key and `null` mean "unknown". */
+/** Returns a template that reads a key of the JSON state. Missing or null means "unknown". */
 export function valueAt(key: string): string {
   return `{{ value_json.get('${key}') }}`;
 }
 
 export function readingComponent(kind: Kind, key: string, id: string): Component {
-  const known = classOf(kind);
+  const kindClass = classOf(kind);
   const state_class = kind === "energy" ? "total_increasing" : "measurement";
-  const measured = known.platform === "sensor" ? { state_class } : {};
-  return { ...known, ...measured, value_template: valueAt(key), unique_id: id };
+  const measured = kindClass.platform === "sensor" ? { state_class } : {};
+  return { ...kindClass, ...measured, value_template: valueAt(key), unique_id: id };
 }
 
-/** A yes or no. Its key is also its class. */
+/** Describes a binary sensor. `key` is both its key in the state and its device class. */
 export function flagComponent(key: string, id: string): Component {
   const value_template = valueAt(key);
   return { platform: "binary_sensor", device_class: key, value_template, unique_id: id };
 }
 
-/** A target. Without a command topic it is read-only. */
+/** Describes a target. Without a command topic, the entity is read-only. */
 export function targetComponent(
   kind: Kind,
   value: number | undefined,
@@ -113,16 +117,18 @@ export function targetComponent(
     value_template: valueAt(key),
     unique_id: id,
   };
-  // MQTT writes as a visitor.
+
+  // Commands over MQTT have the same limits as a visitor's changes.
   const [min, max] = VISITOR_TARGETS[kind] ?? [];
   if (commandTopic === undefined || min === undefined || max === undefined) {
     return { platform: "sensor", ...common };
   }
+
   return {
     platform: "number",
     ...common,
     command_topic: commandTopic,
-    // Home Assistant drops a value outside the limits, and an administrator can set one.
+    // An administrator can set a value beyond the limits. Widen them, or Home Assistant drops it.
     min: Math.min(min, value ?? min),
     max: Math.max(max, value ?? max),
     step: TARGET_STEPS[kind] ?? 1,
@@ -130,7 +136,7 @@ export function targetComponent(
   };
 }
 
-/** An actuator. Without a command topic it is read-only. */
+/** Describes an actuator. Without a command topic, the entity is read-only. */
 export function actuatorComponent(
   name: string,
   { key, id, commandTopic }: { key: string; id: string; commandTopic: string | undefined },
@@ -142,7 +148,10 @@ export function actuatorComponent(
   return { platform: "switch", ...common, command_topic: commandTopic };
 }
 
-/** Home Assistant's words. Its "auto" would mean that people can't set the temperature. */
+/**
+ * Maps our thermostat modes to Home Assistant's. We avoid its "auto" mode, which would mean that
+ * people can't set the temperature.
+ */
 export const MODES = { off: "off", heat: "heat", cool: "cool", auto: "heat_cool" } as const;
 
 export function thermostatComponent(
@@ -164,7 +173,7 @@ export function thermostatComponent(
     preset_modes: [...PRESETS],
     preset_mode_state_topic: stateTopic,
     preset_mode_value_template: valueAt("thermostat_preset"),
-    // Home Assistant shows no preset without this topic, even if nobody listens there.
+    // Home Assistant only shows presets if this topic is set, so read-only thermostats have it too.
     preset_mode_command_topic: topics.command(room, "thermostat", "preset"),
     current_temperature_topic: stateTopic,
     current_temperature_template: valueAt("temperature"),
@@ -183,8 +192,9 @@ export function thermostatComponent(
 }
 
 /**
- * The keys of a room's state for its thermostat. As with Home Assistant's own thermostats, the
- * temperature is that of the preset, and it stays while the thermostat is off or a window is open.
+ * Returns the thermostat's fields in a room's state. As with Home Assistant's own thermostats, the
+ * temperature follows the preset, and doesn't change while the thermostat is off or a window is
+ * open.
  */
 export function thermostatState(thermostat: ThermostatDocument) {
   const { mode, action, preset, state, setpoint, eco } = thermostat;
@@ -197,7 +207,7 @@ export function thermostatState(thermostat: ThermostatDocument) {
   };
 }
 
-/** A value for the state's JSON. A closed contact is "OFF", and null is "unknown". */
+/** Converts a reading for the JSON state. A closed contact is "OFF", and null means "unknown". */
 export function stateOf(kind: Kind, value: number | undefined): number | string | null {
   if (value === undefined) return null;
   if (!isBooleanKind(kind)) return value;

@@ -1,8 +1,11 @@
+// Builds and parses the MQTT topics and device IDs of the Home Assistant bridge. They are the same
+// on every node of an office.
+
 import { isRoomKind, type Kind } from "#base/readings/kind";
 
 /** A valid object id (`TOPIC_MATCHER` in Home Assistant's `mqtt/discovery.py`). */
 const OBJECT_ID_PATTERN = /^[a-zA-Z0-9_-]+$/;
-/** 32 bits distinguish the few meshes, names and people of one broker. */
+/** 32 bits are enough to distinguish the few offices, names and people on one broker. */
 const TAG_DIGITS = 8;
 
 export interface TopicNames {
@@ -11,7 +14,7 @@ export interface TopicNames {
   /** Home Assistant's discovery prefix; empty without discovery. */
   readonly discovery: string;
   readonly mesh: string;
-  /** A hash in hexadecimal. */
+  /** Returns a hexadecimal hash of the words. */
   readonly idOf: (...words: readonly string[]) => string;
 }
 
@@ -20,9 +23,8 @@ export type CommandTopic =
   | { readonly type: "actuator"; readonly room: string; readonly actuator: string }
   | { readonly type: "mode" | "preset"; readonly room: string };
 
-/** The names of all topics, the same on every node of a mesh. */
 export class Topics {
-  /** Whether the publishing node and the standby node are online. */
+  /** The topics that show whether the publishing node and the standby node are online. */
   readonly slots: readonly [string, string];
   private readonly prefix: string;
 
@@ -32,36 +34,38 @@ export class Topics {
     this.prefix = `watercooler_${this.tag(mesh)}_`;
   }
 
-  /** A short hash in hexadecimal. */
+  /** Returns a short hexadecimal hash of a text. */
   tag(text: string): string {
     return this.names.idOf("home-assistant", text).slice(0, TAG_DIGITS);
   }
 
   state(what: "room" | "node" | "device" | "people", name = ""): string {
-    return [this.names.base, what, this.level(name)].filter((part) => part !== "").join("/");
+    return [this.names.base, what, this.toTopicLevel(name)].filter((part) => part !== "").join("/");
   }
 
   /**
-   * A name as one level of a topic. Brokers end the connection of a client that publishes to a
-   * topic with a wildcard or a control character, so one strange name would stop all others.
+   * Makes a name safe to use as one level of a topic. Brokers disconnect a client that publishes to
+   * a topic with a wildcard or a control character, so a single odd name would stop all publishing.
    */
-  private level(name: string): string {
+  private toTopicLevel(name: string): string {
     const plain = name.replaceAll(/[\p{C}+#/]/gu, "-");
     return plain === name ? name : `${plain}_${this.tag(name)}`;
   }
 
-  /** Where something of a room is set; `+` for any room or name. */
+  /** Returns the topic for a command to a room. Pass `+` to match any room or name. */
   command(room: string, what: "target" | "actuator" | "thermostat", name: string): string {
-    return `${this.names.base}/room/${room === "+" ? room : this.level(room)}/${what}/${name}/set`;
+    return `${this.names.base}/room/${room === "+" ? room : this.toTopicLevel(room)}/${what}/${name}/set`;
   }
 
-  /** Undefined for topics without a command. */
-  commandOf(topic: string): CommandTopic | undefined {
+  /** Parses a command topic. Returns undefined for any other topic. */
+  parseCommand(topic: string): CommandTopic | undefined {
     const start = `${this.names.base}/room/`;
     if (!topic.startsWith(start) || !topic.endsWith("/set")) return undefined;
+
     const words = topic.slice(start.length, -"/set".length).split("/");
     const [room = "", type, name = ""] = words;
     if (words.length !== 3) return undefined;
+
     if (type === "thermostat" && (name === "mode" || name === "preset"))
       return { type: name, room };
     if (type === "actuator") return { type, room, actuator: name };
@@ -69,18 +73,18 @@ export class Topics {
   }
 
   deviceId(what: "room" | "node" | "device" | "people", name: string): string {
-    const fits = OBJECT_ID_PATTERN.test(name);
-    // Home Assistant allows no dots. The tag keeps ids of different rooms different.
-    const plain = fits ? name : `${name.replaceAll(/[^a-zA-Z0-9_-]/g, "-")}_${this.tag(name)}`;
+    const isValid = OBJECT_ID_PATTERN.test(name);
+    // Home Assistant forbids characters such as dots. The tag keeps the cleaned IDs unique.
+    const plain = isValid ? name : `${name.replaceAll(/[^a-zA-Z0-9_-]/g, "-")}_${this.tag(name)}`;
     return `${this.prefix}${what}_${plain}`;
   }
 
-  /** The discovery topic of a device; `+` for all. */
+  /** Returns a device's discovery topic. Pass `+` to match all devices. */
   config(deviceId: string): string {
     return `${this.names.discovery}/device/${deviceId}/config`;
   }
 
-  /** Whether a topic is for the discovery of a device of this mesh. */
+  /** Whether a topic is the discovery topic of one of this office's devices. */
   isOwnConfig(topic: string): boolean {
     return topic.startsWith(`${this.names.discovery}/device/${this.prefix}`);
   }

@@ -1,3 +1,6 @@
+// Turns sensor readings into points in InfluxDB's line protocol, and keeps track of which readings
+// are new.
+
 import { Point } from "@influxdata/influxdb-client";
 import type { Kind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -8,23 +11,25 @@ import type { ReadingView } from "#office/rooms/views";
 /** The values of one sensor at one time. */
 export interface InfluxPoint {
   readonly room: string;
-  /** The id of the device, and its part or "". */
+  /** The ID of the device. */
   readonly device: string;
+  /** The part of the device that took the reading, or "" if it has no parts. */
   readonly part: string;
-  /** From the `simulated` platform. */
+  /** Whether the reading comes from the `simulated` platform. */
   readonly simulated: boolean;
   readonly values: ReadonlyMap<Kind, number>;
-  /** Since 1970, in UTC. */
+  /** The time of the reading, in Unix milliseconds. */
   readonly atMs: Millis;
 }
 
 const MEASUREMENT = "watercooler";
 
 /**
- * A point in InfluxDB's line protocol, with its time in milliseconds. Each kind is a field. All
- * fields are floats (yes is 1, no is 0), so that no field changes its type.
+ * Formats a point in InfluxDB's line protocol, with its time in milliseconds. Each kind of reading
+ * is a field. All fields are floats, with 1 and 0 for booleans, so that a field never changes its
+ * type.
  */
-export function lineOf({ room, device, part, simulated, values, atMs }: InfluxPoint): string {
+export function formatPoint({ room, device, part, simulated, values, atMs }: InfluxPoint): string {
   const point = new Point(MEASUREMENT).timestamp(Math.round(atMs));
   for (const [tag, text] of Object.entries({ device, part, room })) point.tag(tag, tagValue(text));
   if (simulated) point.tag("simulated", "true");
@@ -33,12 +38,15 @@ export function lineOf({ room, device, part, simulated, values, atMs }: InfluxPo
   return point.toLineProtocol() ?? "";
 }
 
-/** The protocol has no line feeds in tags, and a backslash at the end would escape a comma. */
+/** Cleans a tag. Tags can't contain line breaks, and a final backslash would escape the comma. */
 function tagValue(text: string): string {
   return text.replaceAll(/[\r\n]/g, " ").replaceAll("\\", "/");
 }
 
-/** The time by the sensor's own clock tells two readings apart. A repeat can shift it a little. */
+/**
+ * Whether two readings are the same measurement, judging by their values and the sensor's own
+ * timestamps. The timestamp can shift slightly when a reading is repeated.
+ */
 function isSameMeasurement(known: ReadingView, { value, atWallMs, heldMs }: ReadingView): boolean {
   return known.value === value && Math.abs(known.atWallMs - atWallMs) <= (heldMs ? SECOND_MS : 0);
 }
@@ -48,11 +56,12 @@ export class NewPoints {
   /** The last reading of each sensor and kind. */
   private last = new Map<string, ReadingView | undefined>();
 
-  /** The new readings as points. `nowMs` is the current time, by the clock that dates them. */
+  /** Returns the new readings as points. Their timestamps count back from the Unix time `nowMs`. */
   take(readings: readonly ReadingView[], nowMs: Millis): readonly InfluxPoint[] {
     const points = new Map<string, InfluxPoint & { readonly values: Map<Kind, number> }>();
     const before = this.last;
     this.last = new Map();
+
     for (const reading of readings) {
       const { node, sensorKey: sensor, room, kind, atWallMs, ageMs, simulated } = reading;
       const key = `${node} ${sensor} ${kind} ${room}`;
@@ -60,6 +69,7 @@ export class NewPoints {
       const value = currentValue(reading);
       this.last.set(key, value === undefined ? known : reading);
       if (value === undefined || (known && isSameMeasurement(known, reading))) continue;
+
       const device = deviceOfSensor(sensor);
       const pointKey = `${node} ${sensor} ${room} ${atWallMs}`;
       const point = points.get(pointKey) ?? {
@@ -68,7 +78,7 @@ export class NewPoints {
         part: sensor.slice(device.length + 1),
         simulated,
         values: new Map<Kind, number>(),
-        // The age is by this node's monotonic clock, so no wrong date of a Pi matters.
+        // The age comes from this node's monotonic clock, so a Pi with a wrong date does no harm.
         atMs: nowMs - ageMs,
       };
       point.values.set(kind, value);

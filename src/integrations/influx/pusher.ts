@@ -1,3 +1,10 @@
+// Sends all readings of the office, and the values of its rooms, to InfluxDB or a compatible time
+// series database.
+//
+// One node does this for the whole office. Rendezvous hashing chooses it from the nodes that can
+// reach the database. Each reading is sent once, and unsent readings wait in a queue in memory,
+// which drops the oldest when it is full.
+
 import { type HttpReply, reasonOf, request } from "#base/http-request";
 import { type Fault, fault } from "#base/problems/fault";
 import { atMost } from "#base/time/deadline";
@@ -6,36 +13,33 @@ import type { InfluxSettings } from "#config/integrations/influx";
 import type { Integration, IntegrationContext } from "../context.ts";
 import { Attempts, deliveryOf, type Failure, pauseMs } from "../delivery.ts";
 import type { IntegrationDocument } from "../schemas.ts";
-import { lineOf, NewPoints } from "./points.ts";
+import { formatPoint, NewPoints } from "./points.ts";
 import { RoomLines } from "./room-lines.ts";
 
 /** Readings are collected this often, so that none is missed between two requests. */
 const COLLECT_MS = SECOND_MS;
-/** In one request. InfluxDB recommends batches of 5,000; a line has 100 bytes. */
+/** The most lines per request, at about 100 bytes each. InfluxDB recommends batches of 5,000. */
 const BATCH_LINES_MAX = 2_000;
-/** About 2 MB. 50 sensors in 25 rooms that change every 10 s fill it in 45 minutes. */
+/**
+ * The size of the queue, which is about 2 MB. If 50 sensors in 25 rooms change every 10 s, they
+ * fill it in 45 minutes.
+ */
 const WAITING_LINES_MAX = 20_000;
-/** Smaller differences from the server's clock are ignored: the reply takes time too. */
+/** Smaller differences from the server's clock are ignored, because the reply takes time too. */
 const DRIFT_MS_MAX = 5 * SECOND_MS;
-/** A refused token is tried again after this, in case somebody fixed it. */
+/** A refused token is retried after this time, in case someone has fixed the problem. */
 const LOGIN_PAUSE_MS = MINUTE_MS;
 const TOO_LARGE = 413;
 /** InfluxDB's status for invalid lines, and for fields that already have another type. */
 const INVALID_LINES: readonly number[] = [400, 422];
 const REPLY_LENGTH_MAX = 120;
-/** For the last readings. The whole node stops within 2 s. */
+/** The time allowed for sending the last readings, because the node must stop within 2 s. */
 const STOP_MS_MAX = SECOND_MS;
 
 export function create(settings: InfluxSettings, context: IntegrationContext): Integration {
   return new Pusher(settings, context);
 }
 
-/**
- * Sends all readings of the mesh, and the values of its rooms, to a time series database.
- *
- * One node does it for all: the first by rendezvous hashing of those that can reach the database.
- * Each reading is sent once. Unsent readings wait in memory, up to a limit.
- */
 export class Pusher implements Integration {
   private readonly host: string;
   /** Undefined while another node sends the readings. */
@@ -46,7 +50,7 @@ export class Pusher implements Integration {
   /** The lines of the current request, or of the next attempt. */
   private batch: string[] = [];
   private batchMax = BATCH_LINES_MAX;
-  /** How far the server's clock is ahead of this one's. Undefined before its first reply. */
+  /** How far the server's clock is ahead of ours, or undefined before the server's first reply. */
   private aheadMs: Millis | undefined;
   private readonly attempts: Attempts;
   /** Secrets that must not appear in the log, even if the server repeats them. */
@@ -74,7 +78,7 @@ export class Pusher implements Integration {
 
   /** Tries to send the waiting readings. */
   async stop(): Promise<void> {
-    if (this.isSending || this.left === 0 || this.aheadMs === undefined) return;
+    if (this.isSending || this.unsentCount === 0 || this.aheadMs === undefined) return;
     await atMost(this.context.timers, STOP_MS_MAX, this.send());
   }
 
@@ -93,39 +97,41 @@ export class Pusher implements Integration {
   }
 
   state(): IntegrationDocument {
-    const sends = `sending the office's readings (${this.left} waiting)`;
+    const sends = `sending the office's readings (${this.unsentCount} waiting)`;
     const working = this.newPoints === undefined ? "handled by another Pi" : sends;
     return { system: "influx", name: this.host, detail: this.attempts.describe(working) };
   }
 
   /** Collects new readings, and starts a request if it is time. */
   update(): void {
-    if (!this.isOurs()) this.newPoints = undefined;
+    if (!this.isChosenSender()) this.newPoints = undefined;
     else this.newPoints ??= new NewPoints();
+
     if (this.aheadMs !== undefined) this.collect(this.aheadMs);
     if (this.hasWork && !this.isSending && this.nowMs() >= this.nextMs) void this.send();
   }
 
-  /** If another node took over, the waiting readings still have to be sent by this one. */
+  /** Whether this node is the sender, or still has unsent readings after another took over. */
   private get hasWork(): boolean {
-    return this.newPoints !== undefined || this.left > 0;
+    return this.newPoints !== undefined || this.unsentCount > 0;
   }
 
-  private isOurs(): boolean {
+  private isChosenSender(): boolean {
     const { readiness, records } = this.context;
     return readiness.isReady() && records.isChosenFor(this.id());
   }
 
-  private get left(): number {
+  private get unsentCount(): number {
     return this.batch.length + this.waiting.length;
   }
 
   private collect(aheadMs: Millis): void {
     if (this.newPoints === undefined) return;
+
     const { services, clock } = this.context;
     const wallMs = clock.wallMs() + aheadMs;
     const points = this.newPoints.take(services.office.readings(), wallMs);
-    for (const point of points) this.waiting.push(lineOf(point));
+    for (const point of points) this.waiting.push(formatPoint(point));
 
     // Computing all rooms costs more, so it happens only once for each request.
     if (this.nowMs() >= this.roomsDueMs) {
@@ -134,16 +140,17 @@ export class Pusher implements Integration {
       this.waiting.push(...this.roomLines.take(rooms, services.thermostats.all(), wallMs));
     }
 
-    const over = this.waiting.length - WAITING_LINES_MAX;
-    if (over <= 0) return;
-    this.waiting.splice(0, over);
-    this.count("dropped", over);
+    const excess = this.waiting.length - WAITING_LINES_MAX;
+    if (excess <= 0) return;
+    this.waiting.splice(0, excess);
+    this.count("dropped", excess);
   }
 
   /** Sends one request: the next batch or, before the first one, a ping for the server's clock. */
   private async send(): Promise<void> {
     this.isSending = true;
     if (this.batch.length === 0) this.batch = this.waiting.splice(0, this.batchMax);
+
     try {
       if (this.aheadMs === undefined) {
         this.learnClock(await request({ method: "GET", url: `${this.settings.url}/ping` }));
@@ -164,13 +171,15 @@ export class Pusher implements Integration {
     const { settings } = this;
     const { url, bucket, org, database = "", username } = settings;
     const secret = settings.token ?? settings.password;
-    const [path, place] =
+    const [path, target] =
       bucket === undefined ? ["/write", { db: database }] : ["/api/v2/write", { bucket, org }];
-    const query = new URLSearchParams({ ...place, precision: "ms" });
+    const query = new URLSearchParams({ ...target, precision: "ms" });
+
     const authorization = authorizationOf(bucket === undefined ? username : "", secret);
     const headers = { "Content-Type": "text/plain; charset=utf-8", ...authorization };
     const login = authorization.Authorization?.split(" ").at(-1);
     this.secrets = [secret, login, new URL(url).pathname].filter(isReplaceable);
+
     return request({ method: "POST", url: `${url}${path}?${query}`, body, headers });
   }
 
@@ -179,6 +188,8 @@ export class Pusher implements Integration {
     const { intervalMs } = this.settings;
     const { length } = this.batch;
     const delivery = deliveryOf(reply);
+
+    // If the request was too large, put its lines back and retry with half as many.
     if (reply.status === TOO_LARGE && length > 1) {
       this.batchMax = Math.ceil(length / 2);
       this.waiting.unshift(...this.batch);
@@ -186,16 +197,19 @@ export class Pusher implements Integration {
       this.nextMs = this.nowMs();
       return;
     }
+
     const isInvalid = INVALID_LINES.includes(reply.status);
     if (delivery.outcome !== "delivered" && !isInvalid) {
-      return this.fail({ ...delivery, reason: `${delivery.reason}${this.textOf(reply)}` });
+      return this.fail({ ...delivery, reason: `${delivery.reason}${this.quoteReply(reply)}` });
     }
-    // Invalid lines are not sent again. The database has stored the valid ones of the batch.
-    const reason = `HTTP ${reply.status}${this.textOf(reply)}`;
+
+    // Don't resend a batch with invalid lines. The database has already stored its valid lines.
+    const reason = `HTTP ${reply.status}${this.quoteReply(reply)}`;
     if (isInvalid) this.context.counters.warn(`${this.host} refused some readings`, reason);
     this.count(isInvalid ? "refused" : "delivered", length);
     this.attempts.succeed();
     if (isInvalid) this.attempts.note({ outcome: "later", reason });
+
     this.batch = [];
     // After a full batch, the rest follows at once.
     this.nextMs = this.nowMs() + (length === this.batchMax ? 0 : intervalMs);
@@ -203,20 +217,22 @@ export class Pusher implements Integration {
 
   private fail(delivery: Failure): void {
     this.attempts.fail(delivery);
-    const pause = pauseMs(this.attempts.failures, this.context.random.next());
-    const requested = delivery.outcome === "later" ? (delivery.afterMs ?? 0) : LOGIN_PAUSE_MS;
-    this.nextMs = this.nowMs() + Math.max(requested, pause);
+    const backoffMs = pauseMs(this.attempts.failures, this.context.random.next());
+    const requestedDelayMs =
+      delivery.outcome === "later" ? (delivery.afterMs ?? 0) : LOGIN_PAUSE_MS;
+    this.nextMs = this.nowMs() + Math.max(requestedDelayMs, backoffMs);
     this.context.counters.warn(`sending readings to ${this.host} failed`, delivery.reason);
   }
 
+  /** Measures the server's clock offset, so that timestamps are right even if our clock is not. */
   private learnClock({ headers }: HttpReply): void {
     const { clock } = this.context;
     const aheadMs = Date.parse(headers.date ?? "") - clock.wallMs();
     this.aheadMs = Math.abs(aheadMs) > DRIFT_MS_MAX ? aheadMs : 0;
   }
 
-  /** The beginning of a reply for the log, without secrets. */
-  private textOf({ body }: HttpReply): string {
+  /** Returns the start of a reply's body without secrets, as a suffix for an error message. */
+  private quoteReply({ body }: HttpReply): string {
     const safe = this.secrets.reduce((text, secret) => text.replaceAll(secret, "(hidden)"), body);
     const text = safe.replaceAll(/\s+/g, " ").trim().slice(0, REPLY_LENGTH_MAX);
     return text === "" ? "" : `: ${text}`;
@@ -238,7 +254,7 @@ function authorizationOf(username: string, secret: string | undefined): Record<s
   return { Authorization: `Basic ${login}` };
 }
 
-/** An empty text or a single slash would match everywhere. */
+/** Whether a secret can be masked. An empty string or a single slash would match everywhere. */
 function isReplaceable(text: string | undefined): text is string {
   return text !== undefined && text.length > 1;
 }

@@ -1,3 +1,6 @@
+// Formats the values of rooms, as the dashboard shows them, in InfluxDB's line protocol.
+// `points.ts` does the same for individual sensors.
+
 import { Point } from "@influxdata/influxdb-client";
 import { type Clock, MINUTE_MS, type Millis } from "#base/time/time";
 import { roomActivities } from "#office/overview/room-activity";
@@ -6,17 +9,16 @@ import type { RoomView } from "#office/rooms/views";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 
 const MEASUREMENT = "watercooler_room";
-/** Unchanged values are written again after this, so that a longer gap means "unknown". */
+/** Unchanged values are repeated at this interval, so that a longer gap means "unknown". */
 const REPEAT_MS = MINUTE_MS;
 
-/** Writes the values of rooms, as the dashboard shows them, in InfluxDB's line protocol. */
 export class RoomLines {
   /** The last line of each room without its time, and when it was written. */
   private last = new Map<string, { readonly line: string; readonly atMs: Millis }>();
 
   constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
 
-  /** One line for each room that has changed or is due again. `wallMs` is the time of the lines. */
+  /** Returns a line for each room that has changed or is due again, with the timestamp `wallMs`. */
   take(
     rooms: readonly RoomView[],
     thermostats: readonly ThermostatDocument[],
@@ -41,7 +43,7 @@ export class RoomLines {
   }
 }
 
-/** Undefined if nothing is known about the room. */
+/** Formats a room's line without a timestamp. Returns undefined if the room has no values. */
 function lineWithoutTime(
   room: RoomView,
   activity: Readonly<Record<string, number | undefined>>,

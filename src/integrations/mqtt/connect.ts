@@ -1,5 +1,8 @@
-// Loaded with the first connection. The bundle gives the names of a CommonJS package only to static
-// imports such as this one.
+// Opens an MQTT connection, and hardens the MQTT library against faulty or flooded brokers.
+//
+// This file is loaded when the first connection is needed. Import it instead of importing the
+// library dynamically, because the bundle only provides the named exports of a CommonJS package to
+// static imports.
 
 import { Socket } from "node:net";
 import { connect as connectClient, type IClientOptions, type MqttClient } from "mqtt";
@@ -8,19 +11,19 @@ import { type DiagnosisCode, diagnose } from "#base/problems/diagnoses";
 import { SECOND_MS } from "#base/time/time";
 import { MESSAGE_BYTES_MAX } from "./login.ts";
 
-/** The library collects a packet of up to 256 MB before it looks at its length. */
+/** Our limit for a packet. The library would buffer up to 256 MB before checking its length. */
 const PACKET_BYTES_MAX = 8 * MESSAGE_BYTES_MAX;
-/** Other work runs after this much, which is about 30 announcements. */
+/** We yield to the event loop after this many bytes, which is about 30 discovery messages. */
 const TURN_BYTES_MAX = 16 * 1024;
 const MESSAGE_COST_BYTES = 256;
 
-/** Connects to a broker that may be false or flooded. Any error ends the connection. */
+/** Connects to a broker that may be malicious or flooded. Any error ends the connection. */
 export function connect(url: string, options: IClientOptions): MqttClient {
-  const usesSystem = /^(?:mqtts|wss):/i.test(url) && options.ca === undefined;
-  const trust = usesSystem ? { secureContext: systemAuthorities() } : {};
+  const usesSystemCa = /^(?:mqtts|wss):/i.test(url) && options.ca === undefined;
+  const trust = usesSystemCa ? { secureContext: systemAuthorities() } : {};
   const wsOptions = { ...trust, maxPayload: PACKET_BYTES_MAX };
   const client = connectClient(url, { ...options, ...trust, wsOptions });
-  // Otherwise a command for a lamp can wait for the acknowledgement of an earlier packet.
+  // Without this, a lamp's command could wait until an earlier packet has been acknowledged.
   if (client.stream instanceof Socket) client.stream.setNoDelay(true);
 
   const refuse = (code: DiagnosisCode) => client.emit("error", new Error(diagnose(code)));
@@ -29,21 +32,26 @@ export function connect(url: string, options: IClientOptions): MqttClient {
     bytes += chunk.length;
     if (bytes > PACKET_BYTES_MAX) refuse("broker-too-long");
   });
+
   client.on("packetreceive", (packet) => {
     bytes = 0;
-    // The library stores packets of QoS 2, which no Pi asks for, and throws for a cut-off id.
+    // Reject QoS 2 packets, which we never request and which the library would store. Also reject a
+    // truncated message ID, which makes the library throw.
     const hasQos2 = packet.cmd === "publish" ? packet.qos === 2 : /^pubre[cl]$/.test(packet.cmd);
     if (hasQos2 || packet.messageId === -1) {
-      // A client ignores this command.
+      // Turn the packet into a type that clients ignore.
       Object.assign(packet, { cmd: "pingreq" });
       refuse("broker-unexpected");
     }
-    // The library throws if this time is cut off or sent twice.
+
+    // The library throws if the keep-alive time is truncated or sent twice.
     const properties = packet.cmd === "connack" ? packet.properties : undefined;
     if (properties && !(Number(properties.serverKeepAlive) > 0)) delete properties.serverKeepAlive;
   });
-  // Otherwise the library handles thousands of messages before any other work. With only one in
-  // each turn, a busy Pi falls so far behind that it misses the answers to its pings.
+
+  // Handle messages in batches. By default, the library handles thousands before any other work can
+  // run. But with only one message per turn of the event loop, a busy Pi would fall so far behind
+  // that it missed the responses to its pings.
   let turnBytes = 0;
   client.handleMessage = ({ topic, payload }, done) => {
     turnBytes += MESSAGE_COST_BYTES + topic.length + payload.length;
@@ -51,14 +59,15 @@ export function connect(url: string, options: IClientOptions): MqttClient {
     turnBytes = 0;
     setImmediate(() => client.connected && done());
   };
+
   keepAlive(client);
   return client.on("error", () => client.end(true));
 }
 
 /**
- * On a busy Pi, the answer to a ping queues behind messages. The library would then give up, or
- * send its next ping so late that the broker does. So any packet counts as an answer, and pings
- * don't wait for answers.
+ * Keeps the connection alive under load. On a busy Pi, the response to a ping queues behind other
+ * messages. The library would then disconnect, or send its next ping so late that the broker
+ * disconnects. So we count any packet as a response, and send pings at a fixed interval.
  */
 function keepAlive(client: MqttClient): void {
   client.on("packetreceive", () => client.reschedulePing());

@@ -1,11 +1,13 @@
+// The login options and limits that all MQTT connections share.
+
 import type { IClientOptions } from "mqtt";
 
 /** CONNACK codes for a refused login: 4 and 5 in MQTT 3.1.1, 134 and 135 in MQTT 5. */
 const REFUSED_CODES: readonly unknown[] = [4, 5, 134, 135];
-/** Longer messages are ignored. The discovery message of 200 sensors has 60 kB. */
+/** Longer messages are ignored. For comparison, a discovery message with 200 sensors has 60 kB. */
 export const MESSAGE_BYTES_MAX = 128 * 1024;
 
-/** The login for a broker, and the certificate authority if it is not one of the system's. */
+/** Returns the client options for a broker's credentials and custom certificate authority. */
 export function loginOptions(account: {
   readonly username: string;
   readonly password?: string | undefined;

@@ -1,3 +1,6 @@
+// Provides the MQTT connection that a Pi's device drivers share, and the sender for notifications
+// to an MQTT topic. The Home Assistant bridge has a connection of its own.
+
 import type { MqttClient } from "mqtt";
 import type { OpenDeviceBroker, Subscription } from "#base/device-broker";
 import { reasonOf } from "#base/http-request";
@@ -13,7 +16,7 @@ import { DELIVERED } from "../delivery.ts";
 import { documentOf, type Sender } from "../notifier.ts";
 import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "./login.ts";
 
-/** For the connection, and for each acknowledgement. */
+/** The time limit for connecting, and for each acknowledgement. */
 const ANSWER_MS_MAX = 5 * SECOND_MS;
 /** An acknowledgement may queue this long behind messages that keep arriving. */
 const QUEUED_MS_MAX = MINUTE_MS;
@@ -27,9 +30,10 @@ type Account = Parameters<typeof loginOptions>[0] & {
   readonly discovery?: string;
 };
 
-interface Share {
+/** One user of the shared connection. */
+interface Handle {
   readonly subscription: Subscription | undefined;
-  /** The topics to which it is subscribed on the present connection. */
+  /** The topics that this handle is subscribed to on the current connection. */
   topics: ReadonlySet<string>;
 }
 
@@ -39,7 +43,7 @@ const ignore = () => {};
 const messageCounts = new WeakMap<MqttClient, number>();
 const messageCountOf = (client: MqttClient) => messageCounts.get(client) ?? 0;
 
-/** Publishes announcements. They are too rare for a permanent connection. */
+/** Creates a sender of notifications. They are rare, so each opens its own connection. */
 export function create(
   settings: MqttTopicSettings,
   { config, records }: IntegrationContext,
@@ -66,48 +70,58 @@ export function create(
   };
 }
 
-/** One connection for all its shares. A call makes it again after a loss or a new `account`. */
+/**
+ * A broker connection that is shared by all handles from `open`. If the connection is lost or the
+ * account changes, the next call on any handle reconnects.
+ */
 export class BrokerConnection {
   private current: { readonly key: string; readonly ready: Promise<MqttClient> } | undefined;
-  private readonly shares = new Set<Share>();
+  private readonly handles = new Set<Handle>();
 
   constructor(private readonly account: () => Account) {}
 
   readonly open: OpenDeviceBroker = (subscription) => {
-    const share: Share = { subscription, topics: new Set() };
-    this.shares.add(share);
+    const handle: Handle = { subscription, topics: new Set() };
+    this.handles.add(handle);
     return {
-      connect: () => this.subscribe(share),
+      connect: () => this.subscribe(handle),
       publish: async (topic, text) => {
-        const client = await this.subscribe(share);
-        await answerOf(client, client.publishAsync(topic, text, { qos: 1 }));
+        const client = await this.subscribe(handle);
+        await awaitAnswer(client, client.publishAsync(topic, text, { qos: 1 }));
       },
       close: () => {
-        this.shares.delete(share);
-        if (this.shares.size === 0) this.drop();
-        this.current?.ready.then((client) => this.unsubscribe(client, share.topics), ignore);
+        this.handles.delete(handle);
+        if (this.handles.size === 0) this.drop();
+        this.current?.ready.then((client) => this.unsubscribe(client, handle.topics), ignore);
       },
     };
   };
 
-  private async subscribe(share: Share): Promise<MqttClient> {
-    if (!this.shares.has(share)) throw new Error(diagnose("device-closed"));
+  /** Connects if necessary, and brings the handle's subscriptions up to date. */
+  private async subscribe(handle: Handle): Promise<MqttClient> {
+    if (!this.handles.has(handle)) throw new Error(diagnose("device-closed"));
+
     const ready = this.connect();
     const client = await ready;
     if (ready !== this.current?.ready) throw new Error(diagnose("mqtt-broker-changed"));
-    const before = share.topics;
+
+    const before = handle.topics;
     const { url, discovery = "" } = this.account();
-    share.topics = share.subscription?.topics(url, discovery) ?? before;
-    if (share.topics === before) return client;
+    handle.topics = handle.subscription?.topics(url, discovery) ?? before;
+    if (handle.topics === before) return client;
+
     this.unsubscribe(client, before);
-    const added = [...share.topics].filter((topic) => !before.has(topic));
-    if (added.length > 0) await answerOf(client, client.subscribeAsync(added));
+    const added = [...handle.topics].filter((topic) => !before.has(topic));
+    if (added.length > 0) await awaitAnswer(client, client.subscribeAsync(added));
     return client;
   }
 
+  /** Unsubscribes from those of the topics that no handle needs any more. */
   private unsubscribe(client: MqttClient, topics: ReadonlySet<string>): void {
-    const shares = [...this.shares];
-    const unused = [...topics].filter((topic) => !shares.some((one) => one.topics.has(topic)));
+    const handles = [...this.handles];
+    const unused = [...topics].filter(
+      (topic) => !handles.some((handle) => handle.topics.has(topic)),
+    );
     if (unused.length > 0) client.unsubscribe(unused, ignore);
   }
 
@@ -115,33 +129,39 @@ export class BrokerConnection {
     const account = this.account();
     const key = JSON.stringify(account);
     if (this.current?.key === key) return this.current.ready;
+
     this.drop();
     if (account.url === "") throw new FaultError(fault("device-needs-broker"));
-    const lose = () => this.current?.ready === ready && this.drop();
+
+    const handleLoss = () => this.current?.ready === ready && this.drop();
     const ready = connectTo(account);
     this.current = { key, ready };
+
     ready.then((client) => {
-      client.on("close", lose).on("message", (topic, payload, { retain }) => {
+      client.on("close", handleLoss).on("message", (topic, payload, { retain }) => {
         messageCounts.set(client, messageCountOf(client) + 1);
         if (payload.length > MESSAGE_BYTES_MAX) return;
         const message = { topic, text: payload.toString(), isRetained: retain };
-        for (const { subscription } of this.shares) subscription?.hear(message);
+        for (const { subscription } of this.handles) subscription?.hear(message);
       });
-    }, lose);
+    }, handleLoss);
     return ready;
   }
 
   private drop(): void {
     this.current?.ready.then((client) => client.end(true), ignore);
     this.current = undefined;
-    for (const share of this.shares) {
-      share.topics = new Set();
-      share.subscription?.hear(undefined);
+    for (const handle of this.handles) {
+      handle.topics = new Set();
+      handle.subscription?.hear(undefined);
     }
   }
 }
 
-/** Only MQTT 5 lets the broker hold back long messages. A broker may know only 3.1.1, called 4. */
+/**
+ * Connects with MQTT 5, which lets us ask the broker not to send oversized messages. Falls back to
+ * MQTT 3.1.1, which is protocol version 4, if the broker only supports that.
+ */
 async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<MqttClient> {
   const { connect } = await import("./connect.ts");
   const client = connect(account.url, {
@@ -152,8 +172,9 @@ async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<
     reconnectPeriod: 0,
     resubscribe: false,
   });
+
   const connected = new Promise((done, fail) => client.on("connect", done).on("error", fail));
-  return answerOf(client, connected).then(
+  return awaitAnswer(client, connected).then(
     () => client,
     (error: Error) => {
       if (protocolVersion === 5 && /protocol version/i.test(error.message)) {
@@ -165,27 +186,30 @@ async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<
 }
 
 /**
- * A slow Pi needs many seconds for the retained messages of a large office. If it gave up, the next
- * connection would bring them all again.
+ * Waits for a request, and extends the deadline while messages keep arriving. A slow Pi needs many
+ * seconds to process a large office's retained messages. If it gave up, the next connection would
+ * deliver them all again.
  */
-async function behindMessages(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
-  const late = new Error(diagnose("no-answer"));
+async function waitBehindMessages(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
+  const timeout = new Error(diagnose("no-answer"));
   for (let waitedMs = ANSWER_MS_MAX; ; waitedMs += ANSWER_MS_MAX) {
     const before = messageCountOf(client);
     try {
-      return await withDeadline(systemTimers, ANSWER_MS_MAX, request, () => late);
+      return await withDeadline(systemTimers, ANSWER_MS_MAX, request, () => timeout);
     } catch (error) {
-      const isQueued = error === late && messageCountOf(client) > before;
+      const isQueued = error === timeout && messageCountOf(client) > before;
       if (!isQueued || waitedMs >= QUEUED_MS_MAX) throw error;
     }
   }
 }
 
-function answerOf(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
-  return behindMessages(client, request).catch((error) => {
-    // The broker may refuse one topic, with a code. The connection then still serves the others.
+/** Waits for the broker's answer to a request. Rejects with a `FaultError` if it fails. */
+function awaitAnswer(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
+  return waitBehindMessages(client, request).catch((error) => {
+    // If the broker only refused one topic, keep the connection for the other topics.
     const isRefusal = typeof error.code === "number" || "packet" in error;
     if (!client.connected || !isRefusal) client.end(true);
+
     const reason = isRefusal ? messageOf(error) : reasonOf(error);
     const isLogin = !client.connected && isRefusedLogin(error);
     const cause = isLogin ? new LoginRefused(diagnose("broker-login-refused")) : new Error(reason);

@@ -1,9 +1,11 @@
+// Sends notifications to an ntfy topic. The text is the request's body, and the title, priority and
+// token are headers.
+
 import type { NtfySettings } from "#config/integrations/ntfy";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
 import { isUrgent, type Sender, textOf } from "../notifier.ts";
 
-/** Posts to a topic of ntfy: the text is the body, the title and the token are headers. */
 export function create(settings: NtfySettings, { records }: IntegrationContext): Sender {
   const { url, token } = settings;
   return {

@@ -1,12 +1,13 @@
+// Sends notifications to Microsoft Teams, by posting an Adaptive Card to a workflow's webhook.
+//
+// The webhook responds with 202 before the workflow runs, so we can't tell if the workflow fails.
+// Teams limits a message to 28 KB, which is far more than we send.
+
 import type { TeamsSettings } from "#config/integrations/teams";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
 import { type Sender, textOf } from "../notifier.ts";
 
-/**
- * Posts an Adaptive Card to the webhook of a workflow in Microsoft Teams. That answers 202 before
- * it runs, so a workflow that fails goes unnoticed. A message may have 28 KB, far more than ours.
- */
 export function create({ url }: TeamsSettings, { records }: IntegrationContext): Sender {
   return {
     id: () => records.idOf("teams", url),
@@ -17,10 +18,12 @@ export function create({ url }: TeamsSettings, { records }: IntegrationContext):
         .split("\n")
         .filter((text) => text !== "")
         .map((text) => ({ type: "RichTextBlock", inlines: [{ type: "TextRun", text }] }));
+
       const $schema = "http://adaptivecards.io/schemas/adaptive-card.json";
       const content = { $schema, type: "AdaptiveCard", version: "1.2", body };
       const contentType = "application/vnd.microsoft.card.adaptive";
       const attachments = [{ contentType, contentUrl: null, content }];
+
       return deliver({
         method: "POST",
         url,

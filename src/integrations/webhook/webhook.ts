@@ -1,13 +1,13 @@
+// Sends notifications to a webhook as JSON. If a secret is configured, requests are signed in the
+// same way as GitHub's webhooks: `X-Watercooler-Signature-256` contains `sha256=`, followed by the
+// body's HMAC-SHA-256 in hexadecimal.
+
 import { createHmac } from "node:crypto";
 import type { WebhookSettings } from "#config/integrations/webhook";
 import type { IntegrationContext } from "../context.ts";
 import { deliver } from "../delivery.ts";
 import { documentOf, type Sender } from "../notifier.ts";
 
-/**
- * Posts JSON. With a secret, `X-Watercooler-Signature-256` is `sha256=` and the HMAC-SHA-256 of
- * the body in hexadecimal, as in GitHub's webhooks.
- */
 export function create(settings: WebhookSettings, { records }: IntegrationContext): Sender {
   const { url, secret } = settings;
   return {
@@ -22,14 +22,14 @@ export function create(settings: WebhookSettings, { records }: IntegrationContex
         headers: {
           "Content-Type": "application/json",
           "Idempotency-Key": message.id,
-          ...(secret === undefined ? {} : signature(body, secret)),
+          ...(secret === undefined ? {} : buildSignatureHeader(body, secret)),
         },
       });
     },
   };
 }
 
-function signature(body: string, secret: string): Readonly<Record<string, string>> {
+function buildSignatureHeader(body: string, secret: string): Readonly<Record<string, string>> {
   const hmac = createHmac("sha256", secret).update(body).digest("hex");
   return { "X-Watercooler-Signature-256": `sha256=${hmac}` };
 }

@@ -1,3 +1,6 @@
+// The running access feature. It identifies the sender of each request, decides what they may do,
+// and creates the `Caller` through which operations store changes on their behalf.
+
 import type { Change } from "#base/change";
 import { err, ok, type Result } from "#base/result";
 import type { Author } from "#feature/author";
@@ -17,7 +20,6 @@ import { FirstSetup } from "./setup.ts";
 import { tokenRights } from "./tokens.ts";
 import { VisitorLimits } from "./visitor-limits.ts";
 
-/** Decides what the sender of a request may do. */
 export class Access {
   readonly passwords: PasswordChecks;
   readonly failedSignIns: FailedSignIns;
@@ -31,14 +33,14 @@ export class Access {
     context.run(createAuditPruner(context));
   }
 
-  /** The office's setting for people on its own network who have no token. */
+  /** The role of visitors, who use the office's own network without a token. */
   get visitors(): "use" | "view" | "none" {
     return this.context.use(settingsFeature).now.access.visitors;
   }
 
   /** Identifies the sender of a request. The error says why its token is not accepted. */
   callerOf(sender: RequestSender): Result<Caller> {
-    const rights = this.rightsOf(sender);
+    const rights = this.determineRights(sender);
     if (!rights.ok) return rights;
 
     const caller: Caller = {
@@ -58,7 +60,7 @@ export class Access {
     return ok(caller);
   }
 
-  private rightsOf({ bearer, from }: RequestSender): Result<Rights> {
+  private determineRights({ bearer, from }: RequestSender): Result<Rights> {
     if (bearer === undefined) {
       if (from === "socket") return ok({ kind: "root", role: "admin" });
       if (from === "elsewhere") return ok({ kind: "stranger", role: "none" });
@@ -95,7 +97,7 @@ export class Access {
 
   /** Reads the rights again, because a slow request can outlast the token that it started with. */
   private requesterOf(sender: RequestSender, host: CallingHost | undefined): Requester {
-    const rights = this.rightsOf(sender);
+    const rights = this.determineRights(sender);
     if (!rights.ok) throw new Refused(401, rights.error);
     return { ...rights.value, host, address: sender.address };
   }

@@ -1,3 +1,6 @@
+// Administrator accounts, and the API operations that add, rename and remove them and set their
+// passwords.
+
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import type { FeatureContext } from "#feature/feature";
@@ -24,15 +27,15 @@ import {
   removedAdministratorTable,
 } from "./tables.ts";
 
-/** The administrators who have not been removed. */
+/** Returns the administrators who haven't been removed. */
 export function currentAdministrators(replica: Replica) {
   return administratorTable
     .rows(replica)
     .filter(({ key }) => removedAdministratorTable.get(replica, key) === undefined);
 }
 
-/** The administrators with a name. Two can have the same one after a network partition. */
-export function administratorsCalled(replica: Replica, name: string) {
+/** Finds administrators by name. After a network partition, two can have the same name. */
+export function findAdministratorsByName(replica: Replica, name: string) {
   return currentAdministrators(replica).filter(
     ({ value }) => personKey(value.name) === personKey(name),
   );
@@ -47,7 +50,10 @@ export function findLastReset(replica: Replica, id: string) {
   return { resetBy, resetAdministrator, resetMs };
 }
 
-/** The changes that create an administrator. The password comes first, so no account lacks one. */
+/**
+ * Returns the changes that create an administrator. The password is stored first, so that an
+ * account never exists without one.
+ */
 export function administratorCreation(
   context: FeatureContext,
   id: string,
@@ -93,7 +99,7 @@ export const administratorOperations: readonly Operation<{
       checkNameIsFree(context.replica, name, id);
       const created = creationBy(context, caller);
       await caller.change(administratorCreation(context, id, { name, hash, created }));
-      return documentOf(knownAdministrator(context.replica, id));
+      return documentOf(requireAdministrator(context.replica, id));
     },
   }),
   operation({
@@ -103,7 +109,7 @@ export const administratorOperations: readonly Operation<{
     params,
     returns: administratorSchema,
     answers: { 404: UNKNOWN },
-    run: ({ params, context }) => documentOf(knownAdministrator(context.replica, params.id)),
+    run: ({ params, context }) => documentOf(requireAdministrator(context.replica, params.id)),
   }),
   operation({
     at: "PATCH /v1/administrators/{id}",
@@ -114,11 +120,11 @@ export const administratorOperations: readonly Operation<{
     returns: administratorSchema,
     answers: { 200: "The renamed administrator.", 404: UNKNOWN, 409: NAME_TAKEN },
     run: async ({ params: { id }, body: { name }, caller, context: { replica } }) => {
-      const { value } = knownAdministrator(replica, id);
+      const { value } = requireAdministrator(replica, id);
       checkNameIsFree(replica, name, id);
 
       await caller.change([administratorTable.change(id, { ...value, name })]);
-      return documentOf(knownAdministrator(replica, id));
+      return documentOf(requireAdministrator(replica, id));
     },
   }),
   operation({
@@ -134,9 +140,9 @@ export const administratorOperations: readonly Operation<{
       422: TOO_EASY,
     },
     run: async ({ params: { id }, body, caller, context }, { passwords, failedSignIns }) => {
-      const { name } = knownAdministrator(context.replica, id).value;
-      const isOwn = caller.kind === "administrator" && caller.administrator === id;
-      if (isOwn) {
+      const { name } = requireAdministrator(context.replica, id).value;
+      const isOwnPassword = caller.kind === "administrator" && caller.administrator === id;
+      if (isOwnPassword) {
         const attempt = { name, password: body.current_password ?? "" };
         const stored = [passwordTable.get(context.replica, id) ?? []].flat();
         if ((await passwords.find(attempt, stored, caller)) === undefined) {
@@ -149,10 +155,10 @@ export const administratorOperations: readonly Operation<{
 
       const hash = await passwords.hash(body.password, name);
       // The account may have been removed in the meantime, and must not get a hash again.
-      knownAdministrator(context.replica, id);
+      requireAdministrator(context.replica, id);
 
       // Keep the record of the last reset, because its author could be making this change too.
-      const reset = isOwn
+      const reset = isOwnPassword
         ? findLastReset(context.replica, id)
         : {
             resetBy: caller.name ?? "root",
@@ -182,7 +188,7 @@ export const administratorOperations: readonly Operation<{
         "didn't create.",
     },
     run: async ({ params: { id }, query, caller, context: { replica, self } }) => {
-      const { name } = knownAdministrator(replica, id).value;
+      const { name } = requireAdministrator(replica, id).value;
       if (currentAdministrators(replica).length === 1) {
         throw new Refused(
           409,
@@ -202,14 +208,14 @@ export const administratorOperations: readonly Operation<{
 
 type AdministratorRow = ReturnType<typeof currentAdministrators>[number];
 
-function knownAdministrator(replica: Replica, id: string): AdministratorRow {
+function requireAdministrator(replica: Replica, id: string): AdministratorRow {
   const found = currentAdministrators(replica).find(({ key }) => key === id);
   if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/administrators.`);
   return found;
 }
 
 function checkNameIsFree(replica: Replica, name: string, id: string): void {
-  if (administratorsCalled(replica, name).every(({ key }) => key === id)) return;
+  if (findAdministratorsByName(replica, name).every(({ key }) => key === id)) return;
 
   const detail = `Another administrator is already called "${name}". Choose a different name.`;
   throw new Refused(409, detail, [{ place: ["name"], detail }]);

@@ -22,44 +22,48 @@ interface PreparedChange extends Change {
 }
 
 /**
- * Checks changes as a whole, and returns them after the changes that they imply. It stores nothing.
- * Throws `Refused`: 401 or 403 without permission, 422 for an invalid value, or a feature's error.
+ * Validates and authorises a request's changes as a whole, without storing anything. Returns the
+ * changes that they imply, followed by the changes themselves.
+ *
+ * Throws `Refused` with 401 or 403 if permission is missing, with 422 for an invalid value, or with
+ * a feature's own error.
  */
 export function prepareChanges(
   context: FeatureContext,
-  asked: readonly Change[],
+  requested: readonly Change[],
   requester: Requester,
 ): readonly PreparedChange[] {
   const features = [...context.features];
   const resolved = features.reduce<readonly Change[]>(
-    (all, [declared, feature]) => declared.resolveChanges?.(all, feature, requester) ?? all,
-    lastOfEachKey(asked),
+    (current, [declared, feature]) =>
+      declared.resolveChanges?.(current, feature, requester) ?? current,
+    lastOfEachKey(requested),
   );
-  const changes = resolved.map((change) => prepared(context, change));
+  const changes = resolved.map((change) => prepareChange(context, change));
 
-  // The features come before the general permissions, because their errors are more helpful.
+  // Run the features' checks before the permission check, because their errors are more helpful.
   const parsed = changes.map(({ key, written }) => ({ key, value: written.value }));
   for (const [declared, feature] of features) declared.checkChanges?.(parsed, feature, requester);
   if (requester.role !== "admin") checkPermissions(context, changes, requester);
 
-  const askedKeys = new Set(changes.map(({ key }) => key));
+  const requestedKeys = new Set(changes.map(({ key }) => key));
   const implied = features
     .flatMap(([declared, feature]) => declared.impliedChanges?.(parsed, feature) ?? [])
-    .filter(({ key }) => !askedKeys.has(key));
-  return [...implied.map((change) => prepared(context, change)), ...changes];
+    .filter(({ key }) => !requestedKeys.has(key));
+  return [...implied.map((change) => prepareChange(context, change)), ...changes];
 }
 
 /** Stores prepared changes in their order, and records them in the audit log. Throws `Refused`. */
 export function storeChanges(
   context: FeatureContext,
-  all: readonly PreparedChange[],
+  preparedChanges: readonly PreparedChange[],
   requester: Requester,
   author: Author,
 ): void {
   const { mesh, replica } = context;
   const isAdministrator = requester.role === "admin";
-  // Storing the deletion of a missing row would let anybody fill a Pi with deletions.
-  const changes = all.filter(
+  // Skip deletions of rows that don't exist, or anyone could fill a Pi with tombstones.
+  const changes = preparedChanges.filter(
     ({ table, written }) =>
       isAdministrator || written.value !== undefined || table.row(replica, written.key),
   );
@@ -72,7 +76,7 @@ export function storeChanges(
     stored.push({ table, key, value, before });
   };
 
-  // The first change finds out whether the disk works. The others share one write to it.
+  // Store the first change alone, to find out whether the disk works. The rest share one write.
   const [first, ...rest] = changes;
   try {
     if (first !== undefined) store(first);
@@ -89,7 +93,7 @@ function lastOfEachKey(changes: readonly Change[]): Change[] {
   return [...new Map(changes.map((change) => [change.key, change])).values()];
 }
 
-function prepared(context: FeatureContext, { key, value }: Change): PreparedChange {
+function prepareChange(context: FeatureContext, { key, value }: Change): PreparedChange {
   const table = context.mesh.tables.lwwMapOf(key);
   if (table === undefined) throw new Error(`No LWW map has the key ${key}.`);
 
@@ -112,7 +116,9 @@ function checkPermissions(
 ): void {
   const permissions = [...features.keys()].flatMap(({ permissions = [] }) => permissions);
   const isAllowed = ({ table, written }: PreparedChange) =>
-    permissions.some((one) => one.table === table && one.allows(written, requester, replica));
+    permissions.some(
+      (permission) => permission.table === table && permission.allows(written, requester, replica),
+    );
   if (changes.every(isAllowed)) return;
 
   if (requester.kind === "token") {

@@ -1,4 +1,5 @@
-// The format of session tokens and API tokens, and what administrators and tokens have in common.
+// Creates and parses session tokens and API tokens. Also records who created an administrator, a
+// token or a join code, so that removing an administrator can revoke the access that they granted.
 
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { Millis } from "#base/time/time";
@@ -29,24 +30,27 @@ export function newBearer(context: FeatureContext, kind: BearerKind) {
   return { id, token, sha256: sha256Of(context, token) };
 }
 
-/** The kind and id that a bearer token claims. Returns undefined if it has another format. */
+/** Returns the kind and ID in a token without verifying it, or undefined if it is malformed. */
 export function parseBearer(bearer: string): { kind: BearerKind; id: string } | undefined {
   const [, prefix, id] = BEARER_PATTERN.exec(bearer) ?? [];
   if (id === undefined) return undefined;
   return { kind: prefix === PREFIXES.session ? "session" : "token", id };
 }
 
-/** The SHA-256 of a text, in hexadecimal digits. */
+/** Returns the SHA-256 hash of a text, in hexadecimal. */
 export function sha256Of({ hash }: FeatureContext, text: string): string {
   return toHex(hash(utf8(text)));
 }
 
-/** The time by which credentials expire, in Unix milliseconds. One wrong clock can't change it. */
+/**
+ * Returns the office's agreed time, in Unix milliseconds. Credentials expire by this time, so that
+ * one Pi with a wrong clock can't affect them.
+ */
 export function officeNowMs({ use }: FeatureContext): Millis {
   return Math.floor(use(nodesFeature).time.nowMs());
 }
 
-/** Records that a caller creates an administrator, an API token or a join code now. */
+/** Returns the creation record for a new administrator, API token or join code. */
 export function creationBy(context: FeatureContext, creator: Partial<Rights>): Creation {
   const { kind, name = "root", administrator, credential } = creator;
   const token = kind === "token" ? credential : undefined;
@@ -54,9 +58,10 @@ export function creationBy(context: FeatureContext, creator: Partial<Rights>): C
 }
 
 /**
- * Whether an API token or a join code has ended with the administrator who is responsible for it.
- * This is looked up at each use, so it also covers what the removing Pi had not received yet. If
- * several Pis removed the administrator at the same time, only what all of them kept still works.
+ * Whether an API token or a join code was revoked when the administrator who is responsible for it
+ * was removed. We check this on every use, so that it also covers tokens that the removing Pi
+ * hadn't received yet. If several Pis removed the administrator concurrently, a token only keeps
+ * working if all of them kept it.
  */
 export function isRevokedWithCreator(replica: Replica, id: string, created: Creation): boolean {
   if (created.administrator === undefined) return false;
@@ -70,10 +75,12 @@ export function isRevokedWithCreator(replica: Replica, id: string, created: Crea
   if (lists.length > 0) return lists.some(({ value }) => !value.includes(id));
 
   // Version 0.5.0 wrote no such list, and let a kept token create more in its creator's name.
-  return ![id, ...listAncestors(replica, created)].some((one) => removal.kept.includes(one));
+  return ![id, ...listAncestors(replica, created)].some((candidate) =>
+    removal.kept.includes(candidate),
+  );
 }
 
-/** The ids of the API token that created something, of the token that created it, and so on. */
+/** Returns the IDs of the API token that created something, of that token's creator, and so on. */
 function listAncestors(replica: Replica, created: Creation): Set<string> {
   const ancestors = new Set<string>();
   let parent = created.token;
@@ -84,7 +91,7 @@ function listAncestors(replica: Replica, created: Creation): Set<string> {
   return ancestors;
 }
 
-/** The values of `creationFields`. */
+/** Converts a creation record into the API's `creationFields`. */
 export function creationDocument({ wallMs, pi, name, administrator }: Creation) {
   return {
     created_at: instant(wallMs),

@@ -1,3 +1,6 @@
+// Collects the API operations of the access feature, and declares those for the caller's identity,
+// the first setup and the audit log.
+
 import { seesPeople } from "#base/problems/audience";
 import { audienceOf, meets } from "#feature/caller";
 import { instant, list } from "#feature/fields";

@@ -1,3 +1,9 @@
+// Hashes and verifies passwords, and slows down attempts to guess them.
+//
+// Attempts are rate-limited both by address and by account. The limits apply to each Pi separately,
+// and are the same for names that don't exist. Only one password is hashed at a time, because each
+// hash needs 16 MiB and a processor core.
+
 import { setNewest } from "#base/set-newest";
 import { SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -11,9 +17,12 @@ import { EXAMPLE_PASSWORD } from "./shared/passwords.ts";
 const REFILL_S = 10;
 const ADDRESS_BURST = 5;
 const ACCOUNT_BURST = 10;
-/** Further attempts for an account are not refused, so that nobody can lock its owner out. */
+/**
+ * The delay for attempts beyond an account's limit. They are delayed instead of refused, so that
+ * nobody can lock the account's owner out.
+ */
 const SLOW_ATTEMPT_MS = 5 * SECOND_MS;
-/** The attempts that may wait in each of the two queues. */
+/** The most attempts that can wait in each of the two queues. */
 const WAITING_MAX = 8;
 const REMEMBERED_MAX = 1_024;
 
@@ -30,9 +39,9 @@ interface Sender {
 const ADMINISTRATOR: Sender = { failures: -1 };
 
 /**
- * Runs tasks one after another, first those of the senders with the fewest failures. A full queue
- * drops the task of the sender with the most, so guessing from many addresses keeps nobody else
- * out.
+ * Runs tasks one at a time, starting with the senders who have the fewest failures. A full queue
+ * drops the task of the sender with the most failures, so that an attacker who guesses from many
+ * addresses can't keep other people out.
  */
 class AttemptQueue {
   private readonly waiting: { sender: Sender; start(): void; drop(error: Refused): void }[] = [];
@@ -40,36 +49,30 @@ class AttemptQueue {
 
   /** Throws `Refused` with 429 if the task is dropped. */
   async run<T>(sender: Sender, task: () => Promise<T>): Promise<T> {
-    if (this.isBusy) await this.turnOf(sender);
+    if (this.isBusy) await this.waitForTurn(sender);
     this.isBusy = true;
 
     try {
       return await task();
     } finally {
-      const next = this.inOrder().shift();
+      const next = this.sortWaiting().shift();
       this.isBusy = next !== undefined;
       next?.start();
     }
   }
 
-  private turnOf(sender: Sender): Promise<void> {
+  private waitForTurn(sender: Sender): Promise<void> {
     return new Promise((start, drop) => {
       this.waiting.push({ sender, start, drop });
-      if (this.waiting.length > WAITING_MAX) this.inOrder().pop()?.drop(tooManyAttempts());
+      if (this.waiting.length > WAITING_MAX) this.sortWaiting().pop()?.drop(tooManyAttempts());
     });
   }
 
-  private inOrder() {
+  private sortWaiting() {
     return this.waiting.sort((left, right) => left.sender.failures - right.sender.failures);
   }
 }
 
-/**
- * Hashes and checks passwords, and slows down guessing.
- *
- * Only one password is hashed at a time, because each hash needs 16 MiB and a processor core. The
- * limits apply to each Pi separately, and are the same for names that don't exist.
- */
 export class PasswordChecks {
   private readonly addresses = new Map<string, Sender & { readonly attempts: TokenBucket }>();
   private readonly accounts = new Map<string, TokenBucket>();
@@ -86,7 +89,7 @@ export class PasswordChecks {
     const { secrets } = this.context;
     const phrases = [name, "watercooler", "raspberry pi", EXAMPLE_PASSWORD];
     const joined = phrases.flatMap((phrase) =>
-      ["", "-"].map((glue) => phrase.replaceAll(" ", glue)),
+      ["", "-"].map((separator) => phrase.replaceAll(" ", separator)),
     );
     const knownWords = [...new Set([...phrases, ...joined, ...name.split(" ")])];
 

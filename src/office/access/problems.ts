@@ -10,9 +10,9 @@ import { officeNowMs } from "./credentials.ts";
 import type { Creation } from "./tables.ts";
 import { currentTokens } from "./tokens.ts";
 
-/** New access is listed for this long, so that the alert outlasts a weekend. */
-const NEWS_MS = 3 * DAY_MS;
-/** An expiry is listed this long before and after its date. */
+/** How long the alert about new access stays active. It is meant to outlast a weekend. */
+const NEW_ACCESS_ALERT_MS = 3 * DAY_MS;
+/** The alert about a token's expiry is active for this long before and after the expiry date. */
 const EXPIRY_NOTICE_MS = 7 * DAY_MS;
 
 export function accessProblems(context: FeatureContext): readonly Problem[] {
@@ -23,7 +23,7 @@ export function accessProblems(context: FeatureContext): readonly Problem[] {
   const faults: Fault[] = [];
   for (const { key: id, value } of administrators) {
     const { name, created } = value;
-    if (isNews(context, created)) {
+    if (deservesAlert(context, created)) {
       faults.push(fault("administrator-added", { who: name, by: created.name }));
     }
 
@@ -32,8 +32,9 @@ export function accessProblems(context: FeatureContext): readonly Problem[] {
       faults.push(fault("password-reset", { who: name, by: reset.resetBy }));
     }
   }
+
   for (const { name, role, created, expiresMs } of tokens) {
-    if (role === "admin" && isNews(context, created)) {
+    if (role === "admin" && deservesAlert(context, created)) {
       faults.push(fault("admin-token-created", { token: name, by: created.name }));
     }
     if (expiresMs !== undefined && isExpiryDue(created.wallMs, expiresMs, nowMs)) {
@@ -43,15 +44,16 @@ export function accessProblems(context: FeatureContext): readonly Problem[] {
   }
 
   // Tokens with the same name share one problem.
-  const problems = faults.map((one) => problemOf(one, { subject: THE_OFFICE, room: "" }));
-  return [...new Map(problems.map((one) => [one.id, one])).values()];
+  const problems = faults.map((found) => problemOf(found, { subject: THE_OFFICE, room: "" }));
+  return [...new Map(problems.map((problem) => [problem.id, problem])).values()];
 }
 
 /**
- * Whether new access deserves an alert, because there was an administrator who could have missed
- * it. That includes the creator of a token, because somebody else may be using the token.
+ * Whether newly granted access should raise an alert. It should if it is recent, and an existing
+ * administrator might not know about it. If an API token granted the access, that includes the
+ * token's creator, because someone else may be using the token.
  */
-export function isNews(
+export function deservesAlert(
   context: FeatureContext,
   { wallMs, administrator, token }: Creation,
 ): boolean {
@@ -64,10 +66,10 @@ export function isNews(
 }
 
 function isRecent(context: FeatureContext, wallMs: Millis): boolean {
-  return Math.abs(officeNowMs(context) - wallMs) < NEWS_MS;
+  return Math.abs(officeNowMs(context) - wallMs) < NEW_ACCESS_ALERT_MS;
 }
 
-/** The expiry of a token that was only meant for a few days surprises nobody. */
+/** Whether to alert about an expiry. Short-lived tokens are skipped, as they're meant to expire. */
 function isExpiryDue(createdMs: Millis, expiresMs: Millis, nowMs: Millis): boolean {
   return expiresMs - createdMs > EXPIRY_NOTICE_MS && Math.abs(expiresMs - nowMs) < EXPIRY_NOTICE_MS;
 }

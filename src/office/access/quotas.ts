@@ -10,16 +10,16 @@ import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { decodeWrite } from "#mesh/tables/lww-map-write";
 
-/** The rows of one token: enough for a target in each room of a large office. */
+/** The quota of one API token, which is enough for a target in each room of a large office. */
 export const TOKEN_ROWS_MAX = 256;
-/** The rows of all visitors: enough for years of phones that change their addresses. */
+/** The shared quota of all visitors. It lasts for years, even if phones change their addresses. */
 export const VISITOR_ROWS_MAX = 2_048;
 /** A longer value counts as several rows. */
 const ROW_BYTES = 512;
-/** Tokens and visitors add nothing to a Pi that is this full. The rest is for administrators. */
+/** Once this fraction of a Pi's storage is used, the rest is reserved for administrators. */
 const FILLED_MAX = 0.85;
 
-const writeIn = oncePer((entry: Entry) => {
+const summariseWrite = oncePer((entry: Entry) => {
   const write = decodeWrite(entry);
   return { author: write?.author, bytes: write?.value?.length ?? 0 };
 });
@@ -27,27 +27,27 @@ const writeIn = oncePer((entry: Entry) => {
 /** Throws `Refused` if an author would exceed their quota. A change that adds nothing passes. */
 export function checkQuota(context: NodeContext, author: Author, changes: readonly Change[]): void {
   const { mesh, replica, self, counters } = context;
-  const own = replica.state(self);
+  const ownState = replica.state(self);
   const sharesQuota = (other: Attribution | undefined) =>
     other?.kind === author.kind && other.id === author.id;
 
   const sizes = new Map<string, number>();
-  for (const { entry } of own?.held.values() ?? []) {
-    const write = mesh.tables.lwwMapOf(entry.key) && writeIn(entry);
+  for (const { entry } of ownState?.held.values() ?? []) {
+    const write = mesh.tables.lwwMapOf(entry.key) && summariseWrite(entry);
     if (write && sharesQuota(write.author)) sizes.set(entry.key, write.bytes);
   }
-  const rowsBefore = rowsFor(sizes);
+  const rowsBefore = countRows(sizes);
 
-  // Anybody may always delete what they are allowed to delete, such as their own phone.
+  // Deletions never count, so that people can always remove their own phone, for example.
   const additions = changes.filter(({ value }) => value !== undefined);
   for (const { key, value } of additions) sizes.set(key, JSON.stringify(value).length);
 
-  if (additions.some(({ key }) => own?.hasRoom(key, ROW_BYTES, FILLED_MAX) === false)) {
+  if (additions.some(({ key }) => ownState?.hasRoom(key, ROW_BYTES, FILLED_MAX) === false)) {
     throw new Refused(507, "This Pi doesn't have space for more changes. Use another Pi.");
   }
 
   const isToken = author.kind === "token";
-  if (rowsFor(sizes) <= Math.max(rowsBefore, isToken ? TOKEN_ROWS_MAX : VISITOR_ROWS_MAX)) return;
+  if (countRows(sizes) <= Math.max(rowsBefore, isToken ? TOKEN_ROWS_MAX : VISITOR_ROWS_MAX)) return;
 
   counters.reached(fault(isToken ? "token-quota-full" : "visitor-quota-full"));
   const who = isToken ? "This API token has" : "Visitors have";
@@ -57,6 +57,6 @@ export function checkQuota(context: NodeContext, author: Author, changes: readon
   );
 }
 
-function rowsFor(sizes: ReadonlyMap<string, number>): number {
+function countRows(sizes: ReadonlyMap<string, number>): number {
   return [...sizes.values()].reduce((sum, bytes) => sum + Math.ceil((bytes || 1) / ROW_BYTES), 0);
 }

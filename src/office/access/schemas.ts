@@ -1,3 +1,6 @@
+// The API's request and response formats for administrators, sessions, API tokens and the audit
+// log.
+
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
 import { PEOPLE_VISIBILITIES, VISITOR_ROLES } from "#config/shared/visitor-access";

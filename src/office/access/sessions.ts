@@ -1,3 +1,6 @@
+// Signs administrators in and out. Sessions are replicated, so they work on every Pi. Each session
+// refers to the password that started it, so changing a password ends all of its sessions.
+
 import * as v from "valibot";
 import { err, ok, type Result } from "#base/result";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
@@ -6,7 +9,7 @@ import type { FeatureContext } from "#feature/feature";
 import { described, instant, list, textParameter } from "#feature/fields";
 import { type Operation, operation, orRefuse, Refused } from "#feature/operation";
 import { ofTables } from "#mesh/tables/cached";
-import { administratorsCalled, currentAdministrators } from "./administrators.ts";
+import { currentAdministrators, findAdministratorsByName } from "./administrators.ts";
 import type { FailedSignIns } from "./audit/failed-sign-ins.ts";
 import { recordAction } from "./audit/write.ts";
 import { newBearer, officeNowMs, sha256Of } from "./credentials.ts";
@@ -46,25 +49,26 @@ const storedSessions = ofTables(SOURCES, (replica) => {
 });
 type Session = ReturnType<typeof storedSessions>[number];
 
-/** The sessions that work now, or that will start to work because they are dated in the future. */
+/** Returns the sessions that haven't expired, including any that are dated in the future. */
 export function listSessions(context: FeatureContext): readonly Session[] {
   const nowMs = officeNowMs(context);
   return storedSessions(context.replica).filter(({ expiresMs }) => nowMs < expiresMs);
 }
 
 /**
- * The sessions that work now. A Pi whose clock is far behind can't tell which have expired, so it
- * accepts only sessions from its own past. Administrators can therefore always sign in there.
+ * Returns the sessions that this Pi accepts now. A Pi whose clock is far behind can't tell which
+ * sessions have expired, so it rejects those that were created more than a day in its future.
+ * Administrators can still sign in on such a Pi, because the new session uses that Pi's time.
  */
-function openSessions(context: FeatureContext): readonly Session[] {
+function listAcceptedSessions(context: FeatureContext): readonly Session[] {
   const nowMs = officeNowMs(context);
   return listSessions(context).filter(({ createdMs }) => createdMs - DAY_MS < nowMs);
 }
 
-/** The rights that a session token gives. The error tells its sender what to do. */
+/** Returns the rights of a session token, or an error that tells the sender what to do. */
 export function sessionRights(context: FeatureContext, bearer: string): Result<Rights> {
   const sha256 = sha256Of(context, bearer);
-  const session = openSessions(context).find((one) => one.sha256 === sha256);
+  const session = listAcceptedSessions(context).find((candidate) => candidate.sha256 === sha256);
   if (session === undefined) return err("Your session is no longer valid. Sign in again.");
 
   const { id, name, administrator, expiresMs } = session;
@@ -82,11 +86,11 @@ export function startSession(
   const { id, token, sha256 } = newBearer(context, "session");
   const createdMs = officeNowMs(context);
   const value = { id, sha256, password, createdMs, expiresMs: createdMs + durationMs, address };
-  const slot = slotFor(context, administrator);
+  const slot = chooseSlot(context, administrator);
   orRefuse(sessionTable.set(context, { administrator, slot }, value));
 
   // The password may have been changed, or the account removed, while the password was checked.
-  const session = openSessions(context).find((one) => one.id === id);
+  const session = listAcceptedSessions(context).find((candidate) => candidate.id === id);
   if (session === undefined) throw wrongPassword();
 
   const author = { kind: "administrator", name: session.name, id: administrator };
@@ -94,11 +98,14 @@ export function startSession(
   return { ...documentOf(session), token };
 }
 
-/** Chooses a free slot at random, so that two Pis seldom take the same one, or else the oldest. */
-function slotFor(context: FeatureContext, administrator: string): number {
+/**
+ * Chooses the slot for a new session. It picks a free slot at random, so that two Pis rarely pick
+ * the same one. If none is free, it returns the slot of the oldest session.
+ */
+function chooseSlot(context: FeatureContext, administrator: string): number {
   const nowMs = officeNowMs(context);
   const taken = storedSessions(context.replica)
-    .filter((one) => one.administrator === administrator && one.expiresMs > nowMs)
+    .filter((session) => session.administrator === administrator && session.expiresMs > nowMs)
     .sort((left, right) => left.createdMs - right.createdMs)
     .map(({ slot }) => slot);
   const free = [...Array(SESSION_SLOTS).keys()].filter((slot) => !taken.includes(slot));
@@ -131,7 +138,7 @@ export const sessionOperations: readonly Operation<{
       401: "The name or password is incorrect.",
     },
     run: async ({ body, caller, context }, { passwords, failedSignIns }) => {
-      const named = administratorsCalled(context.replica, body.name);
+      const named = findAdministratorsByName(context.replica, body.name);
       const candidates = named.flatMap(({ key }) => {
         const stored = passwordTable.get(context.replica, key);
         return stored ? { administrator: key, password: stored.id, hash: stored.hash } : [];
@@ -160,7 +167,7 @@ export const sessionOperations: readonly Operation<{
     params,
     returns: sessionSchema,
     answers: { 404: UNKNOWN },
-    run: ({ params, caller, context }) => documentOf(knownSession(context, params.id, caller)),
+    run: ({ params, caller, context }) => documentOf(requireSession(context, params.id, caller)),
   }),
   operation({
     at: "DELETE /v1/sessions/{id}",
@@ -169,7 +176,7 @@ export const sessionOperations: readonly Operation<{
     params,
     answers: { 204: "The session was revoked on every Pi.", 404: UNKNOWN },
     run: async ({ params, caller, context }) => {
-      const { id, name, administrator, slot } = knownSession(context, params.id, caller);
+      const { id, name, administrator, slot } = requireSession(context, params.id, caller);
       await caller.change([sessionTable.change({ administrator, slot })]);
 
       if (id === caller.credential) caller.record("sign-out");
@@ -178,9 +185,9 @@ export const sessionOperations: readonly Operation<{
   }),
 ];
 
-function knownSession(context: FeatureContext, id: string, caller: Caller): Session {
+function requireSession(context: FeatureContext, id: string, caller: Caller): Session {
   const wanted = id === "current" ? caller.credential : id;
-  const found = listSessions(context).find((one) => one.id === wanted);
+  const found = listSessions(context).find((session) => session.id === wanted);
   if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/sessions.`);
   return found;
 }

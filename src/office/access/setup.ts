@@ -1,3 +1,9 @@
+// Creates the first administrator, for the person who has the code from the installer's setup link.
+//
+// The code is stored in a file on the first Pi, which is deleted as soon as an administrator
+// exists. So the setup doesn't become available again if an office later loses all its
+// administrators. In that case, someone has to add an administrator with `sudo`.
+
 import type { Service } from "#base/service";
 import { messageOf } from "#base/time/deadline";
 import type { FeatureContext } from "#feature/feature";
@@ -12,12 +18,6 @@ import type { NewSessionDocument } from "./schemas.ts";
 import { SESSION_MS, startSession } from "./sessions.ts";
 import { administratorTable, passwordTable } from "./tables.ts";
 
-/**
- * Creates the first administrator for whoever has the code in the installer's setup link.
- *
- * The code is a file on the first Pi, which is deleted as soon as an administrator exists. So an
- * office that later loses all of its administrators does not open up again. Only `sudo` helps then.
- */
 export class FirstSetup implements Service {
   constructor(
     private readonly context: FeatureContext,
@@ -31,7 +31,7 @@ export class FirstSetup implements Service {
     });
   }
 
-  /** The setup link, with this Pi's own address. It is undefined if this Pi has no valid code. */
+  /** Returns the setup link with this Pi's address, or undefined if this Pi has no valid code. */
   link(): string | undefined {
     const code = this.code();
     const [url] = this.context.urls();
@@ -59,6 +59,7 @@ export class FirstSetup implements Service {
     const id = newId(context);
     const created = creationBy(context, { name });
     const requester = { kind: "administrator", role: "admin", host: undefined } as const;
+
     const { visitors, people_and_hosts } = request;
     const access = { ...(visitors && { visitors }), ...(people_and_hosts && { people_and_hosts }) };
     const settings = settingsDocument(context.replica, "administrator");
@@ -66,6 +67,7 @@ export class FirstSetup implements Service {
       ...settingChanges(settings, { access }, context.random),
       ...administratorCreation(context, id, { name, hash, created }),
     ];
+
     const author = { kind: "administrator", name, id } as const;
     storeChanges(context, prepareChanges(context, changes, requester), requester, author);
 
@@ -75,7 +77,7 @@ export class FirstSetup implements Service {
 
   private checkCode(given: string): void {
     const code = this.code();
-    // Comparing hashes keeps the time of the comparison from revealing parts of the code.
+    // Compare hashes, so that the comparison's duration doesn't reveal parts of the code.
     if (code !== undefined && sha256Of(this.context, code) === sha256Of(this.context, given))
       return;
 

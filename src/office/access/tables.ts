@@ -1,3 +1,6 @@
+// The replicated tables for administrators, passwords, sessions and API tokens, and for their
+// removal and revocation.
+
 import * as v from "valibot";
 import { WALL_MS_MAX } from "#base/time/time";
 import { ROLES } from "#feature/caller";
@@ -73,7 +76,10 @@ export const passwordTable = lwwMap({
   lists,
 });
 
-/** The sessions of each administrator. Signing in must work on a full Pi, in order to revoke. */
+/**
+ * The sessions of each administrator. They may use the reserved space, because an administrator
+ * must be able to sign in on a full Pi to revoke access.
+ */
 export const sessionTable = lwwMap({
   name: "session",
   key: keyOfParts({ administrator: idKey, slot: numberKey(SESSION_SLOTS - 1) }),
@@ -102,7 +108,7 @@ export const sessionTable = lwwMap({
   lists,
 });
 
-/** All API tokens by id, including revoked ones. No Pi stores more of a secret than its SHA-256. */
+/** All API tokens by ID, including revoked ones. Only the SHA-256 hash of a secret is stored. */
 export const tokenTable = lwwMap({
   name: "token",
   key: idKey,
@@ -138,8 +144,9 @@ export const revokedTokenTable = lwwMap({
 });
 
 /**
- * The ids of the API tokens and join codes that each removal of an administrator has kept. The key
- * includes the removing Pi, so that a concurrent removal can never replace a stricter list.
+ * The IDs of the API tokens and join codes that should keep working after an administrator's
+ * removal. The key includes the removing Pi, so that a concurrent removal can never replace a
+ * stricter list.
  */
 export const keptAccessTable = lwwMap({
   name: "kept-access",

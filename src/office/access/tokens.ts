@@ -1,3 +1,5 @@
+// Verifies API tokens, and declares the API operations that create, list and revoke them.
+
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import { err, ok, type Result } from "#base/result";
@@ -34,7 +36,7 @@ import {
   tokenTable,
 } from "./tables.ts";
 
-/** The API tokens that have not been revoked, including expired ones. */
+/** Returns the API tokens that haven't been revoked, including expired ones. */
 export function currentTokens(replica: Replica) {
   return tokenTable
     .rows(replica)
@@ -48,7 +50,7 @@ function isRevoked(replica: Replica, id: string, created: Creation): boolean {
   );
 }
 
-/** The rights that an API token gives. The error tells its sender what to do. */
+/** Returns the rights of an API token, or an error that tells the sender what to do. */
 export function tokenRights(context: FeatureContext, id: string, bearer: string): Result<Rights> {
   const { replica } = context;
   const token = tokenTable.get(replica, id);
@@ -71,7 +73,8 @@ export function tokenRights(context: FeatureContext, id: string, bearer: string)
     }
   }
 
-  // A kept token no longer acts for its removed creator, or all that it creates would be revoked.
+  // A token that was kept when its creator was removed no longer acts in their name. Otherwise,
+  // everything that the token creates would be revoked at once.
   const isKept =
     created.administrator && removedAdministratorTable.get(replica, created.administrator);
   const administrator = isKept ? undefined : created.administrator;
@@ -88,7 +91,7 @@ export function tokenRights(context: FeatureContext, id: string, bearer: string)
   });
 }
 
-/** Returns the changes that revoke the API tokens of the rooms that some changes delete. */
+/** Returns the changes that revoke the API tokens of any rooms that `changes` deletes. */
 export function revokeRoomTokens(changes: readonly Change[], replica: Replica): Change[] {
   return roomTable
     .writtenBy(changes)
@@ -127,12 +130,12 @@ export const tokenOperations: readonly Operation[] = [
     },
     run: async ({ body, caller, context }) => {
       const { name, role } = body;
-      const limits = limitsOf(body, context);
+      const limits = resolveLimits(body, context);
       const { id, token, sha256 } = newBearer(context, "token");
       const created = creationBy(context, caller);
 
       await caller.change([tokenTable.change(id, { name, role, sha256, ...limits, created })]);
-      return { ...documentOf(knownToken(context.replica, id), context), token };
+      return { ...documentOf(requireToken(context.replica, id), context), token };
     },
   }),
   operation({
@@ -142,7 +145,7 @@ export const tokenOperations: readonly Operation[] = [
     params,
     returns: tokenSchema,
     answers: { 404: UNKNOWN },
-    run: ({ params, context }) => documentOf(knownToken(context.replica, params.id), context),
+    run: ({ params, context }) => documentOf(requireToken(context.replica, params.id), context),
   }),
   operation({
     at: "DELETE /v1/tokens/{id}",
@@ -154,12 +157,15 @@ export const tokenOperations: readonly Operation[] = [
       404: UNKNOWN,
     },
     run: ({ params, caller, context }) =>
-      caller.change([revocationOf(knownToken(context.replica, params.id))]),
+      caller.change([revocationOf(requireToken(context.replica, params.id))]),
   }),
 ];
 
-/** The place and expiry of a new token, as they are stored. Throws `Refused`. */
-function limitsOf({ role, room, floor, building, expires_at }: NewToken, context: FeatureContext) {
+/** Validates a new token's location and expiry, and returns them for storage. Throws `Refused`. */
+function resolveLimits(
+  { role, room, floor, building, expires_at }: NewToken,
+  context: FeatureContext,
+) {
   if ((room || floor || building) && role !== "use" && role !== "push") {
     const detail =
       'Only tokens with the role "use" or "push" can be limited to a room, floor or building.';
@@ -177,7 +183,7 @@ function limitsOf({ role, room, floor, building, expires_at }: NewToken, context
   return { room: room && knownRoom(room, rooms), ...place, expiresMs };
 }
 
-function knownToken(replica: Replica, id: string): TokenRow {
+function requireToken(replica: Replica, id: string): TokenRow {
   const found = currentTokens(replica).find(({ key }) => key === id);
   if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/tokens.`);
   return found;

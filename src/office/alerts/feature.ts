@@ -28,7 +28,8 @@ export const alertsFeature: Feature<Alerts> = {
       read: (alerts: Alerts) => alerts.list(),
       keyOf: ({ id }) => id,
       isFor: (reader, alert) => isShownTo(reader, alert),
-      // Rooms change too often for a list that goes through all devices. The timer covers them.
+      // Rooms are omitted, because they change too often for a list that checks every device. The
+      // periodic refresh picks up their changes.
       changesWith: ["nodes", "actuators", "bookings"],
     }),
   ],

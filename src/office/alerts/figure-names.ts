@@ -1,5 +1,5 @@
-// Puts names in place of the keys in the figures of a problem. The code that finds a fault often
-// knows only the key, and a name may change while the fault lasts.
+// Replaces keys with display names in a problem's figures, which are the values in its message. The
+// code that finds a fault often only knows the key, and a name may change while the fault lasts.
 
 import type { Problem } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
@@ -8,15 +8,16 @@ import { officeDevices } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 
-/** The figures `room` and `device` as names. One that the office doesn't know stays as it is. */
+/** Returns the problem with names for its `room` and `device`. Unknown keys are left unchanged. */
 export function withNames(problem: Problem, { replica, use }: FeatureContext): Problem {
   const { room, device } = problem.figures;
   if (room === undefined && device === undefined) return problem;
 
   const rooms = room === undefined ? [] : use(roomsFeature).known();
-  const known = rooms.find((one) => one.room === room);
+  const known = rooms.find((candidate) => candidate.room === room);
   const roomName = known?.label ?? known?.name;
   const deviceName = officeDevices(replica).get(deviceOfSensor(String(device ?? "")))?.name;
+
   const figures = {
     ...problem.figures,
     ...(roomName && { room: roomName }),

@@ -1,3 +1,5 @@
+// The API operations that list current and resolved alerts, and that manage silences.
+
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
 import { parseDuration } from "#base/time/duration";

@@ -1,3 +1,5 @@
+// The API's request and response formats for alerts and silences.
+
 import * as v from "valibot";
 import { durationText } from "#base/settings/schema-values";
 import { described, optionalField, time } from "#feature/fields";

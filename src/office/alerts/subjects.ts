@@ -1,5 +1,6 @@
-// What this Pi knows about the subject of a problem that has left the list. The problem may be
-// over, or hidden because its Pi is offline, or its subject may have been removed.
+// Looks up the subject of a problem, such as a Pi, a device or a room, to find out why the problem
+// is no longer listed. The problem may be resolved, or merely hidden because its Pi is offline, or
+// its subject may have been removed.
 
 import type { ProblemSubject } from "#base/problems/problem";
 import { THE_OFFICE } from "#base/problems/problem";
@@ -33,13 +34,13 @@ const FINDERS: Readonly<Record<SubjectKind, Finder>> = {
   calendar: calendarState,
 };
 
-/** The state of one subject. Undefined if the office has no such subject. It computes no room. */
+/** Returns a subject's state, or undefined if it doesn't exist. No room views are computed. */
 export function subjectState(
   context: FeatureContext,
   kind: string,
   id: string,
 ): SubjectState | undefined {
-  const known = SUBJECT_KINDS.find((one) => one === kind);
+  const known = SUBJECT_KINDS.find((name) => name === kind);
   return known && FINDERS[known](context, id);
 }
 
@@ -60,7 +61,7 @@ function piState(
 
 function hostState(context: FeatureContext, id: string): SubjectState | undefined {
   const watched = context.use(networkFeature).watched();
-  const host = watched.find((one) => hostSubject(one, context).id === id);
+  const host = watched.find((candidate) => hostSubject(candidate, context).id === id);
   if (host === undefined) return undefined;
 
   return { subject: hostSubject(host, context), room: "", canTell: () => host.state === "here" };
@@ -73,14 +74,14 @@ function deviceState({ use, replica }: FeatureContext, id: string): SubjectState
 
   const { room, role, state, battery } = document;
   // After a restart, a Pi takes a while to notice that a sensor is still silent.
-  const isHeard = (type: string) => {
+  const isReporting = (type: string) => {
     if (type === "battery-low") return battery !== undefined;
     if (role === "actuator") return true;
 
     const readings = use(roomsFeature).readingsOf(id);
     return readings.some(({ stale }) => !stale);
   };
-  const canTell = (type: string) => state === "ok" && isHeard(type);
+  const canTell = (type: string) => state === "ok" && isReporting(type);
   return { subject: deviceSubject(document), room, canTell };
 }
 

@@ -1,3 +1,6 @@
+// The replicated tables for the history of alerts and for silences. An episode is one period during
+// which an alert was firing.
+
 import * as v from "valibot";
 import { nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
@@ -13,7 +16,7 @@ import type { ToWrite } from "#mesh/tables/table";
 import { declareFaultRecord } from "../nodes/fault-record.ts";
 import { silenceNote } from "./schemas.ts";
 
-/** The number of episodes that one Pi can hold. Its keys are reused, so they stay bounded too. */
+/** The most episodes that one Pi can store. Slots are reused, which bounds the number of keys. */
 const SLOTS = 800;
 const FIGURES_MAX = 8;
 export const ID_BYTES_MAX = 500;
@@ -27,7 +30,7 @@ const episodeRecord = record({
   subjectId: text(5, NAME_BYTES_MAX),
   subjectName: text(6, NAME_BYTES_MAX),
   room: text(7, NAME_BYTES_MAX),
-  /** Unix milliseconds, by the office's clock. They are shown and sorted, but decide nothing. */
+  /** Unix milliseconds by the office's clock. Both times are only used for display and sorting. */
   startMs: uint(8, WALL_MS_MAX),
   endMs: optional(uint(9, WALL_MS_MAX)),
   /** The Pi that recorded the episode, if it could reach at most half of the office then. */
@@ -86,8 +89,8 @@ function copyEpisodes(replica: Replica, self: NodeId, removed: readonly Entry[])
   return removed
     .flatMap((entry) => episodeTable.read(entry)?.value ?? [])
     .filter((episode) => !copied.has(identify(episode)))
-    .flatMap((episode, at) => {
-      const slot = slots[at];
+    .flatMap((episode, index) => {
+      const slot = slots[index];
       if (slot === undefined) return [];
       return { key: episodeTable.entryKey(slot), value: episodeTable.encode(episode) };
     });

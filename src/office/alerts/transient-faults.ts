@@ -1,5 +1,6 @@
-// On ordinary Wi-Fi, requests get lost and Pis drop out for half a minute. Nobody can or needs to
-// repair that, so a problem of not reaching something is listed only once it has lasted.
+// Keeps transient faults out of the list of alerts. On ordinary Wi-Fi, requests get lost and Pis
+// drop out for half a minute, and nobody needs to act on that. So a connection problem is only
+// listed once it has lasted for `TRANSIENT_MS`.
 
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
@@ -7,33 +8,39 @@ import { rulesOf, TRANSIENT_MS } from "#base/problems/problem-types";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { RoomProblem } from "../thermostats/room-problems.ts";
 
-/** A shorter gap does not end a problem: a Pi that takes a dead plug over has to try it first. */
+/**
+ * A shorter gap doesn't end a problem. When a Pi takes over a broken plug, for example, the problem
+ * disappears until that Pi has tried to reach the plug.
+ */
 const GAP_MS = 25 * SECOND_MS;
 
-/** Times the problems that may be transient faults. All times are monotonic. */
+/** Tracks how long problems have lasted. All times are on the monotonic clock. */
 export class TransientFaults {
   private readonly runs = new Map<string, { lastedMs: Millis; seenMs: Millis }>();
   /** When each problem of a room was last listed. */
   private readonly listedInRooms = new Map<string, Millis>();
-  /** The problems of rooms that were found the last time, but were too young to be listed. */
+  /** The room problems that the last check found, but that were too recent to be listed. */
   private readonly heldBack = new Set<string>();
   private polledMs: Millis = -Infinity;
-  /** Since when this Pi has been running without being frozen. */
+  /** When this Pi started, or last resumed after being frozen. */
   private awakeSinceMs: Millis = -Infinity;
   private settingsChangedMs: Millis = -Infinity;
 
-  /** A connection that fails just after this is probably set wrongly, and somebody waits for it. */
+  /**
+   * Records that the settings have changed. A connection that fails soon afterwards is listed at
+   * once, because its settings are probably wrong and someone is waiting for the result.
+   */
   noteNewSettings(nowMs: Millis): void {
     this.settingsChangedMs = nowMs;
   }
 
-  /** Notes the present problems, and returns those to list. Call it every few seconds. */
+  /** Records the current problems, and returns those to list. Call this every few seconds. */
   lasting(found: readonly Problem[], nowMs: Millis): readonly Problem[] {
     for (const [key, { seenMs }] of this.runs) {
       if (seenMs < this.polledMs && nowMs - seenMs > GAP_MS) this.runs.delete(key);
     }
 
-    const due = new Set(found.filter((one) => this.note(one, nowMs)).map(({ id }) => id));
+    const due = new Set(found.filter((problem) => this.track(problem, nowMs)).map(({ id }) => id));
     if (nowMs - this.polledMs > GAP_MS) this.awakeSinceMs = nowMs;
     this.polledMs = nowMs;
 
@@ -41,8 +48,8 @@ export class TransientFaults {
   }
 
   /**
-   * Returns the problems of rooms to list. They say themselves how long they have lasted, so this
-   * needs no regular calls. `listed` is the result of `lasting` for the same moment.
+   * Returns the room problems to list. Each has its own start time, so this method doesn't need to
+   * be called regularly. `listed` is the result of `lasting` for the same moment.
    */
   lastingInRooms(
     found: readonly RoomProblem[],
@@ -60,7 +67,7 @@ export class TransientFaults {
       const hasLasted = nowMs - Math.max(sinceMs, this.awakeSinceMs) >= TRANSIENT_MS;
       if (hasLasted || listedInRooms.has(problem.id)) listedInRooms.set(problem.id, nowMs);
 
-      // A room's stale values appear together with the Pi or device that explains them.
+      // List a room's stale values as soon as the Pi or device that causes them is listed.
       const isDue = listedInRooms.has(problem.id) || causes.has(problem.cause);
       if (isDue || !rulesOf(problem.type).mayBeTransient) return problem;
 
@@ -69,13 +76,13 @@ export class TransientFaults {
     });
   }
 
-  /** Whether the last call of `lastingInRooms` left this problem out. It is not over, then. */
+  /** Whether the last call of `lastingInRooms` omitted this problem although it is present. */
   isHeldBack(id: string): boolean {
     return this.heldBack.has(id);
   }
 
   /** Adds the time since the last poll, and returns whether to list the problem. */
-  private note(problem: Problem, nowMs: Millis): boolean {
+  private track(problem: Problem, nowMs: Millis): boolean {
     const { mayBeTransient, settingsPage } = rulesOf(problem.type);
     if (!mayBeTransient) return true;
 
@@ -83,9 +90,9 @@ export class TransientFaults {
     const run = this.runs.get(key) ?? { lastedMs: 0, seenMs: nowMs };
     const hasReturned = run.seenMs < this.polledMs;
 
-    // A Pi that was frozen does not know what happened meanwhile.
+    // Limit the added time, because a Pi that was frozen doesn't know what happened meanwhile.
     if (!hasReturned) run.lastedMs += Math.min(GAP_MS, nowMs - run.seenMs);
-    // Only devices move between Pis. Other transient faults in a row must not add up.
+    // Only a device's short faults add up across a gap, because only devices move between Pis.
     const addsUp = problem.subject.kind === "device" || run.lastedMs >= TRANSIENT_MS;
     if (hasReturned && !addsUp) run.lastedMs = 0;
     if (settingsPage && nowMs - this.settingsChangedMs < TRANSIENT_MS) run.lastedMs = TRANSIENT_MS;
@@ -95,12 +102,12 @@ export class TransientFaults {
   }
 }
 
-/** Problems with one key are stages of one failure. */
+/** Returns the key under which a problem is timed. Stages of the same failure share a key. */
 function timerKey(problem: Problem): string {
-  // The Pis notice a dead broker one after another, so the first seems to be alone with that.
+  // Pis notice a failed broker one after another, so at first it looks like one Pi's problem.
   if (isOfType(problem, "pi-without-broker", "broker-unreachable")) return "broker";
 
-  // A dead device can fail in another way at each attempt.
+  // A broken device can fail in a different way on each attempt.
   const { id, subject } = problem;
   return subject.kind === "device" ? `device/${subject.id}` : id;
 }

@@ -1,3 +1,5 @@
+// Decides which alerts a reader may see, including when the office hides people and hosts.
+
 import type { Audience } from "#base/problems/audience";
 import { isOfType } from "#base/problems/fault";
 import { isFor } from "#base/problems/order";

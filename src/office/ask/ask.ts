@@ -1,5 +1,6 @@
-// Answers questions in plain words: `reading/` finds the meaning of a text, `answers/` writes the
-// answer, and `languages/` has all words. Answering stores nothing and changes nothing.
+// Answers questions in natural language. `reading/` parses a question into an intent, `answers/`
+// writes the answer for that intent, and `languages/` has the vocabulary of each language.
+// Answering a question never stores or changes anything.
 
 import { seconds } from "#feature/fields";
 import { answerActuator, answerSwitch } from "./answers/actuators.ts";
@@ -21,21 +22,21 @@ import { answerBookings, answerFind, answerOccupancy, answerWho } from "./answer
 import { answerCompare, answerExtreme, answerReading, answerRoom } from "./answers/readings.ts";
 import { answerSetTarget, answerTarget } from "./answers/targets.ts";
 import { answerVisits } from "./answers/visits.ts";
-import type { Intent, Of } from "./intent.ts";
+import type { Intent, IntentOfType } from "./intent.ts";
 import { type Parsed, Parser } from "./reading/parse.ts";
-import { placesOf, within } from "./reading/scope.ts";
+import { placesOf, restrictToScope } from "./reading/scope.ts";
 import { is } from "./reading/sentence.ts";
 import type { AnswerDocument } from "./schemas.ts";
 import type { AskView } from "./view.ts";
 
-/** The asker's preferences, for example from the page. They count if the question does not tell. */
+/** The asker's preferences, such as those of the dashboard. The question can override them. */
 export interface Asker {
   readonly language?: string | undefined;
   readonly locale?: string | undefined;
   readonly degrees?: "C" | "F" | undefined;
 }
 
-/** Answers any text, in its language. */
+/** Answers any text, in the language in which it is written. */
 export async function answerQuestion(
   question: string,
   office: AskView,
@@ -46,10 +47,12 @@ export async function answerQuestion(
   const { intent, language, terms } = parsed;
   const isFahrenheit = asker.degrees === "F" || terms.some((term) => is(term, "fahrenheit"));
   const phrasing = new Phrasing(language, office, isFahrenheit ? "F" : "C", asker.locale);
+
   const isAnswered = intent.type !== "unknown" && intent.type !== "refusal";
   const lines = isAnswered
     ? await linesInScope(office, phrasing, parsed)
-    : await linesOf(office, phrasing, intent);
+    : await answerIntent(office, phrasing, intent);
+
   const ages = lines.flatMap(({ ageMs }) => ageMs ?? []);
   const ageMs = ages.length > 0 ? Math.max(...ages) : undefined;
   const sources = [...new Set(lines.flatMap((line) => line.sources ?? []))];
@@ -58,10 +61,12 @@ export async function answerQuestion(
     const nodes = office.nodes.filter(({ id }) => sources.includes(id)).map(({ name }) => name);
     texts.push(phrasing.text("details", { nodes: phrasing.list(nodes), ago: phrasing.ago(ageMs) }));
   }
+
   const suggestions = isAnswered ? [] : parser.suggest(parsed);
   const [first] = lines;
   if (office.isReadOnly && (first?.target ?? first?.thermostat ?? first?.alternative))
     texts.push(phrasing.text("needsLink"));
+
   return {
     answer: texts.join("\n"),
     intent: intent.type,
@@ -75,27 +80,33 @@ export async function answerQuestion(
   };
 }
 
-/** Up to three questions that somebody may want to ask who has typed this much. */
+/** Suggests up to three questions that match what someone has typed so far. */
 export function completeQuestion(typed: string, office: AskView, asker: Asker): readonly string[] {
   const parser = new Parser(office, asker.language);
   return parser.suggest(parser.parse(typed));
 }
 
-/** The answer for a floor or with exceptions, which it names. */
+/**
+ * Answers within the question's scope, such as "on the second floor" or "except the lab", and adds
+ * lines that state that scope.
+ */
 async function linesInScope(
   office: AskView,
   phrasing: Phrasing,
   { intent, scope }: Parsed,
 ): Promise<Lines> {
-  // "Is Ana upstairs" is answered with her room, wherever it is.
-  if (intent.type === "where") return linesOf(office, phrasing, intent);
+  // "Is Ana upstairs?" is answered with Ana's room, whichever floor it is on.
+  if (intent.type === "where") return answerIntent(office, phrasing, intent);
+
   const { places, excepted } = scope;
   if (places?.length === 0) {
     const floors = phrasing.list(placesOf(office));
     return [{ text: phrasing.noData(floors === "" ? "floorUnset" : "floorUnknown", { floors }) }];
   }
-  const lines = [...(await linesOf(within(office, scope), phrasing, intent))];
+
+  const lines = [...(await answerIntent(restrictToScope(office, scope), phrasing, intent))];
   if (lines.length === 0) lines.push({ text: phrasing.noData("noRoom") });
+
   if (places !== undefined) {
     const names = places.map((floor) =>
       /\p{L}/u.test(floor) ? floor : phrasing.text("floor", { floor }),
@@ -103,6 +114,7 @@ async function linesInScope(
     const rooms = [phrasing.list(names), scope.building].filter(Boolean).join(", ");
     lines.unshift({ text: phrasing.text("onFloors", { rooms }) });
   }
+
   if (excepted.length > 0) {
     const names = excepted.flatMap(({ rooms = [], person = [] }) =>
       rooms.map((room) => phrasing.room(room)).concat(person),
@@ -114,15 +126,15 @@ async function linesInScope(
 
 type Answers = { readonly [Type in Intent["type"]]: Answering<Type, Lines | Promise<Lines>> };
 
-const fixed = (name: SentenceName) => (_view: AskView, phrasing: Phrasing) => [
+const fixedAnswer = (name: SentenceName) => (_view: AskView, phrasing: Phrasing) => [
   { text: phrasing.text(name) },
 ];
 
 const ANSWERS: Answers = {
-  help: fixed("help"),
-  greeting: fixed("hello"),
-  thanks: fixed("thanks"),
-  refusal: fixed("refusal"),
+  help: fixedAnswer("help"),
+  greeting: fixedAnswer("hello"),
+  thanks: fixedAnswer("thanks"),
+  refusal: fixedAnswer("refusal"),
   unknown: notUnderstood,
   reading: answerReading,
   room: answerRoom,
@@ -152,12 +164,16 @@ const ANSWERS: Answers = {
   iam: answerIam,
 };
 
-function linesOf<Type extends Intent["type"]>(view: AskView, phrasing: Phrasing, intent: Of<Type>) {
+function answerIntent<Type extends Intent["type"]>(
+  view: AskView,
+  phrasing: Phrasing,
+  intent: IntentOfType<Type>,
+) {
   return ANSWERS[intent.type as Type](view, phrasing, intent);
 }
 
-/** Quotes the first unknown words. */
-function notUnderstood(_view: AskView, phrasing: Phrasing, intent: Of<"unknown">): Lines {
+/** Says that the question wasn't understood, and quotes up to three unknown words. */
+function notUnderstood(_view: AskView, phrasing: Phrasing, intent: IntentOfType<"unknown">): Lines {
   const words = phrasing.list(intent.words.slice(0, 3).map((word) => `"${word.slice(0, 40)}"`));
   return [{ text: phrasing.text(words === "" ? "notUnderstood" : "notKnown", { words }) }];
 }

@@ -1,9 +1,10 @@
-// Ask: answers questions in plain words, for the page, the command line and the chats.
+// The ask feature answers questions in natural language, for the dashboard, the command line and
+// the chat bots.
 //
-// It writes no table. A sentence that asks for a change is answered with what it would change, and
-// the asker then calls that operation with their own permission.
+// It has no tables. If a sentence requests a change, the answer only describes that change. The
+// client can then make it through the API, with the asker's own permissions.
 //
-// Every Pi answers from its own replica. When one dies, answers say how old its values are.
+// Every Pi answers from its own replica. If a Pi goes offline, answers say how old its values are.
 
 import type { Feature } from "#feature/feature";
 import { alertsFeature } from "../alerts/feature.ts";

@@ -1,25 +1,29 @@
+// An intent is the meaning of a question, independent of its language. The parser in `reading/`
+// produces an intent, and `answers/` has a function that answers each type.
+
 import type { ActuatorKind, Switched } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
 import type { ThermostatJob } from "../thermostats/turn.ts";
 
-/** The rooms in a question. `office`: no room was named, so all are meant. */
+/** The rooms that a question is about. If it names no room, the scope is the whole office. */
 export type Where =
   { readonly scope: "office" } | { readonly scope: "rooms"; readonly rooms: readonly string[] };
 
+/** Whether a question is about high values, as in "hot", or low values, as in "cold". */
 export type Side = "above" | "below";
 
 export type Occupied = "free" | "taken";
 
-/** A part of the past, in wall clock time. */
+/** A period in the past, in Unix milliseconds. */
 export interface TimeSpan {
   readonly fromMs: Millis;
   readonly toMs: Millis;
-  /** "at 3 pm": the value at `fromMs` is meant. */
+  /** Whether the question is only about the moment `fromMs`, as in "at 3 pm". */
   readonly isMoment: boolean;
 }
 
-/** An actuator in a question: by its own name, by a word for its kind, or both. */
+/** An actuator that a question refers to by its name, by a word for its kind, or by both. */
 export interface NamedActuator {
   readonly text: string;
   readonly actuatorName?: string | undefined;
@@ -31,17 +35,17 @@ export type Intent =
   | { readonly type: "help" | "greeting" | "thanks" }
   /** A command that no template allows, or a question about the future. */
   | { readonly type: "refusal" }
-  /** With the words that are in no vocabulary. */
+  /** A question that wasn't understood. `words` lists those that aren't in any vocabulary. */
   | { readonly type: "unknown"; readonly words: readonly string[] }
   | {
       readonly type: "reading";
       readonly kind: Kind;
       readonly where: Where;
-      /** "Is it noisy": yes if the value is on this side of the comfort range, or within it. */
+      /** Asks whether the value is above, below or within the comfort range: "is it noisy?". */
       readonly is?: Side | "fine" | undefined;
-      /** Replaces the comfort range: "rooms above 25". */
+      /** A limit to use instead of the comfort range, as in "rooms above 25". */
       readonly limit?: number | undefined;
-      /** Says whether the values are comfortable. */
+      /** Whether the answer should say if the values are comfortable. */
       readonly isRated?: boolean;
     }
   /** All readings of rooms, or those of some kinds. */
@@ -59,7 +63,7 @@ export type Intent =
       readonly rooms: readonly string[];
       readonly isYesNo: boolean;
     }
-  /** "Should I open a window", "I'm cold" */
+  /** A request for advice, such as "should I open a window?" or "I'm cold". */
   | {
       readonly type: "advice";
       readonly about: "window" | "closing" | "heating" | "feeling";
@@ -67,7 +71,7 @@ export type Intent =
       readonly side: Side;
       readonly where: Where;
     }
-  /** The range or the mean of past values. With a side: the highest or the lowest one. */
+  /** The range or mean of past values or, if `side` is set, the highest or lowest value. */
   | {
       readonly type: "past";
       readonly kind: Kind;
@@ -75,11 +79,11 @@ export type Intent =
       readonly span: TimeSpan;
       readonly form: "range" | "mean";
       readonly side?: Side | undefined;
-      /** "Was it above 25" */
+      /** The limit in a question such as "was it above 25?". */
       readonly limit?: number | undefined;
       readonly isYesNo: boolean;
     }
-  /** Since when it is hot, noisy and so on. */
+  /** Asks since when a room has been hot, noisy and so on. */
   | {
       readonly type: "since";
       readonly kind: Kind;
@@ -87,19 +91,19 @@ export type Intent =
       readonly limit: number | undefined;
       readonly where: Where;
     }
-  /** Whether somebody was there. Without a span: since when a room is empty or occupied. */
+  /** Asks whether anyone was there or, without `span`, how long a room has been free or taken. */
   | {
       readonly type: "visits";
       readonly where: Where;
       readonly span: TimeSpan | undefined;
       readonly wanted: Occupied;
       readonly isYesNo: boolean;
-      /** "Who was there" */
+      /** Whether the question asks for names, as in "who was there?". */
       readonly isAboutNames: boolean;
-      /** "When did the first person come" */
+      /** Whether it asks for the first motion, as in "when did the first person come?". */
       readonly isAboutFirst: boolean;
     }
-  /** The people who are in. `wanted`: asks whether the rooms are free, or taken. */
+  /** Asks who is in. If `wanted` is set, it asks whether the rooms are free or taken. */
   | {
       readonly type: "who";
       readonly where: Where;
@@ -109,7 +113,7 @@ export type Intent =
     }
   /** The registered people who are not in. */
   | { readonly type: "away"; readonly isYesNo: boolean }
-  /** `isInRoom`: asks for their room, not only whether they are in. */
+  /** Asks whether certain people are in. If `isInRoom` is set, it also asks for their room. */
   | { readonly type: "where"; readonly people: readonly string[]; readonly isInRoom: boolean }
   | {
       readonly type: "occupancy";
@@ -118,31 +122,31 @@ export type Intent =
       readonly isYesNo: boolean;
     }
   | { readonly type: "bookings"; readonly where: Where }
-  /** A free room, for example a quiet one. */
+  /** Asks for a free room, such as a quiet one. */
   | {
       readonly type: "find";
       readonly quality: { readonly kind: Kind; readonly side: Side } | undefined;
       readonly where: Where;
-      /** "A room for 4 people" */
+      /** Whether the question mentions a group size, as in "a room for 4 people". */
       readonly isForSome: boolean;
     }
   | { readonly type: "target"; readonly kind: Kind | undefined; readonly where: Where }
   /** The state of heaters, fans or lights, and its reason. */
   | { readonly type: "actuator"; readonly actuator: NamedActuator; readonly where: Where }
-  /** Whether the Pis and their sensors work. `kind`: "does the light sensor work". */
+  /** Asks whether the Pis and sensors work. `kind` is set in "does the light sensor work?". */
   | {
       readonly type: "nodes";
       readonly where: Where;
       readonly kind?: Kind | undefined;
       readonly about?: "batteries";
     }
-  /** The addresses of somebody's devices, of a room's Pis, or of what has this name or address. */
+  /** Asks for the addresses of a person's hosts, a room's Pis, or a host given by name or IP. */
   | {
       readonly type: "devices";
       readonly people: readonly string[];
       readonly where: Where;
       readonly name: string;
-      /** Asks for a list of all of them, or for their number. */
+      /** Asks for a list of all hosts ("device") or all Pis ("node"), or for a count of hosts. */
       readonly every: "device" | "node" | "count" | undefined;
     }
   | { readonly type: "device"; readonly mac: string }
@@ -155,7 +159,7 @@ export type Intent =
   | { readonly type: "subnets" }
   | Write;
 
-/** The requests to change something. Only a template can give one (`reading/templates.ts`). */
+/** A request to change something, which must match a template. See `reading/templates.ts`. */
 export type Write =
   | {
       readonly type: "set-target";
@@ -163,7 +167,7 @@ export type Write =
       readonly where: Where;
       /** "Cool the lab to 23" also chooses the mode. */
       readonly job?: ThermostatJob;
-      /** As it was written. */
+      /** The number as it was written, before any conversion from Fahrenheit. */
       readonly value: number;
       /** Undefined if the sentence names no scale. */
       readonly degrees: "C" | "F" | undefined;
@@ -177,7 +181,7 @@ export type Write =
     }
   | { readonly type: "iam"; readonly mac: string };
 
-export type Of<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
+export type IntentOfType<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;
 
 export const INTENT_NAMES = [
   "help",

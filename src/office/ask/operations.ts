@@ -1,3 +1,6 @@
+// The API operations that answer a question in plain language, and that suggest completions while
+// someone is typing.
+
 import * as v from "valibot";
 import { LOCALE_PATTERN } from "#base/language/formats";
 import { seesPeople } from "#base/problems/audience";
@@ -50,7 +53,7 @@ export const askOperations: readonly Operation<AskServices>[] = [
     query: question,
     returns: answerSchema,
     answers: { 200: "The answer, or the reason why the question couldn't be answered." },
-    run: (call, services) => answerQuestion(...asked(call, services)),
+    run: (call, services) => answerQuestion(...prepareQuestion(call, services)),
   }),
   operation({
     at: "GET /v1/ask/suggestions",
@@ -58,12 +61,14 @@ export const askOperations: readonly Operation<AskServices>[] = [
     query: question,
     returns: suggestionsSchema,
     answers: { 200: "Up to three suggested questions." },
-    run: (call, services) => ({ suggestions: completeQuestion(...asked(call, services)) }),
+    run: (call, services) => ({
+      suggestions: completeQuestion(...prepareQuestion(call, services)),
+    }),
   }),
 ];
 
-/** The question, the data to answer it from, and how the asker wants the answer. */
-function asked(
+/** Returns the question, the data that the caller may see, and their language and formats. */
+function prepareQuestion(
   { query, caller, context }: Call<unknown, v.InferOutput<typeof question>>,
   services: AskServices,
 ): [string, AskView, Asker] {
@@ -78,9 +83,13 @@ function asked(
   // An answer is plain text, so we redact the data that it is written from.
   const reader = audienceOf(caller);
   const audience = seesPeople(reader) ? "all" : "public";
-  const whole = askView(services, audience, context.clock.wallMs(), reader);
-  const { rooms, targets, actuators, problems } = whole;
-  const view = { ...whole, ...redactFor(reader, { rooms, targets, actuators, problems }, context) };
+  const fullView = askView(services, audience, context.clock.wallMs(), reader);
+  const { rooms, targets, actuators, problems } = fullView;
+  const view = {
+    ...fullView,
+    ...redactFor(reader, { rooms, targets, actuators, problems }, context),
+  };
+
   const hidesDevices = neighbours.record !== "all";
   return [
     q,

@@ -1,3 +1,5 @@
+// The API's schemas for the answer to a question and for suggested questions.
+
 import * as v from "valibot";
 import { KIND_NAMES } from "#base/readings/kind";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
@@ -44,5 +46,5 @@ export const answerSchema = v.object({
 });
 export type AnswerDocument = v.InferOutput<typeof answerSchema>;
 
-/** Questions that are understood, for somebody who is typing one. */
+/** Answerable questions to offer while someone is typing. */
 export const suggestionsSchema = v.object({ suggestions: list(v.string()) });

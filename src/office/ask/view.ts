@@ -1,3 +1,6 @@
+// Collects the data from which a question is answered into one snapshot, the `AskView`. The code
+// that reads and answers questions works on this snapshot instead of calling other features.
+
 import type { Audience } from "#base/problems/audience";
 import { seesPeople } from "#base/problems/audience";
 import type { Problem } from "#base/problems/problem";
@@ -23,13 +26,16 @@ import type { Thermostats } from "../thermostats/thermostats.ts";
 
 export interface AskedPerson
   extends Pick<PersonDocument, "person" | "room" | "building" | "reason"> {
-  /** A question names a building, and they are known to be in it. */
+  /** Whether the person is known to be in the building that the question names. */
   readonly isInNamedBuilding?: boolean;
-  /** Null: unknown, because no Pi could see this person. */
+  /** This is null if it is unknown, because no Pi is able to see this person. */
   readonly isIn: boolean | null;
-  /** When they came or, if away, were last seen. Undefined if never, or hidden. */
+  /**
+   * When the person arrived or, if they are away, when they were last seen. It is undefined if they
+   * were never seen, or if the asker isn't allowed to know.
+   */
   readonly sinceWallMs: Millis | undefined;
-  /** Time since one of their devices was seen. Undefined if none was. */
+  /** The time since any of their devices was seen, or undefined if none was ever seen. */
   readonly ageMs: Millis | undefined;
   readonly seenBy: readonly string[];
 }
@@ -40,7 +46,7 @@ type ReportedRoom = Pick<
 >;
 
 export interface AskView {
-  /** This node's wall clock. Only to find "yesterday" in the history. */
+  /** This node's wall clock, which is used to find times such as "yesterday" in the history. */
   readonly wallMs: Millis;
   readonly zone: string;
   /** The setting `occupancy.half_life`. */
@@ -55,24 +61,27 @@ export interface AskView {
   readonly actuators: readonly ActuatorView[];
   readonly thermostats: readonly ThermostatDocument[];
   readonly comfortIn: (room: string) => Comfort;
-  /** The asker may change nothing. */
+  /** Whether the asker lacks permission to change anything. */
   readonly isReadOnly?: boolean;
-  /** By room, for those whose bookings are known. */
+  /** The bookings by room. Rooms whose bookings are unknown are omitted. */
   readonly bookings?: ReadonlyMap<string, BookingsDocument>;
-  /** Only some floors: people whose room is unknown may be there or not. */
+  /**
+   * Whether the view only covers some floors or one building. People whose room is unknown may then
+   * be inside or outside that area.
+   */
   readonly isPart?: boolean;
-  /** Unregistered devices are not recorded. */
+  /** Whether the office is set not to record unregistered devices. */
   readonly hidesDevices?: boolean;
   /** With `public`, answers don't say who is in, or which devices people have. */
   readonly audience: "all" | "public";
   readonly report: (span: Span) => Promise<readonly ReportedRoom[]>;
-  /** Past readings of a room. */
+  /** Returns the past readings of a room. */
   readonly chart: (query: HistoryQuery) => Promise<readonly ChartPoint[]>;
 }
 
-/** The state of the office, as questions read it. */
+/** The parts of the office's current state that questions need. */
 interface OfficeReader {
-  /** All rooms, or only those with these keys. */
+  /** Returns all rooms, or only those with these keys. */
   rooms(keys?: ReadonlySet<string>): readonly FullRoomView[];
   nodes(): readonly NodeView[];
   problems(): readonly Problem[];
@@ -93,20 +102,24 @@ export interface AskServices {
   readonly thermostats: Pick<Thermostats, "all">;
 }
 
-/** The state that a question is answered from. A chat is no administrator. */
+/**
+ * Takes a snapshot of the office, without the data that the asker may not see. `reader` defaults to
+ * ordinary users, because a chat integration doesn't have an administrator's rights.
+ */
 export function askView(
   { office, people, history, actuators, thermostats }: AskServices,
   audience: AskView["audience"],
   wallMs: Millis,
   reader: Audience = "users",
 ): AskView {
-  const shown = <T>(views: T) => (audience === "all" ? views : hidePeopleAndHosts(views));
-  const rooms = shown(office.rooms());
+  const redact = <T>(views: T) => (audience === "all" ? views : hidePeopleAndHosts(views));
+  const rooms = redact(office.rooms());
   const devices = office.network().map((host) => hostFor(reader, host));
   // Even the fact that some phone is in would tell a guest too much in a small office.
   const registered = people
     .list()
     .map((person) => (seesPeople(reader) ? person : { ...person, in: null, since: null }));
+
   return {
     wallMs,
     zone: office.zone(),
@@ -116,13 +129,15 @@ export function askView(
     problems: office.problems().filter((problem) => isShownTo(reader, problem)),
     devices,
     subnets: office.subnets(),
-    people: registered.map((person) => askedPerson(personFor(reader, person), devices, wallMs)),
+    people: registered.map((person) => toAskedPerson(personFor(reader, person), devices, wallMs)),
     targets: rooms.flatMap(({ targets }) => targets),
-    actuators: shown(actuators.all()),
+    actuators: redact(actuators.all()),
     thermostats: thermostats.all(),
-    comfortIn: (room) => office.comfortIn(rooms.find((one) => one.room === room) ?? { room }),
+    comfortIn: (room) => office.comfortIn(rooms.find((view) => view.room === room) ?? { room }),
     bookings: new Map(
-      shown(office.bookings()).flatMap((one) => (one.updated_at ? [[one.room, one]] : [])),
+      redact(office.bookings()).flatMap((calendar) =>
+        calendar.updated_at ? [[calendar.room, calendar]] : [],
+      ),
     ),
     audience,
     report: office.report,
@@ -130,7 +145,7 @@ export function askView(
   };
 }
 
-/** Time since a host was seen: 0 while it is here, undefined if never. */
+/** Returns the time since a host was seen: 0 while it is here, and undefined if it never was. */
 export function hostAgeMs(
   { state, last_seen }: Pick<HostDocument, "state" | "last_seen">,
   wallMs: Millis,
@@ -139,13 +154,13 @@ export function hostAgeMs(
   return last_seen === null ? undefined : Math.max(0, wallMs - Date.parse(last_seen));
 }
 
-function askedPerson(
-  { devices: own, in: isIn, since, ...person }: PersonDocument,
+function toAskedPerson(
+  { devices: personalDevices, in: isIn, since, ...person }: PersonDocument,
   devices: readonly HostDocument[],
   wallMs: Millis,
 ): AskedPerson {
-  const agesMs = own.flatMap((device) => hostAgeMs(device, wallMs) ?? []);
-  const seen = devices.filter(({ mac }) => own.some((one) => one.mac === mac));
+  const agesMs = personalDevices.flatMap((device) => hostAgeMs(device, wallMs) ?? []);
+  const seen = devices.filter(({ mac }) => personalDevices.some((device) => device.mac === mac));
   return {
     ...person,
     isIn,

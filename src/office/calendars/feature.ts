@@ -1,9 +1,10 @@
-// Calendars: the bookings of rooms, from the iCalendar feeds that administrators have named.
+// Provides the bookings of rooms, from the iCalendar feeds that administrators have added.
 //
-// One Pi fetches each feed, and writes the bookings of the next week when they change. Every Pi
-// compares them with the room's sensors. A feed that fails keeps its last good bookings.
+// One Pi fetches each feed, and shares the bookings for the next week whenever they change. Every
+// Pi compares them with the room's sensors, to notice when nobody has come. If a feed fails, its
+// last good bookings are kept.
 //
-// When that Pi dies, its bookings stay, and another Pi fetches the feed after 5 to 20 s.
+// If the fetching Pi goes offline, its bookings remain, and another Pi takes over after 5 to 20 s.
 
 import * as v from "valibot";
 import { fault } from "#base/problems/fault";
@@ -28,13 +29,16 @@ import { FeedFetcher, isCovered } from "./fetcher.ts";
 import * as schemas from "./schemas.ts";
 import { calendarTable } from "./tables.ts";
 
-/** People may be this late. */
+/** How late people can be before their booking counts as unused. */
 const LATE_MS = 10 * MINUTE_MS;
-/** A longer booking warms only its start. After that, people in the room keep it warm. */
+/**
+ * For bookings longer than this, the room is only warmed for the first `WARMED_START_MS`. After
+ * that, it stays warm if people are in it.
+ */
 const WARMED_MS_MAX = 10 * HOUR_MS;
 const WARMED_START_MS = 2 * HOUR_MS;
 
-const ofRoom = v.object({ room: roomParameter });
+const roomParams = v.object({ room: roomParameter });
 
 export const calendarsFeature: Feature<Calendars> = {
   tag: "Calendars",
@@ -57,7 +61,7 @@ export const calendarsFeature: Feature<Calendars> = {
       at: "PUT /v1/calendars/{room}",
       summary: "Set the address of a room's iCalendar feed",
       needs: "admin",
-      params: ofRoom,
+      params: roomParams,
       body: schemas.feedBody,
       answers: {
         204: "The calendar was set. Its address is never included in a response.",
@@ -72,7 +76,7 @@ export const calendarsFeature: Feature<Calendars> = {
       at: "DELETE /v1/calendars/{room}",
       summary: "Remove a room's calendar",
       needs: "admin",
-      params: ofRoom,
+      params: roomParams,
       answers: { 204: "The room no longer has a calendar.", 404: "The room doesn't exist." },
       run: ({ params, caller, context }) => {
         const room = knownRoom(params.room, context.use(roomsFeature));
@@ -115,28 +119,30 @@ export class Calendars {
     this.fetcher = context.run(new FeedFetcher(context));
   }
 
-  /** Whether a room is booked now. Undefined without a calendar. */
+  /** Returns whether a room is booked now, or undefined if it has no calendar. */
   stateOf({ room, occupancy }: RoomView): CalendarNow | undefined {
     const hasCalendar = this.fetcher.calendars(this.context.replica).has(room);
-    return hasCalendar ? this.nowIn(room, occupancy) : undefined;
+    return hasCalendar ? this.decideCurrentState(room, occupancy) : undefined;
   }
 
-  /** One document for each room that has a calendar, by room. */
+  /** Returns a document for each room that has a calendar, sorted by room. */
   list(): readonly schemas.BookingsDocument[] {
     const { use, replica } = this.context;
     const rooms = [...this.fetcher.calendars(replica).keys()];
     if (rooms.length === 0) return [];
+
     const nowMs = use(nodesFeature).time.nowMs();
     const { titles } = use(settingsFeature).now.calendars;
     const views = use(roomsFeature).only(rooms);
     const occupancies = new Map(views.map(({ room, occupancy }) => [room, occupancy]));
+
     return rooms.map((room) => {
       const row = this.fetcher.rowOf(room)?.value;
       const { bookings = [], updatedMs = 0, untilMs = 0, problem } = row ?? {};
       const coming = bookings.filter(({ toMs }) => toMs > nowMs);
       return {
         room,
-        now: this.nowIn(room, occupancies.get(room)),
+        now: this.decideCurrentState(room, occupancies.get(room)),
         bookings: coming.map(({ fromMs, toMs, title }) => ({
           from: instant(fromMs),
           to: instant(toMs),
@@ -148,7 +154,7 @@ export class Calendars {
     });
   }
 
-  /** The calendars that no Pi can read. */
+  /** Returns a problem for each calendar that no Pi can read. */
   problems(): readonly Problem[] {
     const { replica, use } = this.context;
     return [...this.fetcher.calendars(replica).keys()].flatMap((room) => {
@@ -161,15 +167,18 @@ export class Calendars {
     });
   }
 
-  /** A feed that fails still tells that a room is booked, but not that it is free. */
-  private nowIn(room: string, occupancy: OccupancyView | undefined): CalendarNow {
+  /**
+   * Decides whether a room is booked now. While a feed is failing, its old bookings still count,
+   * but the time between them is "unknown", because someone may have booked it since.
+   */
+  private decideCurrentState(room: string, occupancy: OccupancyView | undefined): CalendarNow {
     const nowMs = this.context.use(nodesFeature).time.nowMs();
     const { bookings = [], untilMs = 0, problem } = this.fetcher.rowOf(room)?.value ?? {};
     if (!isCovered(untilMs, nowMs)) return "unknown";
 
-    const present = bookings.findLast(({ fromMs, toMs }) => fromMs <= nowMs && toMs > nowMs);
-    if (present === undefined) return problem ? "unknown" : "not-booked";
-    return hasNobodyCome(present, occupancy, nowMs) ? "nobody-came" : "booked";
+    const current = bookings.findLast(({ fromMs, toMs }) => fromMs <= nowMs && toMs > nowMs);
+    if (current === undefined) return problem ? "unknown" : "not-booked";
+    return hasNobodyCome(current, occupancy, nowMs) ? "nobody-came" : "booked";
   }
 
   /**
@@ -178,15 +187,15 @@ export class Calendars {
    */
   nextBookingMs(room: string, nowMs: Millis): Millis | undefined {
     if (!this.fetcher.calendars(this.context.replica).has(room)) return Infinity;
-    if (this.nowIn(room, undefined) === "unknown") return undefined;
+    if (this.decideCurrentState(room, undefined) === "unknown") return undefined;
 
     const { bookings = [] } = this.fetcher.rowOf(room)?.value ?? {};
     return bookings.find(({ toMs }) => toMs > nowMs)?.fromMs ?? Infinity;
   }
 
   /**
-   * The times for which a room has to be warm, sorted. A booking for whole days tells no time at
-   * which people come, so it warms nothing.
+   * Returns the spans in which bookings require a room to be warm, in order. All-day bookings are
+   * left out, because they don't say when people will arrive.
    */
   warmedSpans(room: string): readonly Booking[] {
     return (this.fetcher.rowOf(room)?.value.bookings ?? []).flatMap(({ fromMs, toMs }) => {
@@ -197,13 +206,14 @@ export class Calendars {
   }
 }
 
+/** Whether the room is empty, and has had no activity since `LATE_MS` into the booking. */
 function hasNobodyCome(
   { fromMs }: Booking,
   occupancy: OccupancyView | undefined,
   nowMs: Millis,
 ): boolean {
   const { state, movedMs = Infinity, passedMs = Infinity } = occupancy ?? {};
-  // Motion in the first minutes may be that of the people before.
+  // Ignore motion in the first minutes, which may come from the previous meeting.
   const overdueMs = nowMs - fromMs - LATE_MS;
   return state === "empty" && overdueMs >= 0 && Math.min(movedMs, passedMs) > overdueMs;
 }

@@ -1,3 +1,8 @@
+// Decides which calendar feeds this Pi is responsible for, fetches them, and shares their bookings.
+//
+// A Pi that fetches a feed writes its own row in the bookings table. The rows therefore also tell
+// the other Pis who is fetching each feed, and whether that works.
+
 import { equalBytes, toHex, utf8 } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -22,18 +27,19 @@ import { readFeed } from "./feed/start-reader.ts";
 import { calendarTable } from "./tables.ts";
 
 const CHECK_MS = 5_000;
-/** How often a feed is fetched, and an unchanged `booked` is written again. */
+/** How often a feed is fetched, and how often an unchanged `booked` reading is written again. */
 const REFRESH_MS = 5 * MINUTE_MS;
 /** Today and the next seven days. */
 const DAYS = 8;
-/** This many Pis try a feed that fails, because one of them may have no way to the Internet. */
+/** Up to this many Pis try a failing feed, because some Pis may have no Internet access. */
 const TRYING_MAX = 3;
 
 interface Calendar {
   readonly room: string;
   readonly address: string;
+  /** A hash of the address, which identifies the feed without revealing the address. */
   readonly feed: string;
-  /** The rows of all Pis for this address: the newest first, then those without a problem. */
+  /** The rows of all Pis for this address, newest first. In a tie, rows without a problem win. */
   readonly rows: readonly FeedRow[];
 }
 type FeedRow = OwnRow<string, BookingsRecord>;
@@ -43,26 +49,31 @@ const newestFirst = (a: FeedRow, b: FeedRow) =>
   Number(!b.value.problem) - Number(!a.value.problem) ||
   compareTexts(a.origin, b.origin);
 
-/** Whether bookings that are complete until then cover a time. A wrong clock can be far before. */
+/**
+ * Whether a list of bookings that is complete until `untilMs` covers the time `atMs`. The start is
+ * checked too, because a wrong clock can show a time long before the list begins.
+ */
 export function isCovered(untilMs: Millis, atMs: Millis): boolean {
   return atMs < untilMs && atMs > untilMs - (DAYS + 1) * DAY_MS;
 }
 
-/** The last attempt to read a feed. Its content holds only for the same address and query. */
+/** The last attempt to read a feed. */
 interface Attempt {
+  /** Identifies the feed and the query. `content` is only valid while both stay the same. */
   readonly question: string;
+  /** When to read the feed again, on the monotonic clock. */
   readonly nextMs: Millis;
   readonly content?: FeedContent | undefined;
 }
 
-/** Fetches the feeds that are this Pi's turn, one at a time, and shares their bookings. */
+/** Fetches this Pi's feeds, one at a time. */
 export class FeedFetcher implements Service {
-  /** Tests replace it. */
+  /** This is a field so that tests can replace it. */
   readFeed = readFeed;
   private readonly attempts = new Map<string, Attempt>();
   private readonly stopped = new AbortController();
   private isReading = false;
-  /** The Pis that worked at the last check. */
+  /** The Pis that were working at the last check. */
   private pis: ReadonlySet<NodeId> = new Set();
 
   constructor(private readonly context: FeatureContext) {}
@@ -70,7 +81,7 @@ export class FeedFetcher implements Service {
   start(): void {
     const { mesh, timers } = this.context;
     mesh.every(CHECK_MS, () => this.check());
-    // An administrator waits for the first bookings.
+    // Fetch a new calendar immediately, because an administrator is waiting for its bookings.
     mesh.onEntries((entries) => {
       if (entries.some(({ key }) => calendarTable.has(key))) timers.set(0, () => this.check());
     });
@@ -80,6 +91,7 @@ export class FeedFetcher implements Service {
     this.stopped.abort();
   }
 
+  /** Returns the office's calendars, by room. */
   readonly calendars = ofTables([calendarTable, bookingsTable], (replica) => {
     const rows = bookingsTable.rows(replica).sort(newestFirst);
     const byFeed = groupBy(rows, ({ key, value }) => `${key} ${value.feed}`);
@@ -90,13 +102,16 @@ export class FeedFetcher implements Service {
     return new Map<string, Calendar>(calendars);
   });
 
-  /** The row that counts. A working Pi comes first, because a dead one's clock may be wrong. */
+  /**
+   * Returns the row with a room's effective bookings. Rows of working Pis are preferred, because an
+   * offline Pi's row may only look newer due to a wrong clock.
+   */
   rowOf(room: string): FeedRow | undefined {
     const { rows = [] } = this.calendars(this.context.replica).get(room) ?? {};
     return rows.find(({ origin }) => this.pis.has(origin)) ?? rows[0];
   }
 
-  /** The span and the settings for which feeds are read today. */
+  /** Returns today's query: the span to read, the time zone, and whether to include titles. */
   query(): BookingsQuery {
     const { replica, use } = this.context;
     const nowMs = use(nodesFeature).time.nowMs();
@@ -106,44 +121,60 @@ export class FeedFetcher implements Service {
     return { fromMs, toMs, zone, hasTitles: use(settingsFeature).now.calendars.titles };
   }
 
-  /** A Pi keeps a feed as long as it works. So the Pis are only ranked for a feed without one. */
-  private isOwnTurn({ room, rows }: Calendar): boolean {
+  /**
+   * Whether this Pi should fetch a feed. A working Pi that reads the feed successfully keeps it. If
+   * there is no such Pi, rendezvous hashing picks the next Pi to try.
+   */
+  private shouldFetch({ room, rows }: Calendar): boolean {
     const { self, hash } = this.context;
     const { pis } = this;
     const working = rows.filter(({ origin }) => pis.has(origin));
     const trying = working.map(({ origin }) => origin);
+
     if (working[0] !== undefined && !working[0].value.problem) return trying[0] === self;
     if (trying.includes(self) || trying.length >= TRYING_MAX) return trying.includes(self);
+
     const others = [...pis].filter((pi) => !trying.includes(pi));
     return rendezvous(`calendar ${room}`, others, hash)[0] === self;
   }
 
+  /**
+   * Releases the feeds that are no longer this Pi's, and refreshes the most overdue of the rest.
+   */
   private check(): void {
     if (this.stopped.signal.aborted) return;
+
     const { context, attempts } = this;
     const { replica, self, clock, use } = context;
     this.pis = use(devicesFeature).workingPis();
-    const own = [...this.calendars(replica).values()].filter((one) => this.isOwnTurn(one));
+    const assigned = [...this.calendars(replica).values()].filter((calendar) =>
+      this.shouldFetch(calendar),
+    );
+
     for (const { key: room, value } of bookingsTable.rowsIn(replica.state(self))) {
-      if (own.some((one) => one.room === room && one.feed === value.feed)) continue;
+      if (assigned.some((calendar) => calendar.room === room && calendar.feed === value.feed))
+        continue;
       bookingsTable.delete(context, room);
       sampleTable.delete(context, `@${room}`);
       attempts.delete(room);
     }
-    const nowMs = own.length > 0 ? use(nodesFeature).time.nowMs() : 0;
+
+    const nowMs = assigned.length > 0 ? use(nodesFeature).time.nowMs() : 0;
     if (nowMs < CLOCK_SET_S * 1_000) return;
-    for (const calendar of own) this.sample(calendar, nowMs);
+    for (const calendar of assigned) this.recordBooked(calendar, nowMs);
+
     const query = this.query();
-    const all = own.map((calendar) => {
+    const queue = assigned.map((calendar) => {
       const last = attempts.get(calendar.room);
       const question = calendar.feed + JSON.stringify(query);
       return { calendar, last: last?.question === question ? last : { question, nextMs: 0 } };
     });
-    const [next] = all.sort((a, b) => a.last.nextMs - b.last.nextMs);
+    const [next] = queue.sort((a, b) => a.last.nextMs - b.last.nextMs);
     if (next === undefined || next.last.nextMs > clock.monotonicMs() || this.isReading) return;
     void this.refresh(next.calendar, query, next.last);
   }
 
+  /** Reads a feed, and updates this Pi's row with the bookings or with the failure. */
   private async refresh({ room, address, feed }: Calendar, query: BookingsQuery, last: Attempt) {
     const { context, stopped } = this;
     const { replica, self, clock, use } = context;
@@ -151,10 +182,13 @@ export class FeedFetcher implements Service {
     const request = { ...query, address, etag: last.content?.etag };
     const answer = await this.readFeed(request, stopped.signal);
     this.isReading = false;
+
     const calendar = this.calendars(replica).get(room);
     if (stopped.signal.aborted || calendar?.feed !== feed) return;
+
     const content = answer.ok ? (answer.value ?? last.content) : undefined;
-    // One lost request would stand as a problem until the next refresh, so it is repeated first.
+    // Retry a first failure soon instead of reporting it. Otherwise, one lost request would show as
+    // a problem until the next refresh.
     const mayBeTransient = !answer.ok && last.content !== undefined;
     const nextMs = clock.monotonicMs() + (mayBeTransient ? TRANSIENT_MS : REFRESH_MS);
     this.attempts.set(room, { ...last, nextMs, content });
@@ -166,14 +200,19 @@ export class FeedFetcher implements Service {
     const { bookings = [], untilMs = 0 } = content ?? newest?.value ?? {};
     const row = {
       feed,
-      bookings: query.hasTitles ? bookings : bookings.map((one) => ({ ...one, title: undefined })),
+      bookings: query.hasTitles
+        ? bookings
+        : bookings.map((booking) => ({ ...booking, title: undefined })),
       updatedMs: newest?.value.updatedMs ?? 0,
       untilMs,
       problem: answer.ok ? undefined : answer.error,
     };
-    const own = bookingsTable.get(replica, self, room);
-    const isSame = own && equalBytes(bookingsTable.encode(own), bookingsTable.encode(row));
+
+    const storedRow = bookingsTable.get(replica, self, room);
+    const isSame =
+      storedRow && equalBytes(bookingsTable.encode(storedRow), bookingsTable.encode(row));
     if (!isSame || (answer.ok && newest?.origin !== self)) {
+      // A successful read must sort as the newest row, even if another Pi's clock is ahead.
       const otherMs = calendar.rows.find(({ origin }) => origin !== self)?.value.updatedMs ?? 0;
       const laterMs = Math.max(otherMs + 1, Math.floor(use(nodesFeature).time.nowMs()));
       if (answer.ok) row.updatedMs = Math.min(WALL_MS_MAX, laterMs);
@@ -182,15 +221,20 @@ export class FeedFetcher implements Service {
     this.check();
   }
 
-  /** Writes whether the room is booked now, for the history. No device has an id with "@". */
-  private sample({ room, rows }: Calendar, nowMs: Millis): void {
+  /**
+   * Records whether the room is booked now as a reading, so that it appears in the history. The
+   * sensor's ID starts with "@", so it can't collide with the ID of a device.
+   */
+  private recordBooked({ room, rows }: Calendar, nowMs: Millis): void {
     const { context } = this;
     const sensor = `@${room}`;
     const { bookings = [], untilMs = 0 } = this.rowOf(room)?.value ?? {};
     if (!isCovered(untilMs, nowMs) || !rows.some(({ origin }) => origin === context.self)) return;
+
     const value = Number(bookings.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs < toMs));
     const [last] = lastReadings(context, sensor);
     if (last?.value === value && last.ageMs < REFRESH_MS && !last.restored) return;
+
     const reading = { sensor, value, room, simulated: false, everyMs: REFRESH_MS };
     const stored = storedReading(context, { ...reading, kind: "booked" }, undefined);
     writeReadings(context, sensor, [stored]);

@@ -1,3 +1,5 @@
+// The API's schemas for the bookings of rooms, and for setting and testing a calendar feed.
+
 import * as v from "valibot";
 import { described, list, optionalField, time, wholeNumber, word } from "#feature/fields";
 import { CALENDAR_STATES } from "../rooms/views.ts";
@@ -23,7 +25,7 @@ export const bookingsSchema = v.object({
 export type BookingsDocument = v.InferOutput<typeof bookingsSchema>;
 
 const ADDRESS_RULE = "A calendar address must start with https:// or webcal://.";
-/** Its message never repeats the address. */
+/** A feed's address. It is a secret, so the error messages never repeat it. */
 export const feedAddress = v.pipe(
   v.string(ADDRESS_RULE),
   v.maxLength(2_000, "A calendar address can have at most 2,000 characters."),

@@ -1,3 +1,6 @@
+// The API operations for edit conflicts. When two changes to the same item are made at the same
+// time, only one takes effect. An administrator can restore the other change, or dismiss it.
+
 import * as v from "valibot";
 import { list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";

@@ -1,3 +1,5 @@
+// The API's schema for an edit conflict: two simultaneous changes, of which only one took effect.
+
 import * as v from "valibot";
 import { described, optionalField, time } from "#feature/fields";
 

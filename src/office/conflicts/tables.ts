@@ -1,3 +1,5 @@
+// The replicated table that keeps a settled edit conflict from being listed again on any Pi.
+
 import * as v from "valibot";
 import { textKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";

@@ -57,7 +57,7 @@ export function pressIn(row: ActuatorRecord | undefined): Switched | undefined {
 }
 
 /** Converts a row into the state from which a Pi resumes after a restart or a failover. */
-export function memoryIn({ value, heardMs }: ActuatorRow, clock: Clock): ActuatorMemory {
+export function restoreMemory({ value, heardMs }: ActuatorRow, clock: Clock): ActuatorMemory {
   const { state, ageMs, wallMs, request, tripped, switchedApart } = value;
   // A row can arrive long after it was written. Only the wall clocks reveal the delay, and they may
   // be wrong, so we cap it and only use it to make a run count as longer.
@@ -96,7 +96,8 @@ export interface Checked extends Verdict {
 export class ActuatorPublisher {
   /** The reason why the last attempt to write the row failed, if it did. */
   failure: Fault | undefined;
-  private decided: string | undefined;
+  /** The last desired state and setpoint. A change in either is recorded as a switch event. */
+  private lastDecided: string | undefined;
   private changes = 0;
   private plug: ActuatorRecord["plug"];
   private trip: Pick<ActuatorRecord, "tripped" | "tripVersion"> = {};
@@ -119,6 +120,7 @@ export class ActuatorPublisher {
     former: ActuatorRow | undefined,
   ) {
     if (former === undefined) return;
+
     this.trip = former.value;
     // A Pi that took over may never have reached the plug, so we prefer the MAC address that the
     // device's own Pi recorded.
@@ -127,6 +129,7 @@ export class ActuatorPublisher {
       .find((plug) => plug !== undefined && plug.address === device.settings.address);
     this.changes = former.value.decision.number % CHANGES_MAX;
     if (former.origin === context.self) return;
+
     const kept = switchEventsMax();
     for (const { key, value } of switchEventTable.rowsIn(context.replica.state(former.origin))) {
       const behind = this.changes - value.number;
@@ -144,15 +147,18 @@ export class ActuatorPublisher {
   write(control: ActuatorControl, checked: Checked, which: "next" | "last"): void {
     const { context, device } = this;
     this.shareTrip(control);
+
     const { state, sent, status, request, tripped, switchedApart } = control;
     const { decision, heard, limit } = checked;
     const { reason, claim } = decision;
     const mayRun = control.mayRun || (decision.state === "on" && state === "off");
     const nowMs = context.clock.monotonicMs();
-    this.sample(control, checked, nowMs);
+    this.writeSamples(control, checked, nowMs);
+
     const { address } = device.settings;
     if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
       this.plug = { address, mac: status.mac };
+
     const setpoint = status?.setpoint && Math.round(status.setpoint * 100);
     // A device with coarse steps can round a small shift away.
     const isAtTarget = status?.setpoint === decision.setpoint;
@@ -162,10 +168,16 @@ export class ActuatorPublisher {
       control instanceof OwnValve
         ? { state: status?.state, setpoint, isShifted, unit: control.unit }
         : undefined;
+
     const nextChange = this.nextChange(control, checked, nowMs);
+    // The row is only written when one of these values changes, or when it is due for a refresh.
     const essence = JSON.stringify([
       [which, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
-      [heard?.wallMs, heard?.isLost, state === "on" && isInNetwork(device) && listeners(context)],
+      [
+        heard?.wallMs,
+        heard?.isLost,
+        state === "on" && isInNetwork(device) && fingerprintPis(context),
+      ],
       // The reason is included so that people immediately see a new target take effect.
       [
         decision.state,
@@ -181,10 +193,11 @@ export class ActuatorPublisher {
       [nextChange.type, nextChange.to, nextChange.latest_at === undefined],
     ]);
     if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
+
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
     const decided = `${decision.state} ${decision.setpoint}`;
-    const isChange = this.decided !== undefined && decided !== this.decided;
-    this.decided = decided;
+    const isChange = this.lastDecided !== undefined && decided !== this.lastDecided;
+    this.lastDecided = decided;
     if (isChange) this.changes += 1;
     const switchEvent = { ...checked.switchEvent(), wallMs, number: this.changes };
     const kept = this.switchEventsMax();
@@ -195,11 +208,13 @@ export class ActuatorPublisher {
         switchEvent,
       );
     }
+
     const ageMs = Math.round(nowMs - control.sinceMs);
     const { safe, platform } = device.config;
+    // Without a timer or fail-safe wiring, the device would stay in this state if the Pi failed.
     const stays = state !== safe && !control.hasTimer && failSafeOf(platform)?.type !== "wiring";
     const row: ActuatorRecord = {
-      version: next(rowsOf(context.replica, device)[0]?.value.version ?? 0),
+      version: increment(rowsOf(context.replica, device)[0]?.value.version ?? 0),
       isOver: which === "last" ? 1 : undefined,
       isHandover: which === "last" ? 1 : undefined,
       switchedApart,
@@ -226,6 +241,7 @@ export class ActuatorPublisher {
       mayRun: mayRun ? 1 : undefined,
       valve,
     };
+
     // Some changes must survive a power cut, so they are flushed to disk: a trip, a run limit, a
     // button press, a switch during a partition (which can look like a press), and a run's start.
     const before = actuatorTable.get(context.replica, context.self, device.id);
@@ -258,14 +274,15 @@ export class ActuatorPublisher {
   /** Assigns a version to this Pi's own trip or reset, or adopts a newer one from another Pi. */
   private shareTrip(control: ActuatorControl): void {
     const { replica, clock } = this.context;
-    const { tripped, tripVersion: own = 0 } = this.trip;
+    const { tripped, tripVersion: ownVersion = 0 } = this.trip;
     const last = lastTripRow(rowsOf(replica, this.device))?.value;
-    const highest = Math.max(own, last?.tripVersion ?? 0);
+    const highest = Math.max(ownVersion, last?.tripVersion ?? 0);
+
     if (control.tripped !== tripped) {
       // Using the wall clock orders this version after any that this Pi has never received.
-      const tripVersion = Math.max(next(highest), Math.floor(clock.wallMs()));
+      const tripVersion = Math.max(increment(highest), Math.floor(clock.wallMs()));
       this.trip = { tripped: control.tripped, tripVersion };
-    } else if (last !== undefined && highest > own) {
+    } else if (last !== undefined && highest > ownVersion) {
       this.trip = last;
       if (last.tripped === undefined) control.handle({ type: "trip-reset" });
       else control.handle({ type: "trip-learned", protection: last.tripped });
@@ -273,9 +290,10 @@ export class ActuatorPublisher {
   }
 
   /** Writes the confirmed state, the power and the thermostat's setpoint, for the history. */
-  private sample(control: ActuatorControl, { room, decision }: Checked, nowMs: Millis): void {
+  private writeSamples(control: ActuatorControl, { room, decision }: Checked, nowMs: Millis): void {
     const { status } = control;
     if (status === undefined) return;
+
     const { state, powerW = 0 } = status;
     const last = this.sampled;
     const changeMin = Math.max(POWER_CHANGE_MIN.watts, POWER_CHANGE_MIN.share * last.powerW);
@@ -284,6 +302,7 @@ export class ActuatorPublisher {
     // computing the thermostat at every check.
     const aim = `${"aim" in decision.reason && decision.reason.target}`;
     if (isSame && aim === last.aim && nowMs - last.atMs < REFRESH_MS) return;
+
     this.sampled = { state, aim, powerW, atMs: nowMs };
     const { id: sensor } = this.device;
     const simulated = this.context.use(devicesFeature).isSimulated(this.device) ? 1 : undefined;
@@ -300,6 +319,7 @@ export class ActuatorPublisher {
     const jobs = jobsOf(this.context.replica, this.device).map(({ room, kind }) => {
       return { ...readingOf(kind, (unit?.job ?? kind) === kind ? relay.value : 0), room };
     });
+
     const setpointIn = (served: string) => {
       const degC = this.context.use(thermostatsFeature).of(served)?.setpoint ?? null;
       return degC === null ? [] : [{ ...readingOf("setpoint", degC), room: served }];
@@ -307,9 +327,10 @@ export class ActuatorPublisher {
     const here = jobs.filter((job) => job.room === room);
     if (here.length > 0) here.push(...setpointIn(room));
     writeReadings(this.context, sensor, [relay, ...power, ...energy, ...here]);
+
     // A sample holds one value of each kind, so every additional room needs its own sample.
-    for (const [at, job] of jobs.filter((one) => one.room !== room).entries()) {
-      writeReadings(this.context, `${sensor}.${at}`, [job, ...setpointIn(job.room)]);
+    for (const [index, job] of jobs.filter((other) => other.room !== room).entries()) {
+      writeReadings(this.context, `${sensor}.${index}`, [job, ...setpointIn(job.room)]);
     }
   }
 }
@@ -318,12 +339,12 @@ export class ActuatorPublisher {
  * Returns a fingerprint that changes whenever a Pi starts or comes back online. Such a Pi needs a
  * fresh row in order to know how long the current run has lasted.
  */
-function listeners({ replica, self, clock }: FeatureContext): readonly number[] {
+function fingerprintPis({ replica, self, clock }: FeatureContext): readonly number[] {
   const starts = [...replica.origins()].map((pi) => pi.highestIncarnation());
   return [...starts, unreachedNodes(replica, self, clock.monotonicMs()).length];
 }
 
 /** Increments a counter without overflowing, whatever value another Pi may have written. */
-function next(count: number): number {
+function increment(count: number): number {
   return Math.min(count + 1, Number.MAX_SAFE_INTEGER);
 }

@@ -54,6 +54,7 @@ const EXPLAIN_ONCE = {
 /** The forecast for an actuator whose Pi is offline or hasn't responded yet. */
 const PI_ANSWERS = { type: "pi-answers" } as const;
 
+/** Converts a view into its API document, by removing the internal fields. */
 export function actuatorDocument(view: ActuatorView): ActuatorDocument {
   const {
     pi: _pi,
@@ -69,10 +70,12 @@ export function actuatorDocument(view: ActuatorView): ActuatorDocument {
 export function withCurrentValue(actuator: ActuatorView, rooms: readonly RoomView[]): ActuatorView {
   const { reason: old, room, desired } = actuator;
   if (!("value" in old)) return actuator;
-  const { readings = [] } = rooms.find((one) => one.room === room) ?? {};
-  const now = readings.find(({ kind, stale }) => kind === old.kind && !stale);
-  if (now === undefined) return actuator;
-  const reason = { ...old, value: Number(now.value) };
+
+  const { readings = [] } = rooms.find((view) => view.room === room) ?? {};
+  const current = readings.find(({ kind, stale }) => kind === old.kind && !stale);
+  if (current === undefined) return actuator;
+
+  const reason = { ...old, value: Number(current.value) };
   return { ...actuator, reason, because: explainInEnglish(reason, desired ?? "off") };
 }
 
@@ -109,58 +112,70 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
   const offline = new Set(offlineNodes(replica, self, nowMs));
   const working = devices.workingPis();
   const moment = { zone: officeWeek(replica).zone, nowMs: use(thermostatsFeature).nowMs() };
-  const viewOf = (device: ActuatorDevice): ActuatorView => {
+
+  const buildView = (device: ActuatorDevice): ActuatorView => {
     const { id, name, pi, config, room = nodeRoom(replica, pi) } = device;
     const node = servingPi(device, working, replica) ?? pi;
     const isOnline = working.has(node) && !offline.has(node);
     const row = actuatorTable.row(replica, node, id);
-    const now = isOnline && row?.value.isOver !== 1 ? row?.value : undefined;
+    const liveRow = isOnline && row?.value.isOver !== 1 ? row?.value : undefined;
+
     const piName = nodeName(replica, node);
-    const found = now && check(now.decision)?.reason;
-    const silence: Reason = { type: isOnline ? "asked" : "offline", node: piName };
-    const reason: Reason = now === undefined ? silence : (found ?? { type: "rule" });
-    const request = now?.request;
-    const lost = now?.heard?.isLost === 1 ? fault("request-lost") : undefined;
+    const verifiedReason = liveRow && check(liveRow.decision)?.reason;
+    const noRowReason: Reason = { type: isOnline ? "asked" : "offline", node: piName };
+    const reason: Reason =
+      liveRow === undefined ? noRowReason : (verifiedReason ?? { type: "rule" });
+
+    const request = liveRow?.request;
+    const lost = liveRow?.heard?.isLost === 1 ? fault("request-lost") : undefined;
     const isUnheard = isWaiting(replica, { room, actuator: id }, row?.value.heard?.wallMs);
     const waiting = isUnheard ? fault("request-waiting") : undefined;
-    const laterMs = Math.max(0, nowMs - (row?.heardMs ?? nowMs));
-    const endMs = clock.wallMs() + Math.max(0, (request?.leftMs ?? 0) - laterMs);
+    const rowAgeMs = Math.max(0, nowMs - (row?.heardMs ?? nowMs));
+    const endMs = clock.wallMs() + Math.max(0, (request?.leftMs ?? 0) - rowAgeMs);
+
     const requestFault = isOnline ? lost : waiting;
     const limit = row?.value.limitedUntil === undefined ? undefined : fault("heating-limited");
     const ownFault = isOnline ? deviceFault(id, [node], replica) : undefined;
     const problem = ownFault ?? requestFault ?? limit;
-    const isConfirmed = now?.isConfirmed === 1 && ownFault?.type !== "relay-stuck";
-    const next = now === undefined ? PI_ANSWERS : nextChangeIn(now);
+    const isConfirmed = liveRow?.isConfirmed === 1 && ownFault?.type !== "relay-stuck";
+    const next = liveRow === undefined ? PI_ANSWERS : nextChangeIn(liveRow);
+
     return {
       room,
       actuator: id,
       name,
-      kind: now?.valve?.unit?.job ?? config.kind,
+      kind: liveRow?.valve?.unit?.job ?? config.kind,
       node: piName,
-      desired: now?.decision.state ?? null,
-      sent: now?.sent ?? null,
-      state: (isConfirmed && (now.valve ?? now).state) || null,
-      ...(now?.valve && { setpoint: now.valve.setpoint ? now.valve.setpoint / 100 : null }),
-      ...(now?.valve?.isShifted && { is_shifted: true }),
-      ...(now?.valve?.unit && { unit_mode: now.valve.unit.mode ?? null }),
+      desired: liveRow?.decision.state ?? null,
+      sent: liveRow?.sent ?? null,
+      state: (isConfirmed && (liveRow.valve ?? liveRow).state) || null,
+      ...(liveRow?.valve && {
+        setpoint: liveRow.valve.setpoint ? liveRow.valve.setpoint / 100 : null,
+      }),
+      ...(liveRow?.valve?.isShifted && { is_shifted: true }),
+      ...(liveRow?.valve?.unit && { unit_mode: liveRow.valve.unit.mode ?? null }),
       since: instant(row?.value.wallMs ?? clock.wallMs()),
       mode: request === undefined ? "automatic" : "manual",
       ...(request?.who !== undefined && { who: request.who }),
       // Rounding to the minute keeps the value from changing every time it is computed.
       ...(request && { until: instant(Math.round(endMs / MINUTE_MS) * MINUTE_MS) }),
-      because: now && !found ? UNTRUE : EXPLAIN_ONCE[now?.decision.state ?? "off"](reason),
+      because:
+        liveRow && !verifiedReason
+          ? UNVERIFIED_REASON
+          : EXPLAIN_ONCE[liveRow?.decision.state ?? "off"](reason),
       reason,
       ...(next && { next: nextChangeDocument(next, moment, config.kind) }),
       ...(limit && { is_limited: true }),
       ...(problem && { problem: problemSentence(problem, "en") }),
       pi: node,
       maxRunTimeMs: config.maxRunTimeMs,
-      heardRequestMs: now?.heard?.wallMs,
+      heardRequestMs: liveRow?.heard?.wallMs,
       requestFault,
     };
   };
+
   return [...officeDevices(replica).values()]
-    .flatMap((device) => (device.role === "actuator" ? viewOf(device) : []))
+    .flatMap((device) => (device.role === "actuator" ? buildView(device) : []))
     .sort(
       (left, right) =>
         compareTexts(left.room, right.room) || compareTexts(left.actuator, right.actuator),
@@ -189,11 +204,12 @@ export function switchEventViews(
     .map((switchEvent) => {
       const reason = check(switchEvent)?.reason;
       const { state, wallMs } = switchEvent;
-      const because = reason === undefined ? UNTRUE : explainInEnglish(reason, state);
+      const because = reason === undefined ? UNVERIFIED_REASON : explainInEnglish(reason, state);
       const manual = reason?.type === "manual" && { who: reason.who };
       const why = { because, ...(reason && { reason }), valid: reason !== undefined };
       return { at: instant(wallMs), state, ...manual, ...why };
     });
 }
 
-const UNTRUE = "The Pi that controls this device reported a reason that couldn't be verified.";
+const UNVERIFIED_REASON =
+  "The Pi that controls this device reported a reason that couldn't be verified.";

@@ -43,13 +43,14 @@ export class Actuators {
    * actuator matches, and with 409 if several do.
    */
   find(room: string, actuator: string): Result<ActuatorView, WriteRefusal> {
-    const all = this.all().filter((one) => one.room === room);
+    const inRoom = this.all().filter((view) => view.room === room);
     const [first, second] =
       (["actuator", "name", "kind"] as const)
-        .map((field) => all.filter((one) => isCalled(one[field], actuator)))
+        .map((field) => inRoom.filter((view) => isCalled(view[field], actuator)))
         .find((found) => found.length > 0) ?? [];
     if (first !== undefined && second === undefined) return ok(first);
-    const known = all.map((one) => `${one.actuator} (${one.kind})`).join(", ");
+
+    const known = inRoom.map((view) => `${view.actuator} (${view.kind})`).join(", ");
     const roomName = this.context.use(roomsFeature).nameOf(room);
     if (first !== undefined) {
       return err({
@@ -59,6 +60,7 @@ export class Actuators {
           `${known}.`,
       });
     }
+
     const detail =
       known === ""
         ? `${roomName} has no actuators. Add one on the Devices page.`
@@ -75,15 +77,16 @@ export class Actuators {
   }
 
   /** Whether an actuator's Pi is online, but hasn't received the last request yet. */
-  isAsked(view: ActuatorView): boolean {
+  hasPendingRequest(view: ActuatorView): boolean {
     const { replica } = this.context;
     return view.reason.type !== "offline" && isWaiting(replica, view, view.heardRequestMs);
   }
 
   /** Stores a manual override that arrived over MQTT. */
   switch(room: string, actuator: string, request: SwitchRequest): Result<void, WriteRefusal> {
-    const found = this.switchable(room, actuator, request);
+    const found = this.findSwitchable(room, actuator, request);
     if (!found.ok) return found;
+
     const generation = generationTable.get(this.context.replica, found.value.actuator);
     const value = { ...request, ticket: this.ticketOf(found.value), generation };
     return switchTable.set(this.context, found.value, value, BY_MQTT);
@@ -93,7 +96,7 @@ export class Actuators {
   checkChanges(changes: readonly Change[]): void {
     for (const { key, value } of switchTable.writtenBy(changes)) {
       if (value === undefined) continue;
-      orRefuse(this.switchable(key.room, key.actuator, value));
+      orRefuse(this.findSwitchable(key.room, key.actuator, value));
     }
   }
 
@@ -108,13 +111,15 @@ export class Actuators {
       : found;
   }
 
-  private switchable(
+  /** Finds an actuator, and checks that its Pi can carry out the request. */
+  private findSwitchable(
     room: string,
     actuator: string,
     { state, forMs = 0 }: SwitchRequest,
   ): Result<ActuatorView, WriteRefusal> {
     const found = this.find(room, actuator);
     if (!found.ok) return found;
+
     const { maxRunTimeMs, name, node, reason } = found.value;
     if (state === "on" && forMs > maxRunTimeMs) {
       const hours = Number((maxRunTimeMs / HOUR_MS).toFixed(2));
@@ -123,6 +128,7 @@ export class Actuators {
         detail: `"${name}" has a maximum run time of ${hours} h. Choose a shorter time.`,
       });
     }
+
     // Only "on" needs the Pi to be online. "Off" and "auto" still apply if they arrive late.
     if (reason.type !== "offline" || state !== "on") return found;
     return err({

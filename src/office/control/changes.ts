@@ -34,8 +34,9 @@ export function switchChange(
 }
 
 /**
- * Deletes the manual overrides and the rules of the devices that end with `changes`, so that they
- * can't switch another device later. A rule that also raises an alert keeps raising it.
+ * Returns the changes that delete the manual overrides and rules of the devices that `changes`
+ * remove, so that they can't switch another device later. A rule that also raises an alert keeps
+ * raising it. If `changes` reuse the ID of a deleted device, that ID gets a new generation.
  */
 export function releaseDevices(changes: readonly Change[], replica: Replica): Change[] {
   const ended = endedDevices(changes, replica);
@@ -54,13 +55,17 @@ export function releaseDevices(changes: readonly Change[], replica: Replica): Ch
     if (alerting.say === undefined) return settingRemoval(key);
     return settingsTable.change(key, { value: alerting });
   });
+
   const generations = [...findNewGenerations(changes, replica)].map(([id, generation]) =>
     generationTable.change(id, generation),
   );
   return [...overrides, ...rules, ...generations];
 }
 
-/** Notes in each manual override and rule which generation of its device it is meant for. */
+/**
+ * Records in each manual override and rule which generation of its device it is meant for. A
+ * generation distinguishes a device from deleted devices that had the same ID.
+ */
 export function addGenerations(changes: readonly Change[], replica: Replica): Change[] {
   const renewed = findNewGenerations(changes, replica);
 

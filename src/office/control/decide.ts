@@ -12,7 +12,7 @@ import {
   conditionSchema,
   doubtAbout,
 } from "./inputs.ts";
-import { boundsOf, isInTime, isWanted, judge, needsTime, type Standing } from "./rules.ts";
+import { boundsOf, isInTime, isWanted, needsTime, type Standing, updateStanding } from "./rules.ts";
 import type { Reason } from "./shared/actuator-reason.ts";
 import {
   apartFromOpposite,
@@ -64,18 +64,19 @@ export function decide(policy: ActuatorPolicy, facts: ControlFacts): Decision {
     }
 
     const { desired, waited } = apartFromOpposite(policy, facts, claimed);
-    const allowed = withinLimit(policy, facts, desired, claimed.claim);
+    const allowed = applyRunLimit(policy, facts, desired, claimed.claim);
     const { state, reason } = policy.isValve
-      ? afterRest(policy, facts, desired)
-      : withinSafetyLimits(policy, facts, allowed);
+      ? applyCompressorRest(policy, facts, desired)
+      : applySafetyLimits(policy, facts, allowed);
     const decision = { state, reason, standings: [waited], claim: claimed.claim };
     return policy.isValve
-      ? { ...decision, setpoint: setpointOf(policy, facts, decision) }
+      ? { ...decision, setpoint: decideSetpoint(policy, facts, decision) }
       : decision;
   }
-  const checked = policy.rules.map((rule, at) => check(rule, facts, facts.standings[at]));
+
+  const checked = policy.rules.map((rule, index) => checkRule(rule, facts, facts.standings[index]));
   const standings = checked.map(({ standing }) => standing ?? null);
-  const { state, reason } = withinSafetyLimits(
+  const { state, reason } = applySafetyLimits(
     policy,
     facts,
     override ?? ruleDesiredState(policy, checked),
@@ -88,10 +89,12 @@ export function frostSetpoint({ thermostat }: ActuatorPolicy): number {
   return thermostat?.frost ?? FROST_DEGC;
 }
 
-function setpointOf(policy: ActuatorPolicy, facts: ControlFacts, { state, reason }: Decision) {
+/** Returns the setpoint in °C, or undefined while a setting made on the device is in effect. */
+function decideSetpoint(policy: ActuatorPolicy, facts: ControlFacts, { state, reason }: Decision) {
   if (reason.type === "at-device") return undefined;
   if (reason.type === "valve" || reason.type === "unit") return reason.target;
   if (state === "off") return frostSetpoint(policy);
+
   const today = facts.thermostat?.today;
   if (policy.kind === "cooling") {
     return typeof today === "number" ? today : policy.thermostat?.comfortCooling;
@@ -103,7 +106,7 @@ function setpointOf(policy: ActuatorPolicy, facts: ControlFacts, { state, reason
 }
 
 /** Keeps an air conditioner off until its compressor has rested. */
-function afterRest(
+function applyCompressorRest(
   { unit, minOffTimeMs: spanMs }: ActuatorPolicy,
   facts: ControlFacts,
   desired: DesiredState,
@@ -123,19 +126,23 @@ export function overrideIn({ request, tripped }: ControlFacts): DesiredState | u
 }
 
 function ruleDesiredState({ safe }: ActuatorPolicy, checked: readonly CheckedRule[]): DesiredState {
-  const first = (outcome: CheckedRule["outcome"]) => checked.find((one) => one.outcome === outcome);
+  const first = (outcome: CheckedRule["outcome"]) =>
+    checked.find((rule) => rule.outcome === outcome);
   const applying = first("applies");
   if (applying !== undefined) return { state: "on", reason: applying.reason, haste: "soft" };
+
   const unknown = first("unknown");
   if (unknown !== undefined) return { state: safe, reason: unknown.reason, haste: "at-once" };
+
   const resting = first("rests");
   if (resting !== undefined) return { state: "off", reason: resting.reason, haste: "soft" };
+
   const reason = first("no-target")?.reason ?? { type: "no-rule" };
   return { state: safe, reason, haste: "at-once" };
 }
 
 /** Keeps a limited heater off until its long pause is over. */
-function withinLimit(
+function applyRunLimit(
   { isLimited, maxRunTimeMs }: ActuatorPolicy,
   { state, lastedMs }: ControlFacts,
   desired: DesiredState,
@@ -148,7 +155,7 @@ function withinLimit(
     : desired;
 }
 
-function withinSafetyLimits(
+function applySafetyLimits(
   { maxRunTimeMs, minRunTimeMs, minOffTimeMs }: ActuatorPolicy,
   { state, lastedMs }: ControlFacts,
   { state: desired, reason, haste }: DesiredState,
@@ -169,12 +176,13 @@ function withinSafetyLimits(
 }
 
 interface CheckedRule {
+  /** "rests" means that the rule's conditions aren't met, and "unknown" that data is missing. */
   readonly outcome: "applies" | "rests" | "unknown" | "no-target";
   readonly reason: Reason;
   readonly standing?: Standing | undefined;
 }
 
-function check(
+function checkRule(
   rule: Condition,
   facts: ControlFacts,
   before: Standing | null | undefined,
@@ -182,12 +190,14 @@ function check(
   const limits = checkLimits(rule, facts, before ?? undefined);
   // The hours and the occupancy only matter while the value is beyond the rule's limits.
   if (limits.outcome !== "applies") return limits;
+
   const { standing } = limits;
   const { time } = facts;
   if (needsTime(rule)) {
     if (time === undefined) return { outcome: "unknown", reason: { type: "no-clock" }, standing };
     if (!isInTime(rule, time)) return { outcome: "rests", reason: { type: "hours" }, standing };
   }
+
   const wanted = isWanted(rule, facts);
   if (wanted === undefined) {
     return { outcome: "unknown", reason: { type: "no-occupancy" }, standing };
@@ -204,21 +214,25 @@ function checkLimits(
 ): CheckedRule {
   const { kind } = rule;
   if (kind === undefined) return { outcome: "applies", reason: { type: "rule" } };
+
   const { above, below, hangsOn } = boundsOf(rule, facts);
   if (above === Infinity && below === -Infinity) {
     return { outcome: "no-target", reason: { type: "no-target", kind } };
   }
-  const reading = facts.readings.find((one) => one.kind === kind);
+
+  const reading = facts.readings.find((candidate) => candidate.kind === kind);
   const doubt = doubtAbout(reading);
   if (reading === undefined || doubt !== undefined) {
     return { outcome: "unknown", reason: { type: doubt ?? "no-reading", kind } };
   }
+
   const value = Number(reading.value);
-  const standing = judge(rule, facts, before);
+  const standing = updateStanding(rule, facts, before);
   if (standing?.state === "waiting") {
     return { outcome: "rests", reason: { type: "waiting", kind, value }, standing };
   }
-  const target = facts.targets.find((one) => one.kind === kind);
+
+  const target = facts.targets.find((candidate) => candidate.kind === kind);
   const limit = Math.abs(value - above) < Math.abs(value - below) ? above : below;
   const type = standing === undefined ? "within" : "beyond";
   const reason: Reason =

@@ -6,7 +6,7 @@ import { type Fault, fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { ActuatorRecord } from "../devices/actuators/tables.ts";
-import { aimOf } from "../thermostats/aim.ts";
+import { decideAim } from "../thermostats/aim.ts";
 import type { ActuatorPolicy, MeasuredFacts } from "./inputs.ts";
 import type { ActuatorControl } from "./machine/control.ts";
 import { trustedTemperature } from "./thermostat-desired-state.ts";
@@ -22,9 +22,9 @@ const RUN_MS_MAX = 2 * HOUR_MS;
  */
 const REST_MS_MAX = 3 * DAY_MS;
 /** A room within this many °C of its setpoint is considered to have reached it. */
-const REACHED = 0.5;
+const REACHED_WITHIN_DEGC = 0.5;
 /** A room is far too cold if it is more than this many °C below its setpoint. */
-const FAR_BELOW = 2;
+const FAR_BELOW_DEGC = 2;
 const ZERO_DEGC_K = 273.15;
 /** The smallest change that sensors report, in °C. */
 const STEP_MIN = 0.1;
@@ -34,7 +34,7 @@ const STEP_MIN = 0.1;
  */
 const LIMITED_RUN_MS = 15 * MINUTE_MS;
 /** A limit also ends when the room is this many °C warmer than at its coldest. */
-const RECOVERY = 1;
+const RECOVERY_DEGC = 1;
 /** A plug's own timer counts whole seconds, so it can end a run this much too early. */
 const TIMER_ERROR_MS = 2 * SECOND_MS;
 
@@ -76,7 +76,8 @@ export class EffectWatch {
     const level = sign * need.temperature;
     const hasGained = this.trial?.room === room && level >= this.trial.worst + GAIN_MIN;
     if (hasGained) this.fault = undefined;
-    const isReached = sign * (need.setpoint - need.temperature) <= REACHED;
+
+    const isReached = sign * (need.setpoint - need.temperature) <= REACHED_WITHIN_DEGC;
     if (isReached && this.fault === undefined) {
       this.trial = undefined;
       return;
@@ -89,6 +90,7 @@ export class EffectWatch {
     this.trial.worst = Math.min(this.trial.worst, level);
     this.trial.ranMs += ranMs;
     if (this.trial.ranMs < RUN_MS_MAX) return;
+
     const type = kind === "heating" ? "heating-without-effect" : "cooling-without-effect";
     this.fault = fault(type, { room, run_s: RUN_MS_MAX / SECOND_MS });
   }
@@ -163,11 +165,16 @@ export class RunLimit {
 
     const degC = trustedTemperature(measured);
     if (degC !== undefined) {
-      const now = hundredths(degC + ZERO_DEGC_K);
-      const isCold = hundredths(setpointOf(policy, measured, degC) - degC) > hundredths(FAR_BELOW);
+      const temperature = hundredths(degC + ZERO_DEGC_K);
+      const isCold =
+        hundredths(computeSetpoint(policy, measured, degC) - degC) > hundredths(FAR_BELOW_DEGC);
       if (!isCold) this.coldRunFrom = undefined;
-      this.judge(now, gainOf(maxRunTimeMs), isFullRun ? this.coldRunFrom : undefined);
-      if (isCold && state === "off") this.coldRunFrom = now;
+      this.updateLimit(
+        temperature,
+        computeRequiredGain(maxRunTimeMs),
+        isFullRun ? this.coldRunFrom : undefined,
+      );
+      if (isCold && state === "off") this.coldRunFrom = temperature;
     }
 
     if (!this.isLimited) return policy;
@@ -179,20 +186,21 @@ export class RunLimit {
    * Sets, lowers or lifts the limit. `fullRunFrom` is the temperature before the run, and is only
    * given if a run in a cold room has now reached the maximum run time.
    */
-  private judge(now: number, gain: number, fullRunFrom: number | undefined): void {
+  private updateLimit(temperature: number, gain: number, fullRunFrom: number | undefined): void {
     if (this.limitedUntil === undefined) {
-      if (fullRunFrom !== undefined && now < fullRunFrom + gain) this.limitedUntil = now + gain;
-    } else if (now >= this.limitedUntil) {
+      if (fullRunFrom !== undefined && temperature < fullRunFrom + gain)
+        this.limitedUntil = temperature + gain;
+    } else if (temperature >= this.limitedUntil) {
       this.limitedUntil = undefined;
       this.coldRunFrom = undefined;
     } else {
-      this.limitedUntil = Math.min(this.limitedUntil, now + hundredths(RECOVERY));
+      this.limitedUntil = Math.min(this.limitedUntil, temperature + hundredths(RECOVERY_DEGC));
     }
   }
 }
 
 /** Returns the gain, in 0.01 K, that proves an effect. Less is expected of a shorter run. */
-function gainOf(runMs: Millis): number {
+function computeRequiredGain(runMs: Millis): number {
   return hundredths(Math.max(STEP_MIN, GAIN_MIN * Math.min(1, runMs / RUN_MS_MAX)));
 }
 
@@ -201,12 +209,17 @@ function gainOf(runMs: Millis): number {
  * regular target may be higher than the frost target, so we take the higher of the two. Standby is
  * ignored, so that its lower target can't save an ineffective heater from being limited.
  */
-function setpointOf({ thermostat }: ActuatorPolicy, facts: MeasuredFacts, degC: number): number {
+function computeSetpoint(
+  { thermostat }: ActuatorPolicy,
+  facts: MeasuredFacts,
+  degC: number,
+): number {
   if (thermostat === undefined || facts.thermostat === undefined) return -Infinity;
+
   const room = { temperature: degC, isHeating: true };
-  const { heatTo = -Infinity } = aimOf(thermostat, facts.thermostat, room);
+  const { heatTo = -Infinity } = decideAim(thermostat, facts.thermostat, room);
   const regular = { ...thermostat, frost: undefined, standbyOffset: undefined };
-  const withoutFrost = aimOf(regular, facts.thermostat, room);
+  const withoutFrost = decideAim(regular, facts.thermostat, room);
   return Math.max(heatTo, withoutFrost.heatTo ?? -Infinity);
 }
 

@@ -73,11 +73,13 @@ export const controlFeature: Feature<Control> = {
  * exist, or because a thermostat controls that device.
  */
 function ruleFaults(rules: readonly Rule[], { replica }: FeatureContext): readonly Fault[] {
-  const actuators = [...officeDevices(replica).values()].filter((one) => one.role === "actuator");
+  const actuators = [...officeDevices(replica).values()].filter(
+    (device) => device.role === "actuator",
+  );
   const faults = rules.flatMap(({ switch: wanted, room }) => {
-    const isMeant = (one: (typeof actuators)[number]) =>
-      (wanted === one.id || wanted === one.config.kind) &&
-      (room === undefined || room === (one.room ?? nodeRoom(replica, one.pi)));
+    const isMeant = (actuator: (typeof actuators)[number]) =>
+      (wanted === actuator.id || wanted === actuator.config.kind) &&
+      (room === undefined || room === (actuator.room ?? nodeRoom(replica, actuator.pi)));
     if (wanted === undefined) return [];
     if (hasThermostat(replica, wanted)) return fault("rule-ignored", { device: wanted });
     return actuators.some(isMeant) ? [] : fault("rule-without-device", { device: wanted });

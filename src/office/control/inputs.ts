@@ -17,7 +17,7 @@ const kind = v.picklist(KIND_NAMES);
 const value = v.union([finite, v.boolean()]);
 const dayPart = v.strictObject({ fromMinute: finite, toMinute: finite });
 
-/** The part of an `Rule` that says when it applies. */
+/** The part of a `Rule` that says when it applies. */
 export const conditionSchema = v.strictObject({
   kind: v.exactOptional(kind),
   above: v.exactOptional(finite),
@@ -148,6 +148,9 @@ export function doubtAbout(reading: ControlFacts["readings"][number] | undefined
   return reading.stale ? "stale" : reading.doubt;
 }
 
+/**
+ * Converts a reading into a fact. For a real actuator, a simulated reading is marked as doubtful.
+ */
 export function readingFact(
   reading: MeasuredReading,
   actuator: Pick<MeasuringActuator, "isSimulated">,

@@ -20,7 +20,7 @@ import { type ManualOverride, overrideMs } from "./machine/core.ts";
 import { findRequest, switchTable } from "./tables.ts";
 
 /** The office's time jitters slightly, so smaller changes to an expiry aren't worth a write. */
-const WAVER_MS = 30 * SECOND_MS;
+const JITTER_MS = 30 * SECOND_MS;
 
 type Request = NonNullable<ReturnType<typeof findRequest>>;
 
@@ -68,6 +68,7 @@ export class LastRequest {
     this.room = heard?.room;
     this.modeId = heard?.modeId;
     this.heardMs = nowMs - (heard?.ageMs ?? 0);
+
     // A button press from an earlier row is capped at the maximum run time, which may have been
     // shortened since.
     if (control.request === undefined || control.request.who !== undefined) return;
@@ -81,12 +82,14 @@ export class LastRequest {
     const { clock } = this.context;
     const { control } = this;
     const nowMs = clock.monotonicMs();
-    const isChanged = this.hear(device, room, nowMs);
+    const isChanged = this.receiveRequest(device, room, nowMs);
     const { request } = this;
+
     // A request disappears when its room is deleted. In that case, we keep its expiry time.
-    const endMs = request === undefined ? this.untilMs : this.endOf(request, device, nowMs);
-    if (isChanged || Math.abs(endMs - this.untilMs) > WAVER_MS) this.untilMs = endMs;
+    const endMs = request === undefined ? this.untilMs : this.computeExpiry(request, device, nowMs);
+    if (isChanged || Math.abs(endMs - this.untilMs) > JITTER_MS) this.untilMs = endMs;
     const { untilMs } = this;
+
     const state = nowMs < untilMs ? request?.value.state : undefined;
     const who = request?.author?.name ?? BY_MQTT.name;
     const isNew = isChanged && this.arrival === "new";
@@ -94,10 +97,13 @@ export class LastRequest {
     // handed over the very button press that it was meant to end.
     const isEnded = isNew || (isChanged && request?.value.state === "auto");
     if (isEnded) control.handle({ type: "foreign-run-overruled" });
+
+    // Keep a button press until it expires. A press is an override without an author.
     const before = isEnded ? undefined : control.request;
     const pressed =
       before?.who === undefined && nowMs < (before?.untilMs ?? 0) ? before : undefined;
     this.setOverride(pressed);
+
     if (state === "off") {
       const isPressedOn = pressed?.state === "on" && !pressed.isDoubtful && !isChanged;
       if (!isPressedOn) this.setOverride({ state, who, untilMs });
@@ -107,6 +113,7 @@ export class LastRequest {
       this.setOverride({ state, who, untilMs });
       if (!isNew) this.arrival = "earlier";
     }
+
     const isOverruled = this.followMode(device);
     const isLost =
       nowMs < untilMs && !isOverruled && (control.request ?? control.tripped) === undefined;
@@ -147,11 +154,12 @@ export class LastRequest {
   }
 
   /** Reads the last request, and returns whether it differs from the previous one. */
-  private hear({ id: actuator }: ActuatorDevice, room: string, nowMs: Millis): boolean {
+  private receiveRequest({ id: actuator }: ActuatorDevice, room: string, nowMs: Millis): boolean {
     const { request: before, requests } = this;
-    const [here, there] = [room, this.room ?? room].map((one) =>
-      findRequest(this.context.replica, { room: one, actuator }),
+    const [here, there] = [room, this.room ?? room].map((roomKey) =>
+      findRequest(this.context.replica, { room: roomKey, actuator }),
     );
+
     // If the device has moved, timestamps decide between the requests for its two rooms. A request
     // that has just arrived for the current room always wins.
     const hasArrived = this.seen?.room === room && this.seen.wallMs !== here?.wallMs;
@@ -159,11 +167,13 @@ export class LastRequest {
     const isHere = here !== undefined && (hasArrived || here.wallMs >= (there?.wallMs ?? 0));
     const known = isHere ? here : there;
     const request = findMissedOff(this.context.replica, actuator, known) ?? known;
+
     this.request = request;
     this.room = request?.key.room ?? this.room ?? room;
     if (request?.wallMs === before?.wallMs && request?.value.state === before?.value.state) {
       return false;
     }
+
     this.heardMs = nowMs;
     // A token that is restricted to the previous room must not be able to switch the device on.
     this.arrival = isHere && request === here && requests.isNew(here.value.ticket) ? "new" : "late";
@@ -177,8 +187,9 @@ export class LastRequest {
    * Returns when a request expires, on the monotonic clock. Only the office's time can tell how old
    * a late request was on arrival. If that time is unknown, we assume that it was new.
    */
-  private endOf({ value }: Request, { config }: ActuatorDevice, nowMs: Millis): Millis {
+  private computeExpiry({ value }: Request, { config }: ActuatorDevice, nowMs: Millis): Millis {
     if (value.state === "auto") return 0;
+
     const forMs = value.forMs ?? overrideMs(value.state, config.maxRunTimeMs);
     const latestMs = this.heardMs + forMs;
     const madeWallMs = timeOfTicket(value.ticket);
@@ -262,6 +273,7 @@ export class NewRequests {
     this.writes.push({ dot: newestOf(this.replica, this.self), atMs: nowMs });
   }
 
+  /** Whether a ticket names an entry that was this node's newest within the last `AGE_MS_MAX`. */
   isNew(ticket: string): boolean {
     if (!ticket.startsWith(`${shortId(this.self)}:`)) return false;
     const [, incarnation = 0, seq = 0] = ticket.split(":").map(Number);

@@ -9,7 +9,7 @@ import type { Call, Operation } from "#feature/operation";
 import { operation, orRefuse } from "#feature/operation";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
-import { possibleTarget } from "../rooms/shared/target-value.ts";
+import { checkTargetRange } from "../rooms/shared/target-value.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { ActuatorView } from "./actuator-views.ts";
@@ -32,11 +32,11 @@ import { explainInEnglish } from "./shared/actuator-reason.ts";
 /** How long to wait for the serving Pi. It responds within 0.1 s, unless the network is slow. */
 const ANSWER_MS_MAX = 2_000;
 const UNKNOWN = "The room or actuator doesn't exist.";
-const ofActuator = v.object({
+const actuatorParams = v.object({
   room: roomParameter,
   actuator: described(textParameter("heater"), "The ID, name or kind of an actuator."),
 });
-type ActuatorCall = Call<v.InferOutput<typeof ofActuator>>;
+type ActuatorCall = Call<v.InferOutput<typeof actuatorParams>>;
 
 /** The running control feature. */
 export interface Control {
@@ -53,12 +53,17 @@ export const controlOperations: readonly Operation<Control>[] = [
   operation({
     at: "GET /v1/actuators/{room}/{actuator}",
     summary: "Get an actuator (if it is being switched, the response waits briefly for the result)",
-    params: ofActuator,
+    params: actuatorParams,
     returns: actuatorSchema,
     answers: { 404: UNKNOWN },
     run: async (call, { actuators }) => {
-      const found = orRefuse(actuators.find(...named(call)));
-      const view = await awaited(found, (one) => !actuators.isAsked(one), actuators, call.context);
+      const found = orRefuse(actuators.find(...resolveParams(call)));
+      const view = await waitForActuator(
+        found,
+        (current) => !actuators.hasPendingRequest(current),
+        actuators,
+        call.context,
+      );
       return documentsIn(call.context)(view);
     },
   }),
@@ -66,7 +71,7 @@ export const controlOperations: readonly Operation<Control>[] = [
     at: "PUT /v1/actuators/{room}/{actuator}",
     summary: "Set or cancel a manual override (not available to visitors)",
     needs: "use",
-    params: ofActuator,
+    params: actuatorParams,
     body: switchBody,
     returns: actuatorSchema,
     answers: {
@@ -79,24 +84,24 @@ export const controlOperations: readonly Operation<Control>[] = [
     },
     run: async (call, { actuators }) => {
       const { body, caller, context } = call;
-      const before = orRefuse(actuators.find(...named(call)));
+      const before = orRefuse(actuators.find(...resolveParams(call)));
       const forMs = body.for === undefined ? undefined : parseDuration(body.for);
       const switchable = { ...before, ticket: actuators.ticketOf(before) };
       await caller.change([switchChange(switchable, { state: body.state, forMs })]);
 
       const asked = orRefuse(actuators.find(before.room, before.actuator));
       const hasSwitched = (view: ActuatorView) =>
-        !actuators.isAsked(view) && view.state === view.desired;
-      return documentsIn(context)(await awaited(asked, hasSwitched, actuators, context));
+        !actuators.hasPendingRequest(view) && view.state === view.desired;
+      return documentsIn(context)(await waitForActuator(asked, hasSwitched, actuators, context));
     },
   }),
   operation({
     at: "GET /v1/actuators/{room}/{actuator}/events",
     summary: "List an actuator's recent state changes and their reasons, newest first",
-    params: ofActuator,
+    params: actuatorParams,
     returns: list(switchEventSchema),
     answers: { 404: UNKNOWN },
-    run: (call, { actuators }) => orRefuse(actuators.switchEvents(...named(call))),
+    run: (call, { actuators }) => orRefuse(actuators.switchEvents(...resolveParams(call))),
   }),
   operation({
     at: "POST /v1/rules/try",
@@ -135,24 +140,25 @@ export const controlOperations: readonly Operation<Control>[] = [
       const mode = kind === "heating" ? "heat" : "cool";
       orRefuse(thermostats.check(room, mode));
       for (const degC of [comfort, eco])
-        if (degC !== undefined) orRefuse(possibleTarget("temperature", degC));
+        if (degC !== undefined) orRefuse(checkTargetRange("temperature", degC));
+
       const isAuto = thermostats.policyOf(room)?.mode === "auto";
       // A proposed temperature only applies to the requested kind, so we don't use "auto" with it.
-      const now = thermostats.policyOf(room, isAuto && comfort === undefined ? "auto" : mode);
+      const current = thermostats.policyOf(room, isAuto && comfort === undefined ? "auto" : mode);
       const thermostat =
-        now &&
+        current &&
         ({
-          ...now,
-          comfort: comfort ?? now.comfort,
-          eco: eco ?? now.eco,
-          ecoCooling: eco ?? now.ecoCooling,
+          ...current,
+          comfort: comfort ?? current.comfort,
+          eco: eco ?? current.eco,
+          ecoCooling: eco ?? current.ecoCooling,
         } as const);
       return replay(context, room, parseDuration(span) ?? 0, { rules: [], kind, thermostat });
     },
   }),
 ];
 
-function named({ params, context }: ActuatorCall): [room: string, actuator: string] {
+function resolveParams({ params, context }: ActuatorCall): [room: string, actuator: string] {
   return [knownRoom(params.room, context.use(roomsFeature)), params.actuator];
 }
 
@@ -166,7 +172,7 @@ function documentsIn({ use }: FeatureContext): (view: ActuatorView) => ActuatorD
  * Waits until `isReady` is true for an actuator, for at most `ANSWER_MS_MAX`. If the serving Pi
  * still hasn't received the last request, the reason in the returned view says so.
  */
-async function awaited(
+async function waitForActuator(
   first: ActuatorView,
   isReady: (view: ActuatorView) => boolean,
   actuators: Actuators,
@@ -183,12 +189,14 @@ async function awaited(
     };
     const cancel = context.timers.set(ANSWER_MS_MAX, finish);
     const unsubscribe = context.subscribe((lists) => {
-      const now = lists.has("actuators") ? actuators.find(first.room, first.actuator) : undefined;
-      if (now?.ok === true) view = now.value;
+      const latest = lists.has("actuators")
+        ? actuators.find(first.room, first.actuator)
+        : undefined;
+      if (latest?.ok === true) view = latest.value;
       if (isReady(view)) finish();
     });
   });
-  if (!actuators.isAsked(view)) return view;
+  if (!actuators.hasPendingRequest(view)) return view;
 
   // The Pi's last forecast doesn't take the request into account, so we omit it.
   const { next: _outdated, ...known } = view;

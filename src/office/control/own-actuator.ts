@@ -9,7 +9,7 @@ import type { ActuatorDriver, ActuatorStatus } from "#firmware-bridge/actuators/
 import type { ActuatorPolicy, MeasuredFacts } from "./inputs.ts";
 import {
   type ActuatorControl,
-  answerOf,
+  awaitAnswer,
   type ControlPorts,
   type Parting,
 } from "./machine/control.ts";
@@ -132,7 +132,7 @@ export class OwnActuator
     const { timers, competitors } = this.ports;
     let result: SwitchMachineEvent;
     try {
-      const status = await answerOf(timers, this.driver.read?.() ?? Promise.resolve(undefined));
+      const status = await awaitAnswer(timers, this.driver.read?.() ?? Promise.resolve(undefined));
       result = { type: "read-answered", status, nowMs: this.nowMs(), competitors: competitors() };
     } catch (error) {
       result = { type: "read-failed", fault: faultOfError(error) };
@@ -143,7 +143,7 @@ export class OwnActuator
   private async switch(to: Switched, forMs: Millis): Promise<void> {
     let result: SwitchMachineEvent;
     try {
-      await answerOf(this.ports.timers, this.driver.switch(to, forMs));
+      await awaitAnswer(this.ports.timers, this.driver.switch(to, forMs));
       result = { type: "command-sent", nowMs: this.nowMs() };
     } catch (error) {
       result = { type: "command-failed", fault: faultOfError(error) };
@@ -154,7 +154,7 @@ export class OwnActuator
   private async release(): Promise<void> {
     if (this.driver.release === undefined) return;
     // The device has been removed, so there is no place left to show a failure.
-    await answerOf(this.ports.timers, this.driver.release()).catch(() => {});
+    await awaitAnswer(this.ports.timers, this.driver.release()).catch(() => {});
   }
 
   private nowMs(): Millis {

@@ -15,7 +15,7 @@ import type { ActuatorRecord, UnitRecord } from "../devices/actuators/tables.ts"
 import type { ActuatorPolicy, MeasuredFacts } from "./inputs.ts";
 import {
   type ActuatorControl,
-  answerOf,
+  awaitAnswer,
   type ControlPorts,
   type Parting,
 } from "./machine/control.ts";
@@ -134,7 +134,7 @@ export class OwnValve
     const { timers, clock, competitors } = this.ports;
     let result: ValveEvent;
     try {
-      const report = await answerOf(timers, this.driver.read());
+      const report = await awaitAnswer(timers, this.driver.read());
       const nowMs = clock.monotonicMs();
       result = { type: "read-answered", report, nowMs, competitors: competitors() };
     } catch (error) {
@@ -150,7 +150,7 @@ export class OwnValve
 
     let result: ValveEvent;
     try {
-      await answerOf(ports.timers, command());
+      await awaitAnswer(ports.timers, command());
       result = { type: "command-sent" };
     } catch (error) {
       result = { type: "command-failed", fault: faultOfError(error) };

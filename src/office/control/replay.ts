@@ -30,7 +30,7 @@ const UNBOUNDED = {
   minOffTimeMs: 0,
 } as const;
 
-const UNKNOWN: readonly Reason["type"][] = ["no-reading", "no-occupancy"];
+const MISSING_DATA_REASONS: readonly Reason["type"][] = ["no-reading", "no-occupancy"];
 
 /**
  * Applies a rule or a thermostat to the last `forMs` of a room's readings, at the finest stored
@@ -50,23 +50,29 @@ export async function replay(
   const { halfLifeMs } = use(settingsFeature).now.occupancy;
   const week = use(thermostatsFeature).weekOf(room);
   const needsHour = tried.rules.some(needsTime);
+
   const unitMs = forMs > 30 * DAY_MS ? HOUR_MS : MINUTE_MS;
   const pointMs = Math.ceil(forMs / POINTS_MAX / unitMs) * unitMs;
   const toMs = Math.floor(clock.wallMs() / MINUTE_MS) * MINUTE_MS;
   const fromMs = Math.floor((toMs - forMs) / unitMs) * unitMs;
+
   const chart: RulePreviewDocument["points"][number][] = [];
   const totals = { onMs: 0, starts: 0, emptyMs: 0, unknownMs: 0, hasMotion: false };
   let point = { atMs: fromMs, onMs: 0, sum: 0, count: 0 };
+
+  // Each step's points have the order of these subjects: motion, the value, and then the windows.
   const subjects: Subject[] = [{ room, kind: "motion" }, ...(kind ? [{ room, kind }] : [])];
   for (const { sensorKey: key, kind, room: place, mountedOn, isRuledOut } of rooms.readings()) {
     if (!tried.thermostat || place !== room || mountedOn !== "window" || isRuledOut) continue;
     subjects.push({ device: deviceOfSensor(key), channel: channelOf(key, kind), kind });
   }
+
   const periodAt = (atMs: Millis) => ({ ...workingPeriod(week, atMs), isEarly: false });
   let period = periodAt(fromMs);
   let state: Switched = "off";
   let standings: readonly (Standing | null)[] = [];
   const peopleAt = pastOccupancy(halfLifeMs);
+
   for await (const steps of use(historyFeature).finest(subjects, [fromMs, toMs])) {
     for (const { atMs, stepMs, points } of steps) {
       const motion = points[0]?.max;
@@ -74,12 +80,15 @@ export async function replay(
       const people = peopleAt(atMs, motion);
       const isKnown = kind !== undefined && value !== undefined;
       if (atMs >= (period.untilMs ?? toMs)) period = periodAt(atMs);
+
       const decision = decide(policy, {
         readings: isKnown ? [{ kind, value, ageMs: 0, stale: false, sensor: "" }] : [],
         targets,
         state,
         lastedMs: stepMs,
-        standings: standings.map((one) => one && { ...one, lastedMs: one.lastedMs + stepMs }),
+        standings: standings.map(
+          (standing) => standing && { ...standing, lastedMs: standing.lastedMs + stepMs },
+        ),
         time: needsHour
           ? { ...localTime(week.zone, atMs), isWorking: period.isWorking }
           : undefined,
@@ -93,17 +102,20 @@ export async function replay(
         },
       });
       period.isEarly ||= decision.reason.type === "thermostat" && decision.reason.aim === "early";
+
       if (decision.state === "on") {
         totals.onMs += stepMs;
         point.onMs += stepMs;
         if (state === "off") totals.starts += 1;
         if (people === "empty") totals.emptyMs += stepMs;
       }
-      if (UNKNOWN.includes(decision.reason.type)) totals.unknownMs += stepMs;
+      if (MISSING_DATA_REASONS.includes(decision.reason.type)) totals.unknownMs += stepMs;
       totals.hasMotion ||= people !== undefined;
       ({ state, standings } = decision);
+
       point.sum += value ?? 0;
       point.count += Number(isKnown);
+      // Several steps of the history are combined into one point of the chart.
       if (atMs + stepMs < Math.min(point.atMs + pointMs, toMs)) continue;
       const mean = point.count === 0 ? null : +(point.sum / point.count).toFixed(2);
       const share = +(point.onMs / pointMs).toFixed(2);
@@ -112,6 +124,7 @@ export async function replay(
       point = { atMs: atMs + stepMs, onMs: 0, sum: 0, count: 0 };
     }
   }
+
   return {
     room,
     kind: kind ?? null,

@@ -27,23 +27,25 @@ export type Standing = v.InferOutput<typeof standingSchema>;
  * Checks a room's value against a rule's limits. `before` is the result of the last check, with the
  * elapsed time added. Returns undefined if the value is within the limits, unknown or stale.
  */
-export function judge(
+export function updateStanding(
   rule: Rule,
   room: RoomFacts,
   before: Standing | undefined,
 ): Standing | undefined {
   const reading = freshReading(rule, room);
   if (reading === undefined) return undefined;
+
   const bounds = boundsOf(rule, room);
   const slack = before?.state === "active" ? rule.hysteresis : 0;
   if (!isBeyond(bounds, reading, slack)) return undefined;
+
   // A target may be newer than the reading, so for a target we start counting now.
   const lastedMs = before?.lastedMs ?? (bounds.hangsOn === "target" ? 0 : reading.ageMs);
   return { lastedMs, state: lastedMs >= rule.forMs ? "active" : "waiting" };
 }
 
 function freshReading({ kind }: Rule, { readings }: RoomFacts) {
-  const reading = readings.find((one) => one.kind === kind);
+  const reading = readings.find((candidate) => candidate.kind === kind);
   return reading?.stale === true ? undefined : reading;
 }
 
@@ -60,19 +62,20 @@ function isBeyond(
 interface Bounds {
   readonly above: number;
   readonly below: number;
+  /** Whether the limits are fixed by the rule, or depend on the room's target. */
   readonly hangsOn: "rule" | "target";
 }
 
 /** Returns a rule's upper and lower limits in a room, which can depend on the room's target. */
 export function boundsOf(rule: Rule, { targets }: RoomFacts): Bounds {
   const { above = Infinity, below = -Infinity, aboveTarget, belowTarget } = rule;
-  const wanted = Number(targets.find(({ kind }) => kind === rule.kind)?.value ?? Number.NaN);
-  if (Number.isNaN(wanted) || (aboveTarget === undefined && belowTarget === undefined)) {
+  const target = Number(targets.find(({ kind }) => kind === rule.kind)?.value ?? Number.NaN);
+  if (Number.isNaN(target) || (aboveTarget === undefined && belowTarget === undefined)) {
     return { above, below, hangsOn: "rule" };
   }
   return {
-    above: Math.min(above, wanted + (aboveTarget ?? Infinity)),
-    below: Math.max(below, wanted - (belowTarget ?? Infinity)),
+    above: Math.min(above, target + (aboveTarget ?? Infinity)),
+    below: Math.max(below, target - (belowTarget ?? Infinity)),
     hangsOn: "target",
   };
 }
@@ -105,7 +108,7 @@ export function isInTime({ hours, days, quiet }: Rule, time: RuleTime): boolean 
 
   const beganYesterday = typeof hours === "object" && minute < hours.fromMinute;
   const day = RULE_DAYS.at(beganYesterday ? weekday - 1 : weekday);
-  return days === undefined || days.some((one) => one === day);
+  return days === undefined || days.some((allowed) => allowed === day);
 }
 
 function isWithin({ fromMinute, toMinute }: DayPart, minute: number): boolean {

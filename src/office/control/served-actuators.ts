@@ -31,9 +31,9 @@ import {
   ActuatorPublisher,
   type Checked,
   lastTripRow,
-  memoryIn,
   pressIn,
   REFRESH_MS,
+  restoreMemory,
 } from "./actuator-publisher.ts";
 import { conditionOf } from "./decide.ts";
 import { EffectWatch, RunLimit } from "./effect-watch.ts";
@@ -46,9 +46,9 @@ import { MissingPis, NO_COMPETITORS } from "./partition/missing-pis.ts";
 import { continuePause } from "./partition/pauses.ts";
 import { comparePresses } from "./partition/presses.ts";
 import { ruleTime } from "./rules.ts";
-import { switchEventOf } from "./switch-event.ts";
+import { createSwitchEvent } from "./switch-event.ts";
 import { SWITCH_EVENTS_MAX, switchEventTable, switchTable } from "./tables.ts";
-import { needOf, sharingFault, thermostatInputs, unitInputs } from "./thermostat-facts.ts";
+import { findRoomNeed, sharingFault, thermostatInputs, unitInputs } from "./thermostat-facts.ts";
 
 /** How often to poll the readings and the devices. */
 const CHECK_MS = 5 * SECOND_MS;
@@ -68,7 +68,8 @@ const SWITCH_EVENTS_MIN = 4;
 const RULES_MAX = 12;
 const OVERRIDE_TABLES = [targetTable, thermostatTable, switchTable];
 
-interface Own {
+/** An actuator whose driver is open, with everything that controls and monitors it. */
+interface OpenActuator {
   readonly device: ActuatorDevice;
   readonly control: ActuatorControl;
   readonly publisher: ActuatorPublisher;
@@ -89,9 +90,9 @@ interface Own {
  */
 export class ServedActuators implements Service {
   private readonly devices: Devices;
-  private readonly drivers = new OpenDevices<ActuatorConfig, Own>({
+  private readonly drivers = new OpenDevices<ActuatorConfig, OpenActuator>({
     open: (config) => this.open(config),
-    close: (own) => this.close(own),
+    close: (actuator) => this.close(actuator),
   });
   /** The actuators that this Pi serves, each with the time from which it may be switched. */
   private served = new Map<string, { readonly device: ActuatorDevice; readonly fromMs: Millis }>();
@@ -112,7 +113,9 @@ export class ServedActuators implements Service {
     const { mesh, replica, self } = this.context;
     this.requests = new NewRequests(replica, self, this.nowMs());
     this.searchEndsMs = this.nowMs() + SEARCH_MS;
-    const counts = ({ key }: Entry) => OVERRIDE_TABLES.some((table) => table.isChangedBy(key));
+
+    const changesOverride = ({ key }: Entry) =>
+      OVERRIDE_TABLES.some((table) => table.isChangedBy(key));
     // Every Pi saves overrides and trips to disk right away, because it may be the only Pi that
     // starts again after a power cut.
     const isVital = (entry: Entry) => {
@@ -122,6 +125,7 @@ export class ServedActuators implements Service {
         isOverride || (row?.tripped ?? row?.limitedUntil) !== undefined || pressIn(row) === "off"
       );
     };
+
     let isUnsaved = false;
     mesh.every(SECOND_MS, () => {
       if (isUnsaved) mesh.saveAll();
@@ -129,9 +133,10 @@ export class ServedActuators implements Service {
     });
     mesh.onEntries((entries) => {
       isUnsaved ||= entries.some(isVital);
-      if (entries.some(counts)) this.pollIn(0);
+      if (entries.some(changesOverride)) this.pollIn(0);
       else if (this.drivers.opened.size > 0) this.checkRoomsOf(entries);
     });
+
     this.devices.every(SECOND_MS, () => {
       this.devices.writeProblems("actuator", (id) => this.faultOf(id));
     });
@@ -152,21 +157,23 @@ export class ServedActuators implements Service {
   }
 
   faultOf(id: string): Fault | undefined {
-    const own = this.drivers.opened.get(id);
-    if (own === undefined) return this.drivers.failures.get(id);
+    const actuator = this.drivers.opened.get(id);
+    if (actuator === undefined) return this.drivers.failures.get(id);
 
-    const { control, publisher, effect, device } = own;
+    const { control, publisher, effect, device } = actuator;
     const failure = control.fault ?? publisher.failure ?? effect.fault;
     return failure ?? sharingFault(this.context, device.config);
   }
 
   /** Immediately checks the actuators in rooms with a new motion, contact or count reading. */
   private checkRoomsOf(entries: readonly Entry[]): void {
-    const news = entries.flatMap(readingsIn).filter(({ kind }) => URGENT_KINDS.includes(kind));
-    for (const own of this.drivers.opened.values()) {
-      if (!news.some(({ room }) => room === own.checked?.room)) continue;
-      own.cancelCheck?.();
-      own.cancelCheck = this.context.timers.set(0, () => this.check(own));
+    const urgentReadings = entries
+      .flatMap(readingsIn)
+      .filter(({ kind }) => URGENT_KINDS.includes(kind));
+    for (const actuator of this.drivers.opened.values()) {
+      if (!urgentReadings.some(({ room }) => room === actuator.checked?.room)) continue;
+      actuator.cancelCheck?.();
+      actuator.cancelCheck = this.context.timers.set(0, () => this.check(actuator));
     }
   }
 
@@ -184,9 +191,11 @@ export class ServedActuators implements Service {
     const nowMs = this.nowMs();
     this.missing.poll();
     this.findServed(nowMs);
-    const all = [...this.served.values()];
-    const ready = all.filter(({ fromMs }) => fromMs <= nowMs);
-    this.pollIn(ready.length < all.length ? SECOND_MS : CHECK_MS);
+
+    const served = [...this.served.values()];
+    const ready = served.filter(({ fromMs }) => fromMs <= nowMs);
+    this.pollIn(ready.length < served.length ? SECOND_MS : CHECK_MS);
+
     this.requests.noteWrites(nowMs);
     void this.drivers.follow(
       ready.map(({ device: { id, config } }) => {
@@ -194,7 +203,8 @@ export class ServedActuators implements Service {
         return password === undefined ? config : { ...config, password };
       }),
     );
-    for (const own of this.drivers.opened.values()) this.check(own);
+
+    for (const actuator of this.drivers.opened.values()) this.check(actuator);
     this.deleteOldRows(nowMs);
   }
 
@@ -205,12 +215,14 @@ export class ServedActuators implements Service {
     const isSearching =
       nowMs < this.searchEndsMs && unreachedNodes(replica, self, nowMs).length >= others;
     if (!isSearching) this.searchEndsMs = 0;
+
     const before = this.served;
     this.served = new Map();
     for (const device of this.devices.served()) {
       if (device.role !== "actuator") continue;
       const isShared = isInNetwork(device) && others > 0;
       if (isShared && mesh.isClone) continue;
+
       let fromMs = before.get(device.id)?.fromMs;
       if (fromMs === undefined || (isSearching && fromMs > nowMs)) {
         const mayBeServed = isSearching || this.needsHandover(device, nowMs);
@@ -234,11 +246,12 @@ export class ServedActuators implements Service {
   }
 
   /** Loads the driver, and resumes from the actuator's newest row. */
-  private async open(config: ActuatorConfig): Promise<Own> {
+  private async open(config: ActuatorConfig): Promise<OpenActuator> {
     const { context } = this;
     const { replica, self, clock, log, timers, random, openBroker } = context;
     const device = this.served.get(config.name)?.device;
     if (device === undefined) throw new Error("another Pi now controls this device");
+
     const [former] = rowsOf(replica, device);
     const publisher = new ActuatorPublisher(context, device, () => this.switchEventsMax(), former);
     const pinned =
@@ -247,6 +260,7 @@ export class ServedActuators implements Service {
     const openLine = context.hardware?.openOutputLine;
     const deps = { clock, log, timers, random: random.fork(), openBroker, addressOf, openLine };
     const driver = await createActuator(pinned, deps);
+
     // There is no way to know what a write-only device did while this Pi was off.
     const isUnknown = driver.read === undefined && former?.origin === self;
     // A cooler never skips its first pause, because its compressor may have only just stopped.
@@ -255,13 +269,14 @@ export class ServedActuators implements Service {
       competitors: isInNetwork(device) ? () => this.missing.poll() : () => NO_COMPETITORS,
       clock,
       timers,
-      onAnswer: () => this.check(own),
+      onAnswer: () => this.check(actuator),
     };
-    const memory = former && !isUnknown ? memoryIn(former, clock) : undefined;
+    const memory = former && !isUnknown ? restoreMemory(former, clock) : undefined;
     const control =
       "switch" in driver
         ? new OwnActuator(driver, ports, { safe: config.safe, isJustAdded }, memory)
         : new OwnValve(driver, ports, memory, former?.value);
+
     const effect = new EffectWatch();
     const limit = new RunLimit(former?.value);
     const heard = former?.value.heard;
@@ -270,45 +285,56 @@ export class ServedActuators implements Service {
       limit.confirm();
       effect.reset();
     });
-    const own: Own = { device, control, publisher, request, effect, limit };
-    this.check(own);
-    return own;
+
+    const actuator: OpenActuator = { device, control, publisher, request, effect, limit };
+    this.check(actuator);
+    return actuator;
   }
 
-  private async close({ device, control, publisher, checked, cancelCheck }: Own): Promise<void> {
+  private async close({
+    device,
+    control,
+    publisher,
+    checked,
+    cancelCheck,
+  }: OpenActuator): Promise<void> {
     cancelCheck?.();
     const isRemoved = officeDevices(this.context.replica).get(device.id)?.role !== "actuator";
     // We only leave a device running if another Pi or the device's own timer will end the run.
-    const goesOn = this.isStopped
+    const mayKeepRunning = this.isStopped
       ? control.hasTimer && this.devices.workingPis().size > 1
       : control.hasTimer || !this.served.has(device.id);
     const isBlocked = blockedDevices(this.context.replica).has(device.id);
     // The office keeps controlling the network devices of a removed Pi, and would mistake a last
     // command for a manual override. Wired devices have no other Pi, so they always become safe.
-    const isLeftToOthers = (goesOn && !isBlocked) || this.context.mesh.isForgotten;
+    const isLeftToOthers = (mayKeepRunning && !isBlocked) || this.context.mesh.isForgotten;
     const leftState = isInNetwork(device) && isLeftToOthers ? "as-it-is" : "safe";
+
     await control.close(isRemoved ? "removed" : leftState);
     if (checked !== undefined && !isRemoved) publisher.write(control, checked, "last");
   }
 
-  private check(own: Own): void {
+  /** Collects the facts for one actuator, runs its controller, and publishes the result. */
+  private check(actuator: OpenActuator): void {
     const { mesh, replica, self, hash, use, timers, counters } = this.context;
-    const { control } = own;
-    own.cancelCheck?.();
+    const { control } = actuator;
+    actuator.cancelCheck?.();
     // The name and the room can change while the driver stays open.
-    const device = this.served.get(own.device.id)?.device;
+    const device = this.served.get(actuator.device.id)?.device;
     if (device === undefined || this.isStopped || mesh.isForgotten) return;
+
     const competitors = this.missing.poll();
-    if (this.missing.dazedMs > 0) {
-      own.cancelCheck = timers.set(this.missing.dazedMs, () => this.check(own));
+    if (this.missing.uncertainForMs > 0) {
+      actuator.cancelCheck = timers.set(this.missing.uncertainForMs, () => this.check(actuator));
       return;
     }
-    const { kind, safe, maxRunTimeMs, minRunTimeMs, minOffTimeMs } = own.device.config;
+
+    const { kind, safe, maxRunTimeMs, minRunTimeMs, minOffTimeMs } = actuator.device.config;
     const { id, pi } = device;
     const room = this.roomOf(device);
-    const all = rulesFor({ name: id, kind, room }, use(roomsFeature).rules());
-    const rules = all.slice(0, RULES_MAX).map(conditionOf);
-    if (all.length > RULES_MAX) {
+    const matchingRules = rulesFor({ name: id, kind, room }, use(roomsFeature).rules());
+    const rules = matchingRules.slice(0, RULES_MAX).map(conditionOf);
+    if (matchingRules.length > RULES_MAX) {
       counters.reached(fault("too-many-rules", { device: device.name, most: RULES_MAX }));
     }
     const safetyLimits: ActuatorPolicy = {
@@ -320,20 +346,22 @@ export class ServedActuators implements Service {
       kind: kind === "heating" || kind === "cooling" ? kind : undefined,
       isValve: control instanceof OwnValve || undefined,
     };
-    const heard = own.request.apply(device, room);
+
+    const heard = actuator.request.apply(device, room);
     comparePresses(this.context, device, control, heard?.wallMs);
     continuePause(this.context, device, control, competitors);
-    const hasLeft = mesh.isClone;
-    if (hasLeft) control.handle({ type: "override-changed", request: undefined });
-    const needsRooms = !hasLeft && (safetyLimits.kind !== undefined || rules.length > 0);
+    const isClone = mesh.isClone;
+    if (isClone) control.handle({ type: "override-changed", request: undefined });
+
+    const needsRooms = !isClone && (safetyLimits.kind !== undefined || rules.length > 0);
     const rooms = needsRooms ? use(roomsFeature).only([room, ...roomsOf(replica, device)]) : [];
-    const isSimulated = this.devices.isSimulated(own.device);
+    const isSimulated = this.devices.isSimulated(actuator.device);
     const thermostats = use(thermostatsFeature);
-    const time = () => ruleTime(thermostats.weekOf(room), hasLeft ? 0 : thermostats.nowMs());
-    const view = rooms.find((one) => one.room === room);
+    const time = () => ruleTime(thermostats.weekOf(room), isClone ? 0 : thermostats.nowMs());
+    const view = rooms.find((candidate) => candidate.room === room);
     const asking = { device, isSimulated, safetyLimits, state: control.state, rooms };
     const inputs = () => {
-      if (safetyLimits.kind === undefined || hasLeft) {
+      if (safetyLimits.kind === undefined || isClone) {
         const measured = measuredFacts(view, safetyLimits, { isSimulated, time });
         return { policy: safetyLimits, measured };
       }
@@ -342,18 +370,21 @@ export class ServedActuators implements Service {
       }
       return thermostatInputs(this.context, asking);
     };
+
     const { policy: unlimited, measured } = inputs();
-    const policy = own.limit.apply(unlimited, measured, control, this.nowMs());
-    const { facts, decision } = control.check(policy, this.trusted(measured));
-    const need = needOf(this.context, { ...asking, safetyLimits: policy }, room, decision);
-    own.effect.note(need, control.state, this.nowMs());
+    const policy = actuator.limit.apply(unlimited, measured, control, this.nowMs());
+    const { facts, decision } = control.check(policy, this.markStaleAfterFreeze(measured));
+
+    const need = findRoomNeed(this.context, { ...asking, safetyLimits: policy }, room, decision);
+    actuator.effect.note(need, control.state, this.nowMs());
     // A limited heater is already reported as a problem, and no effect is expected while the
     // thermostat is off.
-    const isGivenUp = need === undefined && lastModeChoice(replica, own.device).isOff;
-    if (policy.isLimited || isGivenUp) own.effect.reset();
-    const switchEvent = () => switchEventOf(policy, facts, decision, hash);
-    const limit = own.limit.memory(control.state);
-    this.publish(own, {
+    const isGivenUp = need === undefined && lastModeChoice(replica, actuator.device).isOff;
+    if (policy.isLimited || isGivenUp) actuator.effect.reset();
+
+    const switchEvent = () => createSwitchEvent(policy, facts, decision, hash);
+    const limit = actuator.limit.memory(control.state);
+    this.publish(actuator, {
       policy,
       facts,
       decision,
@@ -363,36 +394,42 @@ export class ServedActuators implements Service {
       heard,
       limit,
     });
+
+    // If this Pi took the device over but can't reach it, record that, so that the next Pi tries.
     if (control.status !== undefined) unreachedTable.delete(this.context, id);
     const isUnnoted = control.isUnreached && !unreachedTable.get(replica, self, id);
     if (isUnnoted && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });
-    const writeMs = (own.unwritten?.untilMs ?? Number.POSITIVE_INFINITY) - this.nowMs();
+
+    const writeMs = (actuator.unwritten?.untilMs ?? Number.POSITIVE_INFINITY) - this.nowMs();
     const dueMs = Math.min(control.dueMs(policy), Math.max(0, Math.ceil(writeMs)));
-    if (dueMs < CHECK_MS) own.cancelCheck = timers.set(dueMs, () => this.check(own));
+    if (dueMs < CHECK_MS) actuator.cancelCheck = timers.set(dueMs, () => this.check(actuator));
   }
 
   /** Writes the result of a check. A lamp is switched first, because someone is waiting for it. */
-  private publish(own: Own, checked: Checked): void {
-    const { control, publisher, unwritten } = own;
+  private publish(actuator: OpenActuator, checked: Checked): void {
+    const { control, publisher, unwritten } = actuator;
     const nowMs = this.nowMs();
-    const isChange = own.checked && own.checked.decision.state !== checked.decision.state;
-    own.checked = checked;
+    const isChange = actuator.checked && actuator.checked.decision.state !== checked.decision.state;
+    actuator.checked = checked;
 
     if (unwritten !== undefined) {
-      if (!isChange && nowMs < unwritten.untilMs && mayWriteLater(own)) return;
+      if (!isChange && nowMs < unwritten.untilMs && mayWriteLater(actuator)) return;
       // Every change needs its own switch event, with the facts that caused it.
       publisher.write(control, unwritten.checked, "next");
     }
 
-    const isWaiting = isChange && mayWriteLater(own);
-    own.unwritten = isWaiting ? { checked, untilMs: nowMs + UNWRITTEN_MS_MAX } : undefined;
+    const isWaiting = isChange && mayWriteLater(actuator);
+    actuator.unwritten = isWaiting ? { checked, untilMs: nowMs + UNWRITTEN_MS_MAX } : undefined;
     if (!isWaiting) publisher.write(control, checked, "next");
   }
 
   /** Marks readings as stale after a freeze, because their Pi may have failed in the meantime. */
-  private trusted(measured: MeasuredFacts): MeasuredFacts {
+  private markStaleAfterFreeze(measured: MeasuredFacts): MeasuredFacts {
     if (!this.missing.isWaking) return measured;
-    return { ...measured, readings: measured.readings.map((one) => ({ ...one, stale: true })) };
+    return {
+      ...measured,
+      readings: measured.readings.map((reading) => ({ ...reading, stale: true })),
+    };
   }
 
   /** Deletes the rows of actuators that were removed, or that moved to another Pi a while ago. */
@@ -410,11 +447,13 @@ export class ServedActuators implements Service {
           [rows[0], lastTripRow(rows)].some((row) => row?.origin === self));
       if (!isNeeded) actuatorTable.delete(context, id);
     }
+
     for (const { key: id } of unreachedTable.rowsIn(state)) {
       const device = officeDevices(replica).get(id);
       const isHome = device === undefined || this.devices.pisOf(device).includes(device.pi);
       if (isHome) unreachedTable.delete(context, id);
     }
+
     const kept = this.switchEventsMax();
     for (const { key } of switchEventTable.rowsIn(state)) {
       const isKept = key.place < kept && actuatorTable.valueIn(state, key.actuator) !== undefined;
@@ -442,7 +481,7 @@ export class ServedActuators implements Service {
  * sets its state regardless of the row. It isn't safe when the row is the only record: for a wired
  * lamp, a minimum off time, a manual override, a trip, or a change during a network partition.
  */
-function mayWriteLater({ device, control }: Own): boolean {
+function mayWriteLater({ device, control }: OpenActuator): boolean {
   const { kind, minOffTimeMs } = device.config;
   if (kind !== "light" || minOffTimeMs > 0 || !isInNetwork(device)) return false;
 

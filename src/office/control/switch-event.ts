@@ -18,7 +18,7 @@ export type SwitchEvent = Omit<SwitchEventRecord, "wallMs" | "number">;
 
 const contentSchema = v.tuple([policySchema, factsSchema]);
 
-export function switchEventOf(
+export function createSwitchEvent(
   policy: ActuatorPolicy,
   facts: ControlFacts,
   decision: Decision,
@@ -42,8 +42,10 @@ export function checkSwitchEvent(switchEvent: SwitchEvent, hash: Hash): Decision
   const { policy, facts, policyHash, factsHash } = switchEvent;
   if (!equalBytes(hash(utf8(policy)), policyHash)) return undefined;
   if (!equalBytes(hash(utf8(facts)), factsHash)) return undefined;
+
   const parsed = v.safeParse(contentSchema, [parseJson(policy), parseJson(facts)]);
   if (!parsed.success) return undefined;
+
   const decision = decide(...parsed.output);
   const isSame = decision.state === switchEvent.state;
   return isSame && equalBytes(resultHash(decision, hash), switchEvent.resultHash)

@@ -4,7 +4,7 @@
 import type { Switched } from "#base/readings/actuator";
 import { SECOND_MS } from "#base/time/time";
 import { CLAIMS } from "../devices/actuators/tables.ts";
-import { type Aim, aimOf } from "../thermostats/aim.ts";
+import { type Aim, decideAim } from "../thermostats/aim.ts";
 import { type ActuatorPolicy, type ControlFacts, type Doubt, doubtAbout } from "./inputs.ts";
 import type { Standing } from "./rules.ts";
 import type { Reason } from "./shared/actuator-reason.ts";
@@ -33,6 +33,7 @@ export interface DesiredState {
   readonly haste: "soft" | "at-once";
 }
 
+/** A desired state, with the priority of its request to run. See `CLAIMS`. */
 interface Claimed extends DesiredState {
   readonly claim: number;
 }
@@ -77,11 +78,11 @@ export function thermostatDesiredState(
     return followDemand(policy, facts, override);
   }
 
-  const reading = facts.readings.find((one) => one.kind === "temperature");
+  const reading = facts.readings.find((candidate) => candidate.kind === "temperature");
   const doubt = doubtAbout(reading);
   const value = Number(reading?.value);
   const isOn = facts.state === "on";
-  const { state, heatTo, coolTo } = aimOf(thermostat, facts.thermostat, {
+  const { state, heatTo, coolTo } = decideAim(thermostat, facts.thermostat, {
     temperature: doubt === undefined ? value : undefined,
     isHeating: isOn && kind === "heating",
   });
@@ -89,7 +90,7 @@ export function thermostatDesiredState(
   const isFrostWork = state === "frost" && (unit?.mayHeat || isOn);
   if (unit?.isLeftAlone && override?.reason.type !== "manual" && !isFrostWork) {
     const reason: Reason = { type: "left-alone" };
-    return claimed({ state: facts.state, reason, haste: "soft" }, CLAIMS.person);
+    return withClaim({ state: facts.state, reason, haste: "soft" }, CLAIMS.person);
   }
   if (kind === "heating" && unit?.mayHeat === false) {
     // The unit isn't allowed to heat, so only its remote control can have put it in that mode.
@@ -104,7 +105,7 @@ export function thermostatDesiredState(
   }
   if (facts.thermostat.isWindowOpen && override?.state !== "off") return off({ type: "window" });
   if (override !== undefined) {
-    return tooWarm(policy, facts, override) ?? claimed(override, CLAIMS.person);
+    return stopIfTooWarm(policy, facts, override) ?? withClaim(override, CLAIMS.person);
   }
 
   const target = kind === "heating" ? heatTo : coolTo;
@@ -124,8 +125,8 @@ function followDemand(
 ): Claimed {
   const { demand } = facts;
   if (override && demand?.claim !== CLAIMS.frost) {
-    const stop = demand?.claim ? undefined : tooWarm(policy, facts, override);
-    return stop ?? claimed(override, CLAIMS.person);
+    const stop = demand?.claim ? undefined : stopIfTooWarm(policy, facts, override);
+    return stop ?? withClaim(override, CLAIMS.person);
   }
 
   if (demand === undefined) return safeState(policy, "no-reading");
@@ -139,8 +140,8 @@ function regulateUnit(
   facts: Facts,
   { aim, target, value, doubt }: Regulation,
 ): Claimed {
-  const lacking = policy.kind === "heating" ? target - value : value - target;
-  if (doubt === undefined && lacking <= UNIT[nextStep(facts)]) {
+  const shortfall = policy.kind === "heating" ? target - value : value - target;
+  if (doubt === undefined && shortfall <= UNIT[nextStep(facts)]) {
     return off({ type: "thermostat", aim, kind: "temperature", value, target });
   }
 
@@ -159,7 +160,10 @@ function regulateValve({ aim, target, value, doubt }: Regulation): Claimed {
   return on({ type: "valve", kind: "temperature", target, ...markStandby(aim) }, claim);
 }
 
-/** Other states add nothing to the reason, because stored switch events contain its hash. */
+/**
+ * Marks a reason as standby. No other state is added, because stored switch events contain a hash
+ * of their reason, which must stay the same.
+ */
 function markStandby(aim: Aim["state"]): { readonly aim?: "standby" } {
   return aim === "standby" ? { aim } : {};
 }
@@ -187,11 +191,11 @@ function nextStep({ state }: Facts): "start" | "stop" {
 /** The state to fall back to when the room's temperature can't be trusted. */
 function safeState({ safe }: ActuatorPolicy, type: NonNullable<Doubt>): Claimed {
   const reason: Reason = { type, kind: "temperature" };
-  return claimed({ state: safe, reason, haste: "at-once" }, CLAIMS.schedule);
+  return withClaim({ state: safe, reason, haste: "at-once" }, CLAIMS.schedule);
 }
 
 /** Adds a claim to a desired state. A device that should be off claims nothing. */
-function claimed(desired: DesiredState, claim: number): Claimed {
+function withClaim(desired: DesiredState, claim: number): Claimed {
   return { ...desired, claim: desired.state === "on" ? claim : CLAIMS.none };
 }
 
@@ -202,7 +206,7 @@ export function trustedTemperature(facts: Pick<ControlFacts, "readings">): numbe
 }
 
 /** Stops a manually started heater in a hot room. Valves are exempt, as they stop by themselves. */
-function tooWarm(
+function stopIfTooWarm(
   { kind, thermostat, isValve }: ActuatorPolicy,
   facts: Facts,
   override: DesiredState,

@@ -14,8 +14,8 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
 import { allOwnDevices, equipmentByRoom, ownDevices, roomsOf } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
-import { isRunning, jobIn, presentRow } from "../thermostats/actuator-state.ts";
-import { aimOf, nearerSetpoint } from "../thermostats/aim.ts";
+import { currentActuatorRow, isRunning, jobIn } from "../thermostats/actuator-state.ts";
+import { decideAim, nearerSetpoint } from "../thermostats/aim.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { Decision } from "./decide.ts";
 import type { RoomNeed } from "./effect-watch.ts";
@@ -35,7 +35,7 @@ interface Inputs {
 }
 
 /** A heater or cooler that this Pi serves, with the current state of its rooms. */
-interface Asking {
+interface ServedDevice {
   readonly device: ActuatorDevice;
   readonly isSimulated: boolean;
   readonly safetyLimits: ActuatorPolicy;
@@ -44,35 +44,40 @@ interface Asking {
 }
 
 /** Returns the policy and facts for a heater or cooler, and records a new early start. */
-export function thermostatInputs(context: FeatureContext, asking: Asking): Inputs {
-  const { device, safetyLimits } = asking;
+export function thermostatInputs(context: FeatureContext, served: ServedDevice): Inputs {
+  const { device, safetyLimits } = served;
   const rooms = roomsOf(context.replica, device);
-  const opposite = oppositeOf(context, device, device.config.kind, rooms);
+  const opposite = combineOpposites(context, device, device.config.kind, rooms);
   if (device.config.for_rooms === undefined) {
-    const { policy, measured } = roomInputs(context, asking, rooms[0] ?? "");
+    const { policy, measured } = roomInputs(context, served, rooms[0] ?? "");
     return { policy, measured: { ...measured, opposite } };
   }
+
   const [demand] = rooms
     .flatMap((room) => {
-      const claim = claimOfRoom(context, asking, room);
+      const claim = claimOfRoom(context, served, room);
       return claim === undefined ? [] : { room, claim };
     })
     .sort((left, right) => right.claim - left.claim);
-  const readings = coldestOf(asking, rooms);
+  const readings = coldestOf(served, rooms);
   return { policy: safetyLimits, measured: { readings, targets: [], demand, opposite } };
 }
 
 /** Like `thermostatInputs`, for an air conditioner. It only changes its job while it is off. */
-export function unitInputs(context: FeatureContext, asking: Asking, control: OwnValve): Inputs {
+export function unitInputs(
+  context: FeatureContext,
+  served: ServedDevice,
+  control: OwnValve,
+): Inputs {
   const thermostats = context.use(thermostatsFeature);
-  const { device } = asking;
+  const { device } = served;
   const [room = ""] = roomsOf(context.replica, device);
-  const inputs = roomInputs(context, asking, room);
+  const inputs = roomInputs(context, served, room);
   const { thermostat, minOffTimeMs } = inputs.policy;
 
   const mayHeat =
     device.config.may_heat === true && control.report?.unit?.jobs.includes("heating") !== false;
-  const next = mayHeat ? neededJob(inputs, control.report?.temperature) : "cooling";
+  const next = mayHeat ? chooseJob(inputs, control.report?.temperature) : "cooling";
   const kind = control.state === "on" ? control.job : next;
   const isNew = control.sent === undefined;
   const policy = {
@@ -88,7 +93,7 @@ export function unitInputs(context: FeatureContext, asking: Asking, control: Own
   };
   return {
     policy,
-    measured: { ...inputs.measured, opposite: oppositeOf(context, device, kind, [room]) },
+    measured: { ...inputs.measured, opposite: combineOpposites(context, device, kind, [room]) },
   };
 }
 
@@ -96,7 +101,7 @@ export function unitInputs(context: FeatureContext, asking: Asking, control: Own
  * Returns the job whose setpoint is closer to the room's temperature. `ownDegC` comes from the
  * unit's own thermometer, and is used if the room has no trusted reading.
  */
-function neededJob(
+function chooseJob(
   { policy: { thermostat }, measured }: Inputs,
   ownDegC: number | undefined,
 ): ClimateJob {
@@ -106,43 +111,46 @@ function neededJob(
   // Even with the thermostat off we need a job, because a person can still switch the unit on.
   const mode = thermostat.mode === "off" ? "auto" : thermostat.mode;
   const facts = { ...measured.thermostat, isWindowOpen: false };
-  const aim = aimOf({ ...thermostat, mode }, facts, { temperature, isHeating: false });
+  const aim = decideAim({ ...thermostat, mode }, facts, { temperature, isHeating: false });
   return nearerSetpoint(aim, temperature) === aim.heatTo ? "heating" : "cooling";
 }
 
 /** Returns the lowest fresh temperature reading of these rooms, as a list of at most one item. */
-function coldestOf(asking: Asking, rooms: readonly string[]): MeasuredFacts["readings"] {
-  return asking.rooms
+function coldestOf(served: ServedDevice, rooms: readonly string[]): MeasuredFacts["readings"] {
+  return served.rooms
     .flatMap(({ room, readings }) => (rooms.includes(room) ? readings : []))
     .filter(({ kind, stale }) => kind === "temperature" && !stale)
     .sort((left, right) => Number(left.value) - Number(right.value))
     .slice(0, 1)
-    .map((reading) => readingFact(reading, asking));
+    .map((reading) => readingFact(reading, served));
 }
 
 /** Returns the room for which a thermostat is running this device, if any, for `EffectWatch`. */
-export function needOf(
+export function findRoomNeed(
   { use }: FeatureContext,
-  { safetyLimits: { kind }, rooms }: Asking,
+  { safetyLimits: { kind }, rooms }: ServedDevice,
   ownRoom: string,
   { state, reason }: Decision,
 ): RoomNeed | "paused" | undefined {
   if (reason.type === "max-run-time" || reason.type === "min-off-time") return "paused";
   if (kind === undefined || state === "off") return undefined;
+
   const key = reason.type === "needed" ? reason.room : ownRoom;
-  const room = labelOf(rooms.find((one) => one.room === key) ?? { room: key });
+  const room = labelOf(rooms.find((view) => view.room === key) ?? { room: key });
   if (reason.type === "thermostat" || reason.type === "frost") {
     const setpoint = "target" in reason ? reason.target : Infinity;
     return { kind, room, temperature: reason.value, setpoint };
   }
+
   if (reason.type === "unit") {
     const temperature = trustedTemperature(
-      rooms.find((one) => one.room === key) ?? { readings: [] },
+      rooms.find((view) => view.room === key) ?? { readings: [] },
     );
     // The unit regulates itself, and may settle slightly short of the target.
     const setpoint = reason.target + (kind === "cooling" ? 1 : -1);
     return temperature === undefined ? undefined : { kind, room, temperature, setpoint };
   }
+
   const shown = reason.type === "needed" ? use(thermostatsFeature).of(key) : undefined;
   if (typeof shown?.temperature !== "number" || shown.setpoint === null) return undefined;
   return { kind, room, temperature: shown.temperature, setpoint: shown.setpoint };
@@ -155,41 +163,52 @@ export function sharingFault(
 ): Fault | undefined {
   if (for_rooms === undefined) return undefined;
   if (kind !== "heating" && kind !== "cooling") return fault("sharing-impossible");
+
   const rooms = use(roomsFeature).known();
   const unknown = for_rooms.find((key) => !rooms.some(({ room }) => room === key));
   return unknown === undefined ? undefined : fault("shared-room-unknown", { room: unknown });
 }
 
-function roomInputs({ use }: FeatureContext, asking: Asking, room: string): Inputs {
+function roomInputs({ use }: FeatureContext, served: ServedDevice, room: string): Inputs {
   const thermostats = use(thermostatsFeature);
-  const view = asking.rooms.find((one) => one.room === room);
+  const view = served.rooms.find((candidate) => candidate.room === room);
   const thermostat = thermostats.policyOf(room);
   const facts = thermostats.factsOf(room, view);
   const readings = (view?.readings ?? [])
     .filter(({ kind }) => kind === "temperature")
-    .map((reading) => readingFact(reading, asking));
+    .map((reading) => readingFact(reading, served));
+
   const fresh = readings.find(({ stale, doubt }) => !stale && doubt === undefined);
   if (thermostat && fresh && !facts.isEarly) {
-    const { state } = aimOf(thermostat, facts, { temperature: +fresh.value, isHeating: false });
+    const { state } = decideAim(thermostat, facts, { temperature: +fresh.value, isHeating: false });
     if (state === "early") thermostats.beginEarlyStart(room);
   }
-  const policy = { ...asking.safetyLimits, thermostat };
+
+  const policy = { ...served.safetyLimits, thermostat };
   return { policy, measured: { readings, targets: [], thermostat: facts } };
 }
 
 /** Returns a room's claim on a shared device (see `CLAIMS`), or undefined if it is unknown. */
-function claimOfRoom(context: FeatureContext, asking: Asking, room: string): number | undefined {
-  const { device, state } = asking;
-  const own = ownDevices(devicesIn(context, room, device.config.kind)).filter(
+function claimOfRoom(
+  context: FeatureContext,
+  served: ServedDevice,
+  room: string,
+): number | undefined {
+  const { device, state } = served;
+  const roomDevices = ownDevices(devicesIn(context, room, device.config.kind)).filter(
     ({ config }) => !isAirConditioner(config.platform),
   );
-  if (own.includes(device)) {
-    const { policy, measured } = roomInputs(context, asking, room);
+
+  // If the room has no device of its own, its thermostat asks the shared device directly.
+  if (roomDevices.includes(device)) {
+    const { policy, measured } = roomInputs(context, served, room);
     const facts = { ...measured, state, standings: [] };
     const { claim, reason } = thermostatDesiredState({ ...policy, safe: "off" }, facts, undefined);
+    // A reason with a kind but no value means that the room's temperature is unknown.
     return "kind" in reason && !("value" in reason) ? undefined : claim;
   }
-  const rows = own.flatMap((one) => presentRow(context, one) ?? []);
+
+  const rows = roomDevices.flatMap((roomDevice) => currentActuatorRow(context, roomDevice) ?? []);
   // A pump must not run against a valve that has failed to open.
   const claims = rows.map((row) => {
     if (!isRunning(row)) return CLAIMS.none;
@@ -204,7 +223,7 @@ function claimOfRoom(context: FeatureContext, asking: Asking, room: string): num
 }
 
 /** Returns the combined state of the devices that would work against this one, if there are any. */
-function oppositeOf(
+function combineOpposites(
   context: FeatureContext,
   device: ActuatorDevice,
   kind: string,
@@ -214,14 +233,18 @@ function oppositeOf(
   const others = rooms
     .map((room) => allOwnDevices(equipmentByRoom(replica).get(room)))
     .flatMap((devices) => (devices.includes(device) ? devices : []))
-    .filter((other) => other !== device && jobIn(presentRow(context, other), other) !== kind);
+    .filter(
+      (other) => other !== device && jobIn(currentActuatorRow(context, other), other) !== kind,
+    );
   if (others.length === 0) return undefined;
+
   const nowMs = clock.monotonicMs();
   const offline = offlineNodes(replica, self, nowMs);
   const working = context.use(devicesFeature).workingPis();
-  const all = { claim: 0, mayRun: false, isUnknown: false };
+
+  const combined = { claim: 0, mayRun: false, isUnknown: false };
   for (const other of others) {
-    const row = presentRow(context, other);
+    const row = currentActuatorRow(context, other);
     const pi = servingPi(other, working, replica);
     // A Pi on the other side of a partition may be switching a plug that we can't reach.
     const isUnanswered = isInNetwork(other) && row?.isConfirmed !== 1;
@@ -230,6 +253,7 @@ function oppositeOf(
     // Cooling stops when the heater's state is unknown. This is what allows heating to go ahead
     // when the cooler's state is unknown.
     if (kind === "cooling" && isUnknown) return { claim: CLAIMS.frost, mayRun: true, isUnknown };
+
     const rows = rowsOf(replica, other);
     const last = rows[0]?.value;
     const staysOn = pi === undefined && (last?.stays ? last.state : other.config.safe) === "on";
@@ -237,11 +261,12 @@ function oppositeOf(
     const isLeftOn =
       isUnanswered &&
       rows.some(({ value, heardMs }) => value.mayRun === 1 && nowMs < heardMs + TIMER_OVER_MS);
-    all.claim = Math.max(all.claim, staysOn ? CLAIMS.frost : (row?.claim ?? 0));
-    all.mayRun ||= staysOn || isLeftOn || row?.mayRun === 1;
-    all.isUnknown ||= staysOn;
+
+    combined.claim = Math.max(combined.claim, staysOn ? CLAIMS.frost : (row?.claim ?? 0));
+    combined.mayRun ||= staysOn || isLeftOn || row?.mayRun === 1;
+    combined.isUnknown ||= staysOn;
   }
-  return all;
+  return combined;
 }
 
 function devicesIn({ replica }: FeatureContext, room: string, kind: string) {

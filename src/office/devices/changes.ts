@@ -1,4 +1,4 @@
-// Builds the changes of devices.
+// Builds the changes that store a device's settings, and finds the devices that changes remove.
 
 import type { Change } from "#base/change";
 import { takePassword } from "#firmware-bridge/actuators/url-password";
@@ -7,13 +7,18 @@ import { isDeletedDevice } from "./devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
 import { deviceTable, passwordTable } from "./tables.ts";
 
-/** The dashboard adds devices at `#/devices/new`, and Valibot drops the others from records. */
+/**
+ * IDs that no device can have. The dashboard uses `#/devices/new` for adding a device, and Valibot
+ * drops the other two keys from records.
+ */
 export const RESERVED_DEVICE_IDS: readonly string[] = ["new", "constructor", "prototype"];
 
 /**
- * Stores the settings that somebody entered for a device, and its password. `null` deletes the
- * password, and `undefined` keeps it. A password in the login of a URL becomes the device's
- * password, because settings are shown, exported and written to the audit log.
+ * Returns the changes that store a device's settings and its password. Pass `null` to delete the
+ * password, or `undefined` to keep it.
+ *
+ * A password inside a URL is moved to the device's password, because settings are shown, exported
+ * and written to the audit log.
  */
 export function enteredDeviceChanges(
   id: string,
@@ -37,9 +42,9 @@ export function enteredDeviceChanges(
 }
 
 /**
- * Returns the IDs whose former device ends with these changes, so that each feature can delete what
- * belonged to that device. Adding a device under the ID of a deleted one counts too, because the Pi
- * that deleted it may not have known about everything that belonged to it.
+ * Returns the IDs of the devices that these changes remove, so that each feature can delete its
+ * data about them. Reusing the ID of a deleted device counts too, because the Pi that deleted the
+ * device may not have known about all of its data.
  */
 export function endedDevices(changes: readonly Change[], replica: Replica): string[] {
   return deviceTable

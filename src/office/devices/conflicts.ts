@@ -1,4 +1,6 @@
-// Finds devices that need the same pin, address, port or relay.
+// Finds devices that can't work, because they need the same pin, address, port or relay as another
+// device, or because their own settings are impossible. Such a change is normally refused. If it
+// slips through during a network partition, the device is blocked instead.
 
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
@@ -15,34 +17,40 @@ import { BUS_LINES, type Bus, linesOf, otherChip, PINS } from "./pins.ts";
 import type { PinDocument } from "./schemas.ts";
 import { deviceTable } from "./tables.ts";
 
-/** Something that a device needs. Two devices can have it only with the same `sharedAs`. */
+/** A resource that a device needs, such as a pin. */
 interface Claim {
-  /** The key of the setting that names it. */
+  /** The key of the setting that selects the resource. */
   readonly key: string;
+  /** The resource's name, such as "GPIO17". It is also used in error messages. */
   readonly what: string;
+  /** Two devices can only share the resource if both set this to the same value. */
   readonly sharedAs?: string | undefined;
 }
 
 export const NO_SUCH_PI =
   'The office has no Pi with this ID. Run "watercooler pi list" to see all Pis.';
+/** The serial ports that use the UART pins of the Pi's header. */
 const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
 
-/** Refuses devices that can't work. Throws `Refused`. */
+/** Throws `Refused` with 422 for an impossible device, or with 409 for a conflicting one. */
 export function checkDeviceChanges(changes: readonly Change[], replica: Replica): void {
   const written = new Map(deviceTable.writtenBy(changes).map(({ key, value }) => [key, value]));
   if (written.size === 0) return;
 
   const before = officeDevices(replica);
-  const taken = new TakenPlaces();
+  const taken = new TakenResources();
   for (const [id, device] of before) if (!written.has(id)) taken.take(device);
+
   for (const [id, value] of written) {
     const parsed = parseDevice(id, value);
     if (!parsed.ok) continue;
+
     const device = parsed.value;
     // A device can still be renamed after its Pi was removed.
     const isKnown = device.pi === before.get(id)?.pi || replica.state(device.pi) !== undefined;
-    const mistake = isKnown ? mistakeIn(device) : { place: ["pi"], detail: NO_SUCH_PI };
+    const mistake = isKnown ? findMistake(device) : { place: ["pi"], detail: NO_SUCH_PI };
     if (mistake !== undefined) throw refusal(422, id, mistake);
+
     const conflict = taken.take(device);
     if (conflict !== undefined) throw refusal(409, id, conflict);
   }
@@ -54,22 +62,23 @@ function refusal(status: number, id: string, mistake: InputMistake): Refused {
 }
 
 /**
- * The devices that no Pi opens, with the reasons. Such devices result from changes that were made
- * on both sides of a network partition. Adopted devices win, and then the first id.
+ * Returns the reason for each device that no Pi may open, by device ID. Such devices result from
+ * changes that were made on both sides of a network partition. In a conflict, a device that an
+ * administrator added beats an automatic one, and otherwise the lower ID wins.
  */
 export const blockedDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<string, string> => {
-  const taken = new TakenPlaces();
+  const taken = new TakenResources();
   const inOrder = [...officeDevices(replica).values()].sort(
     (left, right) =>
       Number(right.isAdopted) - Number(left.isAdopted) || (left.id < right.id ? -1 : 1),
   );
-  const reasons = inOrder.flatMap((one) => {
-    if (deviceTable.row(replica, one.id)?.isMergeInvalid) {
-      return [[one.id, diagnose("conflict-merge")] as const];
+  const reasons = inOrder.flatMap((device) => {
+    if (deviceTable.row(replica, device.id)?.isMergeInvalid) {
+      return [[device.id, diagnose("conflict-merge")] as const];
     }
 
-    const mistake = mistakeIn(one) ?? taken.take(one);
-    return mistake === undefined ? [] : [[one.id, diagnosisOf(mistake)] as const];
+    const mistake = findMistake(device) ?? taken.take(device);
+    return mistake === undefined ? [] : [[device.id, diagnosisOf(mistake)] as const];
   });
   return new Map(reasons);
 });
@@ -81,37 +90,43 @@ function diagnosisOf({ type, figures }: InputMistake): string {
   return diagnose("conflict-in-use", { device: figures?.device ?? "" });
 }
 
-/** The header of a Pi, with the devices on its pins. */
+/** Returns the 40 pins of a Pi's header, each with the device that uses it. */
 export function pinsOf(replica: Replica, pi: NodeId): readonly PinDocument[] {
   const devices = [...officeDevices(replica).values()].filter((device) => device.pi === pi);
   return PINS.map((pin) => {
-    const user = devices.find((one) => wiredClaims(one).some(({ what }) => what === pin.label));
+    const user = devices.find((device) =>
+      wiredClaims(device).some(({ what }) => what === pin.label),
+    );
     return { ...pin, used_by: user === undefined ? null : { id: user.id, name: user.name } };
   });
 }
 
-class TakenPlaces {
+class TakenResources {
   private readonly owners = new Map<string, Claim & { readonly name: string }>();
 
-  /** Takes all that a device needs, or nothing and returns the reason. */
+  /**
+   * Reserves all resources of a device. If one is taken, reserves none and returns the conflict.
+   */
   take(device: DeviceConfig): InputMistake | undefined {
     const wanted = [
       ...wiredClaims(device).map((claim) => [`${device.pi} ${claim.what}`, claim] as const),
-      ...sharedClaims(device).map((claim) => [claim.what, claim] as const),
+      ...officeWideClaims(device).map((claim) => [claim.what, claim] as const),
     ];
+
     for (const [place, { key, what, sharedAs }] of wanted) {
       const owner = this.owners.get(place);
       if (owner === undefined || (sharedAs !== undefined && sharedAs === owner.sharedAs)) continue;
       const detail = `"${owner.name}" already uses ${what}. Change or remove one of the devices.`;
       return { place: [key], detail, ...reason("already-used", { device: owner.name }) };
     }
+
     for (const [place, claim] of wanted) this.owners.set(place, { ...claim, name: device.name });
     return undefined;
   }
 }
 
-/** The mistake in a device's own settings, if there is one. */
-function mistakeIn(device: DeviceConfig): InputMistake | undefined {
+/** Returns the mistake in a device's own settings, if there is one. */
+function findMistake(device: DeviceConfig): InputMistake | undefined {
   const { config } = device;
   if (config.platform === "ir" && isSameButton(config.on_code, config.off_code)) {
     const detail =
@@ -126,6 +141,7 @@ function mistakeIn(device: DeviceConfig): InputMistake | undefined {
       ...reason("same-pins"),
     };
   }
+
   for (const [key, line] of otherChip(device) === undefined ? linesOf(device) : []) {
     const pin = PINS.find(({ gpio }) => gpio === line);
     const wrong = (detail: string) => ({ place: [key], detail });
@@ -140,7 +156,7 @@ function mistakeIn(device: DeviceConfig): InputMistake | undefined {
   return undefined;
 }
 
-/** The pins, addresses and ports that a device needs on its Pi. */
+/** Returns the pins, addresses and ports that a device needs on its Pi. */
 function wiredClaims(device: DeviceConfig): readonly Claim[] {
   const { config } = device;
   const bus = (name: Bus) =>
@@ -149,18 +165,21 @@ function wiredClaims(device: DeviceConfig): readonly Claim[] {
   if (config.platform === "w1") {
     return [{ key: "id", what: config.id ?? "the thermometer" }, ...bus("1-Wire")];
   }
+
   if (config.platform === "serial") {
     const port = { key: "path", what: config.path };
     return HEADER_PORT.test(config.path) ? [port, ...bus("UART")] : [port];
   }
+
   if ("i2cBus" in config) {
     const what = `0x${config.address.toString(16)} on bus ${config.i2cBus}`;
     const wires = config.i2cBus === 1 ? bus("I2C") : [];
     if (config.platform !== "ads1115") return [{ key: "address", what }, ...wires];
-    // Each input of a converter can be a sensor of its own.
+    // Each input of an analogue-to-digital converter can be a separate sensor.
     const input = { key: "channel", what: `input ${config.channel} of ${what}` };
     return [{ key: "address", what, sharedAs: "ads1115" }, input, ...wires];
   }
+
   const chip = otherChip(device);
   return linesOf(device).map(([key, line]) => ({
     key,
@@ -168,12 +187,17 @@ function wiredClaims(device: DeviceConfig): readonly Claim[] {
   }));
 }
 
-/** A wireless device, or the relay of a plug. Plugs with a known MAC can swap addresses. */
-function sharedClaims({ config }: DeviceConfig): readonly Claim[] {
+/**
+ * Returns the resources that are unique in the whole office: a wireless device, or a plug's relay.
+ * Plugs with known MAC addresses may have the same address setting, because they can swap their IP
+ * addresses.
+ */
+function officeWideClaims({ config }: DeviceConfig): readonly Claim[] {
   if (config.platform !== "shelly" && config.platform !== "tasmota") {
     const what = discoverableOf(config.platform)?.id({ ...config });
     return what === undefined ? [] : [{ key: "platform", what }];
   }
+
   const relay = (plug: string) => `relay ${config.channel} of ${plug}`;
   const mac = "mac" in config ? parseMac(config.mac ?? "") : undefined;
   const byAddress = { key: "address", what: relay(config.address.toLowerCase()) };

@@ -1,3 +1,10 @@
+// Builds the office's list of devices, and decides which Pis serve each device. To "serve" a device
+// is to talk to it and publish its values.
+//
+// The list contains the devices that administrators have added ("adopted"), and the wired sensors
+// that Pis have discovered and use automatically. Every Pi computes the assignments from the same
+// replicated data, so the Pis don't have to negotiate. See docs/internals/devices.md.
+
 import { groupBy } from "#base/group-by";
 import { type NodeId, shortId } from "#base/id";
 import { oncePer } from "#base/once-per";
@@ -36,9 +43,9 @@ import {
 /** A sensor or actuator of the office. */
 export type Device = DeviceConfig & {
   readonly id: string;
-  /** As an administrator entered them, or as its Pi found them. */
+  /** The settings as an administrator entered them, or as the device's Pi discovered them. */
   readonly settings: DeviceSettings;
-  /** False: its Pi has found it and uses it by itself. */
+  /** False if nobody added the device, and its Pi uses it automatically. */
   readonly isAdopted: boolean;
 };
 
@@ -47,15 +54,16 @@ export type ActuatorDevice = Extract<Device, { readonly role: "actuator" }>;
 /** The tables that `officeDevices` reads. */
 export const DEVICE_SOURCES = [deviceTable, discoveredTable, successorTable];
 
-/** All devices by their ids. The same map until one may have changed. */
+/** Returns all devices by ID. It returns the same map until a device may have changed. */
 export const officeDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<string, Device> => {
   const devices = new Map<string, Device>();
   const replaced = new Set(successorTable.rows(replica).map(({ key }) => key));
   for (const row of deviceTable.rows(replica)) {
     const device = adoptedDevice(row);
     if (device === undefined) continue;
-    devices.set(device.id, replaced.has(device.pi) ? withPresentPi(replica, device) : device);
+    devices.set(device.id, replaced.has(device.pi) ? withCurrentPi(replica, device) : device);
   }
+
   const isAdopted = usedBy(devices.values());
   const automatic = allDiscovered(replica).filter(
     (discovered) =>
@@ -63,18 +71,19 @@ export const officeDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<str
   );
   for (const claims of groupBy(automatic, ({ id }) => id).values()) {
     for (const discovered of claims) {
-      // Two Pis claim one 1-Wire thermometer. Neither may take it from the other.
+      // If two Pis claim the same 1-Wire thermometer, each gets a separate ID, so that neither can
+      // take the device from the other.
       const device =
         claims.length > 1
-          ? usedAs(discovered, contestedId(discovered))
-          : usedAsDiscovered(discovered);
+          ? toAutomaticDevice(discovered, contestedId(discovered))
+          : cachedAutomaticDevice(discovered);
       if (device !== undefined) devices.set(device.id, device);
     }
   }
   return devices;
 });
 
-/** Whether an administrator has added a device with this id, also if she has removed it again. */
+/** Whether an administrator has ever added a device with this ID, even if it was later deleted. */
 export function wasEverAdopted(replica: Replica, id: string): boolean {
   return deviceTable.winner(replica, deviceTable.entryKey(id)) !== undefined;
 }
@@ -95,10 +104,16 @@ export function sensorCounts(replica: Replica, sensorKey: string, kind: Kind): b
   return countsForRoom(device?.counts_for_room, sensorKey, kind);
 }
 
-/** As an ordinary setting, this survives a rename, an export and the replacement of the Pi. */
+/**
+ * Keeps a thermometer from counting for its room until someone confirms it. This is an ordinary
+ * setting, so that it survives a rename, an export and the replacement of the Pi.
+ */
 const UNCONFIRMED = { counts_for_room: { temperature: "unconfirmed" } } as const;
 
-function usedAs({ device, isUnconfirmed }: DiscoveredDevice, id: string): Device | undefined {
+function toAutomaticDevice(
+  { device, isUnconfirmed }: DiscoveredDevice,
+  id: string,
+): Device | undefined {
   if (device?.role !== "sensor") return undefined;
 
   const used = { ...device, id, config: { ...device.config, name: id }, isAdopted: false };
@@ -106,19 +121,20 @@ function usedAs({ device, isUnconfirmed }: DiscoveredDevice, id: string): Device
   return { ...used, ...UNCONFIRMED, settings: { ...device.settings, ...UNCONFIRMED } };
 }
 
-/** The same object until the discovered device changes, so that its room is not computed again. */
-const usedAsDiscovered = oncePer((discovered: DiscoveredDevice) =>
-  usedAs(discovered, discovered.id),
+/** Returns the same object until the discovered device changes, so its room isn't recomputed. */
+const cachedAutomaticDevice = oncePer((discovered: DiscoveredDevice) =>
+  toAutomaticDevice(discovered, discovered.id),
 );
 
 const contestedId = ({ id, pi }: DiscoveredDevice) => `${id}-${shortId(pi).toLowerCase()}`;
 
 /**
- * Whether a device has had the id of a discovered device, also on a Pi that this one has replaced.
+ * Whether a discovered device was added before, on its Pi or on a Pi that its Pi has replaced. This
+ * keeps a sensor that an administrator has deleted from coming back automatically.
  */
 function wasRemoved(replica: Replica, discovered: DiscoveredDevice): boolean {
   const formerIds = [...successorTable.rows(replica)]
-    .filter(({ key }) => presentPi(replica, key) === discovered.pi)
+    .filter(({ key }) => findCurrentPi(replica, key) === discovered.pi)
     .map(({ key }) => idOfDiscovered(key, discovered.where, discovered.device?.settings));
   return [discovered.id, contestedId(discovered), ...formerIds].some((id) =>
     wasEverAdopted(replica, id),
@@ -130,26 +146,26 @@ const adoptedDevice = oncePer(({ key: id, value }: { key: string; value: DeviceS
   return parsed.ok ? { ...parsed.value, id, settings: value, isAdopted: true } : undefined;
 });
 
-/** Follows the replacements of a Pi. */
-function presentPi(replica: Replica, first: NodeId): NodeId {
+/** Follows a chain of replaced Pis to the current one. The set makes it stop at a cycle. */
+function findCurrentPi(replica: Replica, first: NodeId): NodeId {
   const pis = new Set([first]);
   for (const pi of pis) pis.add(successorTable.get(replica, pi) ?? pi);
   return [...pis].at(-1) ?? first;
 }
 
-function withPresentPi(replica: Replica, device: Device): Device {
-  const pi = presentPi(replica, device.pi);
+function withCurrentPi(replica: Replica, device: Device): Device {
+  const pi = findCurrentPi(replica, device.pi);
   return pi === device.pi ? device : { ...device, pi, settings: { ...device.settings, pi } };
 }
 
-/** How Pis reach a device. Undefined: it is wired to one. */
+/** Returns how Pis reach a device, or undefined if it is wired to a Pi. */
 export function reachOf(device: Device): Platform["reach"] {
   if (device.role === "sensor") return (SENSOR_PLATFORMS[device.config.platform] as Platform).reach;
   const platform: ActuatorPlatform = ACTUATOR_PLATFORMS[device.config.platform];
   return platform.isInNetwork && "network";
 }
 
-/** Whether other Pis than its own can serve a device. */
+/** Whether a device is reached by network or radio, so that other Pis can serve it too. */
 export function isInNetwork(device: Device): boolean {
   return reachOf(device) !== undefined;
 }
@@ -158,18 +174,18 @@ export function isWirelessSensor(device: Device | undefined): boolean {
   return device?.role === "sensor" && isInNetwork(device);
 }
 
-/** Whether a script sends the values of a device. It may send them to any Pi. */
+/** Whether a script sends the device's readings. The script can send them to any Pi. */
 export function isPushed(device: Device | undefined): boolean {
   return device?.config.platform === "push";
 }
 
-/** The Pis, besides its own, that have got readings for each push sensor. */
+/** Returns the Pis that have received readings for each push sensor, apart from its own Pi. */
 export const pushedPis = ofTables([pushedTable], (replica) => {
   const byDevice = [...groupBy(pushedTable.rows(replica), ({ key }) => key)];
   return new Map(byDevice.map(([id, rows]) => [id, rows.map(({ origin }) => origin).sort()]));
 });
 
-/** Whether a Pi may report a sensor: not if its device was removed, or is wired to another Pi. */
+/** Whether a Pi may report a sensor. It may not if the device was deleted or is wired elsewhere. */
 export function mayReport(replica: Replica, pi: NodeId, sensorKey: string): boolean {
   const id = deviceOfSensor(sensorKey);
   const device = officeDevices(replica).get(id);
@@ -178,12 +194,12 @@ export function mayReport(replica: Replica, pi: NodeId, sensorKey: string): bool
   return isPushed(device) && pushedTable.get(replica, pi, id) !== undefined;
 }
 
-/** This many Pis listen to a device that broadcasts. A fourth would add nothing. Measured. */
+/** How many Pis listen to a device that broadcasts. In measurements, a fourth added nothing. */
 export const LISTENERS_MAX = 3;
-/** One more Pi connects to the broker for this many sensors, so that their histories fit. */
+/** One Pi connects to the broker per this many sensors, so that their histories fit on it. */
 const SENSORS_PER_BROKER_PI = 60;
 
-/** The first of `reportingPis`. It is the only one that switches an actuator. */
+/** Returns the first of a device's `reportingPis`. Only this Pi switches an actuator. */
 export function servingPi(
   device: Device,
   working: ReadonlySet<NodeId>,
@@ -193,18 +209,20 @@ export function servingPi(
 }
 
 /**
- * The Pis among `working` that serve a device, in their order: the three nearest for a radio, and
- * three by rendezvous hashing for a broker (but see `lampPis`). A push sensor has its own Pi and
- * all that got its readings. Any other device has its own Pi. Without that, a device in the network
- * has the first by hashing that has not failed to reach it.
+ * Returns the Pis among `working` that serve a device, in order of priority:
+ * - A push sensor has its own Pi, and every Pi that has received readings for it.
+ * - An MQTT sensor has three Pis, chosen by rendezvous hashing (but see `findLampPis`).
+ * - A radio sensor has the three nearest Pis that hear it.
+ * - Any other device has its own Pi. If that Pi isn't working, a network device fails over to the
+ *   first Pi, by rendezvous hashing, that hasn't already failed to reach it.
  */
 export function reportingPis(
   device: Device,
   working: ReadonlySet<NodeId>,
   replica: Replica,
 ): readonly NodeId[] {
-  const takers = isPushed(device) ? pushedPis(replica).get(device.id) : undefined;
-  if (takers) return [...new Set([device.pi, ...takers])].filter((pi) => working.has(pi));
+  const receivers = isPushed(device) ? pushedPis(replica).get(device.id) : undefined;
+  if (receivers) return [...new Set([device.pi, ...receivers])].filter((pi) => working.has(pi));
 
   const reach = reachOf(device);
   if (reach === "broker") return brokerPis(replica)(working).get(device.id) ?? [];
@@ -213,21 +231,21 @@ export function reportingPis(
   if (listeners?.length) return listeners;
 
   if (working.has(device.pi)) return [device.pi];
-  const pis = reach ? byWeight(device, [...working], replica) : [];
+  const pis = reach ? rankPis(device, [...working], replica) : [];
   const reaching = pis.filter((pi) => unreachedTable.get(replica, pi, device.id) === undefined);
   return (reaching.length > 0 ? reaching : pis).slice(0, 1);
 }
 
-/** Without these, each lost Pi and each edit would hash all devices again. */
+/** Caches the hash weights. Otherwise, each lost Pi and each edit would rehash all devices. */
 const weightsOf = oncePer((_: Device) => new Map<NodeId, number>());
 
-function byWeight(device: Device, pis: readonly NodeId[], replica: Replica): readonly NodeId[] {
+function rankPis(device: Device, pis: readonly NodeId[], replica: Replica): readonly NodeId[] {
   return rendezvous(device.id, pis, replica.ports.hash, weightsOf(device));
 }
 
 /**
- * Those of a device's `reportingPis` that listen now. The first does it alone while it is not
- * `offline`, and says that the device needs no more.
+ * Returns those of a device's `reportingPis` that should be listening now. For an MQTT sensor, the
+ * first Pi listens alone while it is online and has marked the sensor in `frequentTable`.
  */
 export function listeningPis(
   device: Device,
@@ -241,21 +259,22 @@ export function listeningPis(
 }
 
 /**
- * Whether the values of any Pi count for a device, so that none is lost when its Pis change.
+ * Whether a device broadcasts by radio. Readings from any Pi count for such a device, so that none
+ * are lost when its listeners change.
  */
 export function isHeardByRadio(device: Device | undefined): boolean {
   return device !== undefined && reachOf(device) === "radio";
 }
 
-/** A Pi's row about a device, if it gets no usable values from that. */
+/** Returns a Pi's problem row for a device, but only if the problem makes the values unusable. */
 export function failureRow(replica: Replica, pi: NodeId, id: string) {
   const row = deviceProblemTable.row(replica, pi, id);
   return row && spoilsValues(row.value) ? row : undefined;
 }
 
 /**
- * The fault of a device. Each of the Pis that serve it must have found one. A Pi that gets its
- * values knows best.
+ * Returns a device's fault, but only if all of `pis` report one. It prefers the fault from a Pi
+ * that still receives usable values, because that Pi knows most about the device.
  */
 export function deviceFault(
   id: string,
@@ -265,53 +284,67 @@ export function deviceFault(
   const records = pis.map((pi) => deviceProblemTable.get(replica, pi, id));
   const [first] = records;
   if (first === undefined || records.includes(undefined)) return undefined;
-  return faultOfRecord(records.find((one) => one && !spoilsValues(one)) ?? first, ["device"]);
+  return faultOfRecord(records.find((record) => record && !spoilsValues(record)) ?? first, [
+    "device",
+  ]);
 }
 
 /**
- * The Pis that have heard each device, the nearest first. Among those without a signal, the
+ * Returns the Pis that have heard each device, nearest first. Among those without a signal, the
  * device's own Pi comes first. Its fault is the one that users need to see, whereas a Pi that only
  * served the device during a failover may not even have a radio.
  */
 export const hearingPis = ofTables([heardTable, ...DEVICE_SOURCES], (replica) => {
-  const all = officeDevices(replica);
+  const devices = officeDevices(replica);
   const rows = heardTable.rows(replica).map(({ key, origin, value: { signal = Number.NaN } }) => {
     if (signal < 0) return { key, origin, signal };
 
-    const isOwnPi = all.get(key)?.pi === origin;
+    const isOwnPi = devices.get(key)?.pi === origin;
     return { key, origin, signal: isOwnPi ? Number.MIN_SAFE_INTEGER : -Number.MAX_VALUE };
   });
   rows.sort((left, right) => right.signal - left.signal || (left.origin < right.origin ? -1 : 1));
   const byDevice = [...groupBy(rows, ({ key }) => key)];
-  return new Map(byDevice.map(([id, some]) => [id, some.map(({ origin }) => origin)]));
+  return new Map(byDevice.map(([id, deviceRows]) => [id, deviceRows.map(({ origin }) => origin)]));
 });
 
-/** The Pis of each sensor behind the broker. Few Pis share them, as MQTT needs much memory. */
+/**
+ * Returns a function that, given the working Pis, assigns listeners to each MQTT sensor. The
+ * sensors are spread over only a few Pis, because MQTT needs a lot of memory.
+ */
 const brokerPis = ofTables([deviceTable, successorTable], (replica) => {
   const { hash } = replica.ports;
-  const sensors = [...officeDevices(replica).values()].filter((one) => reachOf(one) === "broker");
+  const sensors = [...officeDevices(replica).values()].filter(
+    (device) => reachOf(device) === "broker",
+  );
   const count = Math.max(LISTENERS_MAX, Math.ceil(sensors.length / SENSORS_PER_BROKER_PI));
   let last = { working: "", lists: new Map<string, readonly NodeId[]>() };
   return oncePer((pis: ReadonlySet<NodeId>) => {
     const working = [...pis].sort().join();
     if (working === last.working) return last.lists;
+
     const connected = rendezvous("broker", [...pis], hash).slice(0, count);
-    const nearLamp = lampPis(replica, sensors, pis);
-    const listOf = (one: Device) => {
-      const all = new Set([nearLamp.get(one.id) ?? [], byWeight(one, connected, replica)].flat());
-      return [...all].slice(0, LISTENERS_MAX);
+    const nearLamp = findLampPis(replica, sensors, pis);
+    const chooseListeners = (sensor: Device) => {
+      const ranked = new Set(
+        [nearLamp.get(sensor.id) ?? [], rankPis(sensor, connected, replica)].flat(),
+      );
+      return [...ranked].slice(0, LISTENERS_MAX);
     };
-    last = { working, lists: new Map(sensors.map((one) => [one.id, listOf(one)])) };
+
+    last = {
+      working,
+      lists: new Map(sensors.map((sensor) => [sensor.id, chooseListeners(sensor)])),
+    };
     return last.lists;
   });
 });
 
 /**
- * For sensors in the room of a lamp that is behind the broker too: the Pi that switches the lamp.
- * It listens first, so that motion need not cross the mesh. One Pi gets no more of them than its
- * usual share.
+ * Maps the MQTT sensors in a room with an MQTT lamp to the Pi that switches the lamp. That Pi
+ * becomes their first listener, so that motion can switch the lamp without crossing the mesh. No Pi
+ * gets more than `SENSORS_PER_BROKER_PI` sensors this way.
  */
-function lampPis(
+function findLampPis(
   replica: Replica,
   sensors: readonly Device[],
   working: ReadonlySet<NodeId>,
@@ -325,8 +358,8 @@ function lampPis(
   const nearby = sensors.filter(({ room }) => room !== undefined && piOfRoom.has(room)).sort(byId);
   const byPi = groupBy(nearby, ({ room }) => piOfRoom.get(room) as NodeId);
   return new Map(
-    [...byPi].flatMap(([pi, some]) =>
-      some.slice(0, SENSORS_PER_BROKER_PI).map(({ id }) => [id, pi] as const),
+    [...byPi].flatMap(([pi, piSensors]) =>
+      piSensors.slice(0, SENSORS_PER_BROKER_PI).map(({ id }) => [id, pi] as const),
     ),
   );
 }

@@ -1,6 +1,8 @@
-// The discovered devices that Pis publish. Most of what a discovered device says comes from a
-// device that anybody may have put on the network or in radio range. So a discovered device can
-// name only the hardware, and never a room or a safety limit.
+// Builds and validates the rows in which Pis publish the devices that they have discovered.
+//
+// Most of this data comes from the device itself, which anyone may have put on the network or in
+// radio range. So the settings of a discovered device can only identify its hardware, and can never
+// specify a room or a safety limit.
 
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
@@ -24,8 +26,8 @@ import {
 } from "./tables.ts";
 
 /**
- * The place of the discovered device with which a Pi passes the broker on to the next. It is no
- * device.
+ * The `where` of a special row that isn't a device. A Pi publishes this row when it can't reach the
+ * MQTT broker, so that the next Pi takes over the discovery of MQTT devices.
  */
 export const UNREACHED_BROKER = "MQTT broker";
 
@@ -33,7 +35,7 @@ export const UNREACHED_BROKER = "MQTT broker";
 export interface DiscoveredDevice extends DiscoveredRecord {
   readonly id: string;
   readonly pi: NodeId;
-  /** Missing: there is no driver for it. */
+  /** This is missing if there is no driver for the device. */
   readonly device?: DeviceConfig & { readonly settings: DeviceSettings };
 }
 
@@ -44,21 +46,22 @@ const wiredSettings = {
   id: v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{2}-[0-9a-f]{12}$/))),
   kind: v.optional(v.literal("voltage")),
 };
+/** Parses the JSON settings of a discovered device, and rejects any key that it may not set. */
 const discoverableSettings = v.pipe(
   v.string(),
   v.parseJson(),
   v.lazy((json) => {
-    const own = discoverableOf(mappingOf(json).platform)?.settings ?? wiredSettings;
-    return v.strictObject({ ...own, ...named });
+    const platformSettings = discoverableOf(mappingOf(json).platform)?.settings ?? wiredSettings;
+    return v.strictObject({ ...platformSettings, ...named });
   }),
 );
 
-/** An id has 40 characters at most, and the Pi's part takes the others. */
+/** An ID has at most 40 characters, and the Pi's short ID takes up the rest. */
 const PLACE_LENGTH_MAX = 31;
 
 /**
- * The id of a discovered device: by the hardware's own id if it has one, else by its Pi and its
- * place.
+ * Returns the ID for a discovered device. It is based on the hardware's own ID if there is one, and
+ * otherwise on the Pi and the place where the device is connected.
  */
 export function idOfDiscovered(
   pi: NodeId,
@@ -68,18 +71,16 @@ export function idOfDiscovered(
   const discoverable = discoverableOf(settings?.platform);
   if (discoverable && settings) return discoverable.id(settings);
   if (settings?.platform === "w1") return `w1-${settings.id}`;
-  // The names of serial ports are long, and differ at their ends.
+
+  // Keep the end, because the names of serial ports are long and only differ there.
   const words = `${shortId(pi)} ${where.slice(-PLACE_LENGTH_MAX)}`.toLowerCase();
   return (words.match(/[a-z0-9]+/g) ?? []).join("-");
 }
 
-/**
- * The most discovered devices that one Pi publishes, because a stranger can announce any number of
- * devices.
- */
+/** The limit of discovered devices per Pi. A stranger could announce any number of devices. */
 export const DISCOVERED_MAX = 64;
 
-/** The valid discovered devices of all Pis, in the same order on each. */
+/** Returns the valid discovered devices of all Pis. The order is the same on every Pi. */
 export function allDiscovered(replica: Replica): readonly DiscoveredDevice[] {
   return [...replica.origins()]
     .flatMap((pi) => discoveredTable.rowsIn(pi))
@@ -87,19 +88,22 @@ export function allDiscovered(replica: Replica): readonly DiscoveredDevice[] {
     .sort((left, right) => (`${left.id} ${left.pi}` < `${right.id} ${right.pi}` ? -1 : 1));
 }
 
-/** A device as the discovery reports it. Its settings have no `pi` yet. */
+/** A device as a scan reports it. Its settings don't include `pi` yet. */
 export interface DetectedDevice
   extends Pick<ScannedDevice, "what" | "where">,
     Partial<Pick<ScannedDevice, "names" | "use">> {
   readonly settings?: Readonly<Record<string, unknown>>;
   readonly values?: DiscoveredDevice["values"];
   readonly needsPassword?: boolean;
-  /** In dBm. */
+  /** The signal strength in dBm. */
   readonly signal?: number | undefined;
 }
 
-/** The discovered device that a Pi publishes for a device. Undefined if readers would refuse it. */
-export function ownDiscovered(pi: NodeId, found: DetectedDevice): DiscoveredDevice | undefined {
+/** Converts a scan result for publishing. Returns undefined if other Pis would reject it. */
+export function toDiscoveredDevice(
+  pi: NodeId,
+  found: DetectedDevice,
+): DiscoveredDevice | undefined {
   const { settings, names = [], values = [] } = found;
   const where = found.where.slice(-TEXT_LENGTH_MAX);
   return parseDiscovered(pi, idOfDiscovered(pi, where, settings), {
@@ -119,7 +123,7 @@ const discoveredIn = oncePer((entry: Entry) => {
   return row && parseDiscovered(row.origin, row.key, row.value);
 });
 
-/** Undefined if the Pi could not have found this. */
+/** Validates a row. Returns undefined if it isn't something that the Pi could have discovered. */
 function parseDiscovered(
   pi: NodeId,
   id: string,
@@ -128,17 +132,21 @@ function parseDiscovered(
   if (record.settings === undefined) {
     return id === idOfDiscovered(pi, record.where) ? { ...record, id, pi } : undefined;
   }
+
   const read = v.safeParse(discoverableSettings, record.settings);
   if (!read.success || id !== idOfDiscovered(pi, record.where, read.output)) return undefined;
+
   const settings = read.output as DeviceSettings;
   const parsed = parseDevice(id, settings);
   if (!parsed.ok || settings.pi !== pi || hardwareOf(parsed.value) === undefined) return undefined;
-  // Other Pis would connect to a wireless device, so only an administrator can choose one.
+
+  // A wireless device is never automatic. Other Pis would connect to it, so an administrator has to
+  // add it.
   const isAutomatic = discoverableOf(settings.platform) ? undefined : record.isAutomatic;
   return { ...record, isAutomatic, id, pi, device: { ...parsed.value, settings } };
 }
 
-/** Names the hardware of a device. Undefined for platforms that no Pi can find. */
+/** Returns a key for a device's hardware, or undefined if its platform can't be discovered. */
 function hardwareOf({ pi, config }: DeviceConfig): string | undefined {
   if ("i2cBus" in config) return `${pi} i2c-${config.i2cBus} ${hexOf(config.address)}`;
   switch (config.platform) {
@@ -163,15 +171,16 @@ const keptId = ({ config }: DeviceConfig) => ("channels" in config ? config.name
  * device.
  */
 export function usedBy(devices: Iterable<DeviceConfig>): (discovered: DiscoveredDevice) => boolean {
-  // A device keeps the id of its discovered device when somebody chooses another of its channels.
-  const used = new Set([...devices].flatMap((one) => [knownHardware(one), keptId(one)]));
+  // Compare IDs too, because a device keeps its discovered ID when someone changes its channels.
+  const used = new Set([...devices].flatMap((device) => [knownHardware(device), keptId(device)]));
   return ({ pi, names, device }) => {
     if (device === undefined) return false;
+
     const { config } = device;
-    const others =
+    const aliases =
       config.platform === "shelly"
         ? [`${config.address} ${config.channel}`]
         : [config.platform, ...names].map((name) => `${pi} ${name}`);
-    return [hardwareOf(device) ?? "", ...others].some((one) => used.has(one));
+    return [hardwareOf(device) ?? "", ...aliases].some((key) => used.has(key));
   };
 }

@@ -1,11 +1,12 @@
-// Devices: the sensors and actuators of the office, which Pi serves each, and how it is doing.
+// The devices feature knows the office's sensors and actuators, which Pi serves each of them, and
+// whether they are working.
 //
-// Administrators write one row for each device. The features `sensors` and `control` run the
-// drivers of this Pi's devices, and tell this feature their problems, batteries and signals.
+// Administrators write one row for each device. The `sensors` and `control` features run the
+// drivers, and report their problems, battery levels and signal strengths to this feature.
 //
-// When a Pi dies, its last samples stay on all others and are marked as old after a while. Another
-// Pi serves its devices in the network. Sensors that broadcast have three Pis. If one behind the
-// broker sends slow values often, two of them only stand by.
+// When a Pi fails, the other Pis keep its last readings, which become stale after a while, and its
+// network devices fail over to another Pi. A sensor that broadcasts is served by three Pis. If an
+// MQTT sensor frequently sends slowly changing values, two of the three only stand by.
 
 import type { Feature } from "#feature/feature";
 import { endedDevices } from "./changes.ts";

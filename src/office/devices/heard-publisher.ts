@@ -1,3 +1,7 @@
+// Publishes how this Pi receives each wireless device: the signal strength, the battery level, and
+// the channels that users can choose from. The Pis use the signal strengths to decide which of them
+// listen to a Bluetooth sensor. Small changes are ignored, so that the rows are rarely rewritten.
+
 import type { Service } from "#base/service";
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Scanner } from "#firmware-bridge/bluetooth/scanner";
@@ -11,9 +15,13 @@ type Heard = Parameters<typeof heardTable.encode>[0];
 
 const CHECK_MS = 3 * SECOND_MS;
 const BATTERY_STEP_PERCENT = 5;
-/** A signal counts for two surveys. So others take over before a moved sensor counts as silent. */
+/**
+ * How long a signal strength stays valid, depending on when the sensor sends. For a regular sender,
+ * this covers two Bluetooth surveys, so other Pis take over a moved sensor before it is reported as
+ * silent.
+ */
 const SIGNAL_MS = { regularly: 10 * MINUTE_MS, changes: DAY_MS };
-/** The Pis that serve a sensor keep its signal this much longer, so a dead one stays with them. */
+/** The serving Pis keep a signal this much longer, so that a dead sensor stays assigned to them. */
 const SERVING_BONUS_MS = MINUTE_MS;
 
 /** The drivers of this Pi's sensors, or those of its actuators. */
@@ -23,9 +31,9 @@ interface Drivers {
   readonly bluetooth?: { readonly scanner: Scanner | undefined };
 }
 
-/** Writes this Pi's rows of `heardTable` and `frequentTable`, and changes them seldom. */
+/** Writes this Pi's rows in `heardTable` and `frequentTable`. */
 export class HeardPublisher implements Service {
-  /** The signals of the served devices that are not heard by radio. */
+  /** The smoothed signal strengths of the served devices that don't use Bluetooth. */
   private readonly signals = new Map<string, SteadySignal>();
   private readonly startedMs: Millis;
 
@@ -38,7 +46,7 @@ export class HeardPublisher implements Service {
 
   start(): void {
     this.devices.every(CHECK_MS, () => {
-      this.write();
+      this.writeHeard();
       if (this.drivers.role === "sensor") this.writeFrequent();
     });
   }
@@ -58,35 +66,44 @@ export class HeardPublisher implements Service {
     for (const id of old) frequentTable.delete(context, id);
   }
 
-  private write(): void {
+  private writeHeard(): void {
     const { context } = this.devices;
     const { replica, self } = context;
     const served = new Set(this.devices.served().map(({ id }) => id));
     const rows = this.devices.rowsAbout(this.drivers.role, heardTable.rowsIn(replica.state(self)));
     const old = new Map(rows.map((row) => [row.key, row.value]));
     for (const id of this.signals.keys()) if (!served.has(id)) this.signals.delete(id);
+
     for (const device of officeDevices(replica).values()) {
       if (device.role !== this.drivers.role) continue;
       const before = old.get(device.id);
-      const row = this.rowOf(device, before, served);
+      const row = this.buildRow(device, before, served);
       if (row === undefined) continue;
+
       old.delete(device.id);
       const isSame = before && row.signal === before.signal && row.battery === before.battery;
       if (!isSame || choicesText(row) !== choicesText(before))
         heardTable.set(context, device.id, row);
     }
+
     for (const id of old.keys()) heardTable.delete(context, id);
   }
 
-  private rowOf(device: Device, before: Heard | undefined, served: ReadonlySet<string>) {
+  /** Returns the row that this Pi should publish for a device, or undefined if it needs none. */
+  private buildRow(device: Device, before: Heard | undefined, served: ReadonlySet<string>) {
     const { id, config } = device;
     const nowMs = this.devices.context.clock.monotonicMs();
     const isServed = served.has(id);
     const status = isServed ? this.drivers.statusOf(id) : undefined;
-    // A battery's level wavers with the temperature, and is unknown after a restart.
+
+    // A battery's level fluctuates with the temperature, and is unknown after a restart. In both
+    // cases, keep the published level.
     const level = status?.battery ?? before?.battery;
-    const battery = isServed ? stepped(level, before?.battery, BATTERY_STEP_PERCENT) : undefined;
-    const choices = isServed ? (fitting(status?.choices) ?? before?.choices ?? []) : [];
+    const battery = isServed
+      ? ignoreSmallChange(level, before?.battery, BATTERY_STEP_PERCENT)
+      : undefined;
+    const choices = isServed ? (truncateChoices(status?.choices) ?? before?.choices ?? []) : [];
+
     if (config.platform !== "bluetooth") {
       if (!isServed || (status?.signal ?? battery ?? choices[0]) === undefined) return undefined;
       const steady = this.signals.get(id) ?? new SteadySignal();
@@ -94,22 +111,28 @@ export class HeardPublisher implements Service {
       steady.add(status?.signal, nowMs);
       return { battery, choices, signal: status?.signal === undefined ? undefined : steady.value };
     }
+
     const scanner = this.drivers.bluetooth?.scanner;
     const sender = scanner?.senders.get(config.mac);
     const lastsMs = SIGNAL_MS[config.sends] + (isServed ? SERVING_BONUS_MS : 0);
     const isHeard = !scanner?.problem && nowMs - (sender?.heardMs ?? this.startedMs) < lastsMs;
     const heard = isHeard ? (sender?.signal.value ?? before?.signal) : undefined;
-    const signal = stepped(heard, before?.signal, SIGNAL_STEP_DB);
-    // The fourth Pi is ready for the death of another.
+    const signal = ignoreSmallChange(heard, before?.signal, SIGNAL_STEP_DB);
+
+    // The fourth-nearest Pi also publishes its signal, so that it can replace a failed listener.
     const nearer = this.devices.signalsOf(id).filter((other) => other > (signal ?? 0));
     const isNear = signal !== undefined && nearer.length <= LISTENERS_MAX;
     return isServed || isNear ? { battery, signal, choices } : undefined;
   }
 }
 
-function fitting(choices: SensorStatus["choices"]): Heard["choices"] | undefined {
-  const short = choices?.map((one) => ({ ...one, names: one.names.slice(0, CHOICES_MAX.names) }));
-  // The kinds that wait for a person come first.
+/** Shortens the choices of channels so that they fit into a row. */
+function truncateChoices(choices: SensorStatus["choices"]): Heard["choices"] | undefined {
+  const short = choices?.map((choice) => ({
+    ...choice,
+    names: choice.names.slice(0, CHOICES_MAX.names),
+  }));
+  // Put the kinds that still need someone's choice first, so that they aren't cut off.
   short?.sort((left, right) => Number(left.used !== undefined) - Number(right.used !== undefined));
   return short?.slice(0, CHOICES_MAX.kinds);
 }
@@ -118,8 +141,8 @@ function choicesText({ choices }: Heard): string {
   return JSON.stringify(choices.map(({ kind, names, used }) => [kind, names, used]));
 }
 
-/** The whole value, or the one before if that differs by less than a step. */
-function stepped(value: number | undefined, before: number | undefined, step: number) {
+/** Rounds a value, but returns `before` if the value differs from it by less than `step`. */
+function ignoreSmallChange(value: number | undefined, before: number | undefined, step: number) {
   if (value === undefined) return undefined;
   return before !== undefined && Math.abs(value - before) < step ? before : Math.round(value);
 }

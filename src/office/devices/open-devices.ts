@@ -1,9 +1,11 @@
+// Manages the lifetime of device drivers, for both sensors and actuators.
+
 import type { Fault } from "#base/problems/fault";
 import { faultOfError } from "#base/problems/fault-error";
 
-/** How to open and close the driver `T` of a device, whose settings `C` has its id as `name`. */
+/** Opens and closes a driver of type `T`. In the settings `C`, `name` is the device's ID. */
 interface Opener<C, T> {
-  /** May reject. The reason is then the device's problem. */
+  /** If this rejects, the error is reported as the device's problem. */
   open(config: C): Promise<T>;
   /** Never rejects. */
   close(opened: T): Promise<void>;
@@ -11,11 +13,11 @@ interface Opener<C, T> {
 
 /** Keeps one driver open for each device in a list, and opens it again if its settings change. */
 export class OpenDevices<C extends { readonly name: string }, T> {
-  /** By the ids of the devices. */
+  /** The open drivers, by device ID. */
   readonly opened = new Map<string, T>();
   /** Why a device could not be opened. */
   readonly failures = new Map<string, Fault>();
-  /** Resolves when the drivers are those of the last list. */
+  /** Resolves once the open drivers match the last list that was passed to `follow`. */
   settled: Promise<void> = Promise.resolve();
   /** The settings with which each device was opened, as JSON. */
   private readonly settings = new Map<string, string>();
@@ -23,17 +25,18 @@ export class OpenDevices<C extends { readonly name: string }, T> {
 
   constructor(private readonly opener: Opener<C, T>) {}
 
-  /** Never rejects. An empty list closes all. */
+  /** Opens and closes drivers to match `configs`. An empty list closes all. Never rejects. */
   follow(configs: readonly C[]): Promise<void> {
     this.wanted = configs;
-    this.settled = this.settled.then(() => this.change());
+    this.settled = this.settled.then(() => this.reconcile());
     return this.settled;
   }
 
-  private async change(): Promise<void> {
+  private async reconcile(): Promise<void> {
     const { opened, failures, settings, opener, wanted } = this;
     const next = new Map(wanted.map((config) => [config.name, JSON.stringify(config)]));
     const ended = [...settings].filter(([id, json]) => next.get(id) !== json);
+
     // Closing comes first, because a new device may need the same pin.
     await Promise.all(
       ended.map(([id]) => {
@@ -42,6 +45,7 @@ export class OpenDevices<C extends { readonly name: string }, T> {
         return driver && opener.close(driver);
       }),
     );
+
     for (const config of wanted.filter(({ name }) => !settings.has(name))) {
       const id = config.name;
       settings.set(id, next.get(id) ?? "");

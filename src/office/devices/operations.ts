@@ -1,3 +1,6 @@
+// The API operations that read devices, platforms and pins. The operations that change devices are
+// in the `overview` feature.
+
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
 import { parseNodeId } from "#base/id";
@@ -40,13 +43,13 @@ export const deviceOperations: readonly Operation<Devices>[] = [
   operation({
     at: "GET /v1/device-settings",
     summary: "Get the settings of all devices, without passwords",
-    // A URL in them is enough to switch a device.
+    // Settings can contain a URL with which anyone could switch the device.
     needs: "admin",
     returns: allDeviceSettingsSchema,
     answers: { 200: "The settings of each device, by device ID." },
     run: ({ context }) =>
       Object.fromEntries(
-        [...officeDevices(context.replica)].map(([id, one]) => [id, one.settings]),
+        [...officeDevices(context.replica)].map(([id, device]) => [id, device.settings]),
       ),
   }),
   operation({
@@ -62,8 +65,8 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     returns: platformSchema,
     answers: { 404: "There is no platform with this name." },
     run: async ({ params }) => {
-      const all: PlatformDocument[] = JSON.parse(await readBuiltFile("platforms.json"));
-      const found = all.find(({ name }) => name === params.name);
+      const platforms: PlatformDocument[] = JSON.parse(await readBuiltFile("platforms.json"));
+      const found = platforms.find(({ name }) => name === params.name);
       if (!found)
         throw new Refused(404, "There is no platform with this name. See GET /v1/platforms.");
       return found;
@@ -83,14 +86,17 @@ export const deviceOperations: readonly Operation<Devices>[] = [
   }),
 ];
 
-/** Throws `Refused` with 404 if the office has no device with this id. */
+/** Returns the device with this ID. Throws `Refused` with 404 if there is none. */
 export function knownDevice(replica: Replica, id: string): Device {
   const found = officeDevices(replica).get(id);
   if (found === undefined) throw new Refused(404, `${NO_SUCH_DEVICE} See GET /v1/devices.`);
   return found;
 }
 
-/** The state of one device. Throws `Refused` with 404 if there is none. */
+/**
+ * Returns a device's state, and for administrators also its settings. Throws `Refused` with 404 if
+ * the device does not exist.
+ */
 export function deviceDetails(devices: Devices, id: string, caller: Caller): DeviceDetailsDocument {
   const device = knownDevice(devices.context.replica, id);
   const [document] = deviceDocuments(devices, [device]);
@@ -100,7 +106,10 @@ export function deviceDetails(devices: Devices, id: string, caller: Caller): Dev
   return meets(caller, "admin") ? { ...document, settings: device.settings } : document;
 }
 
-/** The ETag of a device covers its settings, but not its state. Only administrators get one. */
+/**
+ * Returns the data behind a device's ETag, which is its settings but not its state. Only
+ * administrators get an ETag.
+ */
 export function deviceVersion({ params, caller, context }: Call<{ id: string }>): unknown {
   if (!meets(caller, "admin")) return undefined;
   return officeDevices(context.replica).get(params.id)?.settings;

@@ -1,10 +1,11 @@
-// The 40-pin header. It is the same on every Pi that can run Watercooler.
+// Describes the Pi's 40-pin header, and the pins that each device uses. The header is the same on
+// every Pi that can run Watercooler.
 
 import { hexOf } from "#firmware-bridge/buses/i2c/port";
 import type { DeviceConfig } from "#firmware-bridge/catalogue";
 import type { PinDocument } from "./schemas.ts";
 
-/** From pin 1 to pin 40. A number is that of a GPIO line. */
+/** The pins from position 1 to 40. A number stands for the GPIO line with that number. */
 const HEADER = [
   ...["3.3 V", "5 V", 2, "5 V", 3, "GND", 4, 14, "GND", 15],
   ...[17, 18, 27, "GND", 22, 23, "3.3 V", 24, 10, "GND"],
@@ -12,17 +13,18 @@ const HEADER = [
   ...[6, 12, 13, "GND", 19, 16, 26, 20, "GND", 21],
 ];
 
-/** The lines that each bus needs. The package turns on I2C and 1-Wire. */
+/** The GPIO lines that each bus uses. Watercooler's Debian package enables I2C and 1-Wire. */
 export const BUS_LINES = { EEPROM: [0, 1], I2C: [2, 3], "1-Wire": [4], UART: [14, 15] } as const;
 export type Bus = keyof typeof BUS_LINES;
 
 /** After power-on, lines up to this one are pulled up, and the others down (datasheet). */
 const LAST_PULLED_UP = 8;
 
-export const PINS: readonly Omit<PinDocument, "used_by">[] = HEADER.map((pin, at) => {
-  const position = at + 1;
+export const PINS: readonly Omit<PinDocument, "used_by">[] = HEADER.map((pin, index) => {
+  const position = index + 1;
   if (typeof pin === "string")
     return { position, gpio: null, label: pin, bus: null, at_start: null };
+
   const buses = Object.entries<readonly number[]>(BUS_LINES);
   const bus = buses.find(([, lines]) => lines.includes(pin))?.[0] ?? null;
   // The serial console keeps its lines high.
@@ -30,14 +32,16 @@ export const PINS: readonly Omit<PinDocument, "used_by">[] = HEADER.map((pin, at
   return { position, gpio: pin, label: `GPIO${pin}`, bus, at_start: level };
 });
 
-/** The GPIO lines of a device, by the keys of their settings. */
+/** Returns the GPIO lines that a device uses, as pairs of a setting's key and a line number. */
 export function linesOf({ config }: DeviceConfig): readonly (readonly [string, number])[] {
   if ("pin" in config) return [["pin", config.pin]];
   if (config.platform !== "door_counter") return [];
   return Object.entries({ pin_outside: config.pinOutside, pin_inside: config.pinInside });
 }
 
-/** The GPIO chip of a device, if that is not the one behind the header. */
+/**
+ * Returns a device's GPIO chip, or undefined if it has none or uses the chip of the Pi's header.
+ */
 export function otherChip({ config }: DeviceConfig): string | undefined {
   return "chip" in config && !config.chip?.startsWith("pinctrl-") ? config.chip : undefined;
 }
@@ -53,7 +57,7 @@ export function describeWiring(device: DeviceConfig): string | undefined {
   return [otherChip(device), pins.join(", ")].filter(Boolean).join(" ");
 }
 
-/** Why a device's pins are allowed, but a bad choice. */
+/** Returns a warning if one of a device's pins is allowed, but a poor choice. */
 export function pinWarning(device: DeviceConfig): string | undefined {
   const { config } = device;
   const lines = otherChip(device) === undefined ? linesOf(device) : [];
@@ -71,6 +75,7 @@ export function pinWarning(device: DeviceConfig): string | undefined {
         `${better} instead.`
       );
     }
+
     if (bus !== null)
       return `${label} is used by ${bus}, which is usually enabled. Use another pin.`;
   }

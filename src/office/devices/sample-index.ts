@@ -1,7 +1,9 @@
-// Knows which sensors have readings in which rooms, and whether those readings have changed.
+// An index of which sensors have readings in which rooms, and of whether those readings have
+// changed. A "sample" is the set of one sensor's latest readings in a replicated entry.
 //
-// The readings themselves stay encoded in their entries. So a Pi on which nobody reads rooms keeps
-// no object for them, and a Pi that reads one room decodes only the entries of that room.
+// The readings themselves stay encoded in their entries. A Pi therefore keeps no objects for
+// readings that nobody asks for, and reading one room only decodes that room's entries.
+
 import { isHistoryKind, type Kind } from "#base/readings/kind";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { HeldEntry, OriginState } from "#mesh/protocol/replica/origin-state";
@@ -11,13 +13,13 @@ import { deviceOfSensor } from "./shared/device-id.ts";
 import { type StoredSample, sampleRows, samplesIn, writtenAt } from "./stored-readings.ts";
 import { sharedSamplesTable } from "./tables.ts";
 
-/** One kind of reading of a sensor, and the room in which its Pi has put it. */
+/** One kind of reading from a sensor, and the room that its Pi has stored with it. */
 interface StoredChannel {
   readonly kind: Kind;
   readonly room: string;
 }
 
-/** The readings that one entry has of one sensor. The object stays when the entry is replaced. */
+/** Points to one sensor's sample. The object is reused when a newer entry replaces the old one. */
 export interface IndexedSample {
   readonly node: OriginState;
   readonly sensor: string;
@@ -28,7 +30,10 @@ export interface IndexedSample {
   held: HeldEntry;
   /** Increases whenever the readings change. */
   version: number;
-  /** The sums of the readings' times, on the writer's wall clock and on this Pi's monotonic one. */
+  /**
+   * The sums of the readings' times, which reveal whether any reading is new. The first is on the
+   * writer's wall clock, and the second on this Pi's monotonic clock.
+   */
   writtenSumMs: Millis;
   measuredSumMs: Millis;
 }
@@ -39,7 +44,9 @@ interface IndexedNode {
   readonly entries: ReadonlyMap<string, readonly IndexedSample[]>;
 }
 
-/** All samples, in the order of the replica. It is replaced when one is added, moved or removed. */
+/**
+ * All samples, in the replica's order. Adding, moving or removing a sample creates a new layout.
+ */
 export interface SampleLayout {
   readonly all: readonly IndexedSample[];
   readonly byRoom: ReadonlyMap<string, readonly IndexedSample[]>;
@@ -55,7 +62,7 @@ export class SampleIndex {
 
   constructor(private readonly replica: Replica) {}
 
-  /** The present samples. */
+  /** Brings the index up to date, and returns the current samples. */
   layout(): SampleLayout {
     const { replica, nodes } = this;
     for (const node of nodes.keys()) {
@@ -101,7 +108,8 @@ export class SampleIndex {
     });
 
     const isSame =
-      samples.length === before.length && samples.every((one, at) => one === before[at]);
+      samples.length === before.length &&
+      samples.every((sample, index) => sample === before[index]);
     if (isSame) return before;
 
     this.cached = undefined;
@@ -132,7 +140,10 @@ export function decodeSample({ held, position, sensor }: IndexedSample): StoredS
   return samplesIn(held.entry)[position] ?? { sensor, readings: [] };
 }
 
-/** A wireless sensor moves at once, before its Pi has written a value in the new room. */
+/**
+ * Returns the room in which a reading counts. When a wireless sensor is moved, its readings move
+ * immediately, even before its Pi has written a value for the new room.
+ */
 export function roomOfReading({ room }: StoredChannel, device: Device | undefined): string {
   return device?.room && device.room !== room && isWirelessSensor(device) ? device.room : room;
 }
@@ -160,14 +171,15 @@ function hasChannels({ readings }: StoredSample, channels: readonly StoredChanne
   return (
     readings.length === channels.length &&
     readings.every(({ kind, room }) =>
-      channels.some((one) => one.kind === kind && one.room === room),
+      channels.some((channel) => channel.kind === kind && channel.room === room),
     )
   );
 }
 
 /**
- * Moves a sample to its new entry. Wireless sensors share entries, so the old readings of one are
- * written again with the new ones of another. That does not count as a change.
+ * Points a sample at its new entry, and increases its version if the readings have changed.
+ * Wireless sensors share entries, so one sensor's old readings are rewritten along with another
+ * sensor's new readings. That doesn't count as a change.
  */
 function noteReadings(sample: IndexedSample, held: HeldEntry, { readings }: StoredSample): void {
   let writtenSumMs = 0;

@@ -1,3 +1,5 @@
+// The API's schemas for devices, their settings and platforms, pins, and discovered devices.
+
 import * as v from "valibot";
 import { PLAIN_FAIL_SAFES } from "#base/readings/fail-safe";
 import {
@@ -73,7 +75,7 @@ export const countingSchema = v.union([
   v.record(v.string(), v.union([v.boolean(), v.literal("unconfirmed")])),
 ]);
 
-/** The value of `device/ID`. Each platform has more keys. */
+/** A device's settings, as stored in `deviceTable`. Each platform adds its own keys. */
 export const deviceSettingsSchema = v.looseObject({
   platform: v.string(),
   name: v.string(),
@@ -179,7 +181,7 @@ export const pinSchema = v.object({
 });
 export type PinDocument = v.InferOutput<typeof pinSchema>;
 
-/** A device that a Pi reaches and nobody uses. */
+/** A device that a Pi has detected, but that isn't in use yet. */
 export const discoveredDeviceSchema = v.object({
   id: described(
     v.string(),

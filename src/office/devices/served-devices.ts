@@ -1,3 +1,7 @@
+// The running devices feature. It keeps track of which devices this Pi serves as devices are edited
+// and other Pis come and go, and publishes the problems of those devices. `devices.ts` has the
+// rules for assigning devices to Pis.
+
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import { diagnosis } from "#base/problems/fault-error";
@@ -32,20 +36,19 @@ import {
 
 /** How often to look for absent Pis. */
 const POLL_MS = SECOND_MS;
-/** A task that goes through all devices waits this long for each: 15 s with 500 devices. */
+/** A task that visits all devices pauses this long per device, so 15 s for 500 devices. */
 const MS_PER_DEVICE = 30;
 
-/** A new object whenever a row changes that can move a device to another Pi. */
+/** Returns a new object whenever a row changes that can move a device to another Pi. */
 const assignments = ofTables([heardTable, pushedTable, frequentTable, unreachedTable], () => ({}));
 
-/** Knows which devices this Pi serves, and publishes their problems. */
 export class Devices implements Service {
-  /** When a device was last edited or the working Pis last changed, monotonic. */
+  /** When a device was last edited or the working Pis last changed, on the monotonic clock. */
   changedMs: Millis = -Infinity;
   private hasLeft = false;
   private readonly listeners: (() => void)[] = [];
-  private own: readonly Device[] = [];
-  /** The facts from which `own` was computed. */
+  private assigned: readonly Device[] = [];
+  /** The data from which `assigned` was computed. */
   private basis: Readonly<Record<string, unknown>> = {};
   private working: ReadonlySet<NodeId> = new Set();
   private cancelPoll: (() => void) | undefined;
@@ -80,10 +83,10 @@ export class Devices implements Service {
     });
   }
 
-  /** The devices that this Pi serves now, without those that are in conflict with another. */
+  /** Returns the devices that this Pi serves now, except those that are blocked by a conflict. */
   served(): readonly Device[] {
     const blocked = blockedDevices(this.context.replica);
-    return this.own.filter(({ id }) => !blocked.has(id));
+    return this.assigned.filter(({ id }) => !blocked.has(id));
   }
 
   /** Whether this node is a laptop that has left the office. */
@@ -92,19 +95,19 @@ export class Devices implements Service {
   }
 
   /**
-   * A node that has left the office serves no device in the network, because strangers may have
-   * their addresses. This takes effect with the next poll.
+   * Records whether this node has left the office. It then stops serving network devices, because
+   * their addresses may belong to strangers on another network. This takes effect at the next poll.
    */
   setLeftOffice(whereabouts: { readonly hasLeft: boolean }): void {
     this.hasLeft = whereabouts.hasLeft;
   }
 
-  /** The Pis that serve a device, in their order. */
+  /** Returns the Pis that serve a device, in order of priority. */
   pisOf(device: Device): readonly NodeId[] {
     return reportingPis(device, this.working, this.context.replica);
   }
 
-  /** The signals with which the working Pis hear a device, in dBm. */
+  /** Returns a device's signal strength at each working Pi that hears it, in dBm. */
   signalsOf(id: string): readonly number[] {
     const { replica } = this.context;
     const pis = (hearingPis(replica).get(id) ?? []).filter((pi) => this.working.has(pi));
@@ -116,7 +119,7 @@ export class Devices implements Service {
     this.listeners.push(listener);
   }
 
-  /** The Pis that can serve devices: all but the absent ones. */
+  /** Returns the Pis that can serve devices, which are all Pis that aren't absent. */
   workingPis(): ReadonlySet<NodeId> {
     const { replica, self, clock } = this.context;
     const working = new Set([self, ...[...replica.origins()].map(({ origin }) => origin)]);
@@ -132,21 +135,23 @@ export class Devices implements Service {
     return config.platform === "simulated_switch" || fakes.includes(id);
   }
 
-  /** The room of a device that this Pi serves. */
+  /** Returns a device's room, which defaults to the room of its Pi. */
   roomOf(id: string): string {
     const { replica, self, use } = this.context;
     const { room, pi = self } = officeDevices(replica).get(id) ?? {};
     return room ?? (pi === self ? use(nodesFeature).naming.room : nodeRoom(replica, pi));
   }
 
-  /** Finds the devices that this Pi serves, if that may have changed. */
+  /**
+   * Recomputes the devices that this Pi serves if they may have changed, and tells the listeners.
+   */
   poll(): void {
     const { replica, self, clock } = this.context;
-    const all = officeDevices(replica);
+    const devices = officeDevices(replica);
     const pis = this.workingPis();
     const offline = offlineNodes(replica, self, clock.monotonicMs());
     const basis = {
-      all,
+      all: devices,
       edits: deviceTable.revisionIn(replica),
       passwords: passwordTable.revisionIn(replica),
       working: [...pis].join(),
@@ -154,6 +159,7 @@ export class Devices implements Service {
       offline: offline.join(),
       hasLeft: this.hasLeft,
     };
+
     const hasChanged = (part: keyof typeof basis) => basis[part] !== this.basis[part];
     const isSame = !(["all", "passwords", "working", "hasLeft"] as const).some(hasChanged);
     if (isSame && !hasChanged("assignments") && !hasChanged("offline")) return;
@@ -161,23 +167,26 @@ export class Devices implements Service {
     if (hasChanged("edits") || hasChanged("working")) this.changedMs = clock.monotonicMs();
     this.basis = basis;
     this.working = pis;
-    const before = this.own;
-    const reachable = [...all.values()].filter((device) => !basis.hasLeft || !needsLan(device));
-    this.own = reachable.filter((device) =>
+
+    const before = this.assigned;
+    const reachable = [...devices.values()].filter((device) => !basis.hasLeft || !needsLan(device));
+    this.assigned = reachable.filter((device) =>
       listeningPis(device, this.pisOf(device), offline, replica).includes(self),
     );
+
     const isSameList =
-      before.length === this.own.length && before.every((one, at) => one.id === this.own[at]?.id);
+      before.length === this.assigned.length &&
+      before.every((device, index) => device.id === this.assigned[index]?.id);
     if (!isSame || !isSameList) for (const listener of this.listeners) listener();
   }
 
-  /** This Pi's rows about the devices of one role. Those of removed devices count as sensors'. */
+  /** Filters rows by the role of their device. A deleted device counts as a sensor. */
   rowsAbout<Row extends { readonly key: string }>(
     role: Device["role"],
     rows: readonly Row[],
   ): Row[] {
-    const all = officeDevices(this.context.replica);
-    return rows.filter(({ key }) => (all.get(key)?.role ?? "sensor") === role);
+    const devices = officeDevices(this.context.replica);
+    return rows.filter(({ key }) => (devices.get(key)?.role ?? "sensor") === role);
   }
 
   /**
@@ -191,27 +200,27 @@ export class Devices implements Service {
     const { context } = this;
     const nowMs = context.clock.monotonicMs();
     const rows = deviceProblemTable.rowsIn(context.replica.state(context.self));
-    const unconfirmed = new Map(this.rowsAbout(role, rows).map((row) => [row.key, row]));
+    const outdatedRows = new Map(this.rowsAbout(role, rows).map((row) => [row.key, row]));
     const troubled: Device[] = [];
 
-    for (const device of this.own.filter((one) => one.role === role)) {
-      const found = this.firstFault(device, faultOf(device.id));
+    for (const device of this.assigned.filter((candidate) => candidate.role === role)) {
+      const found = this.chooseFault(device, faultOf(device.id));
       if (found === undefined) continue;
       troubled.push(device);
 
       const record = recordOfFault(found);
-      const row = unconfirmed.get(device.id);
+      const row = outdatedRows.get(device.id);
       if (row === undefined || isNews([row.value], [record], nowMs - row.heardMs)) {
         deviceProblemTable.set(context, device.id, record);
       }
-      unconfirmed.delete(device.id);
+      outdatedRows.delete(device.id);
     }
 
-    for (const id of unconfirmed.keys()) deviceProblemTable.delete(context, id);
+    for (const id of outdatedRows.keys()) deviceProblemTable.delete(context, id);
     return troubled;
   }
 
-  /** Lamps wait for the failover, so it must not wait for the next regular poll as well. */
+  /** Polls as soon as a Pi becomes absent, so that a lamp's failover doesn't wait any longer. */
   private pollAtNextAbsence(): void {
     const { replica, self, clock, timers } = this.context;
     const leftMs = nextAbsenceInMs(replica, self, clock.monotonicMs());
@@ -220,17 +229,18 @@ export class Devices implements Service {
       this.cancelPoll = timers.set(Math.ceil(leftMs) + 2, () => this.poll());
   }
 
-  private firstFault(
+  /** Returns a device's most important fault: a conflict, its driver's fault or a missing room. */
+  private chooseFault(
     { id, role, room, pi }: Device,
-    ofDriver: Fault | undefined,
+    driverFault: Fault | undefined,
   ): Fault | undefined {
     const { replica } = this.context;
     const conflict = blockedDevices(replica).get(id);
     if (conflict !== undefined) return diagnosis(conflict);
 
-    const isHomeless = room === undefined && replica.state(pi) === undefined;
-    const ofRoom = isHomeless ? fault("device-without-room") : undefined;
-    return role === "sensor" ? (ofDriver ?? ofRoom) : (ofRoom ?? ofDriver);
+    const hasNoRoom = room === undefined && replica.state(pi) === undefined;
+    const roomFault = hasNoRoom ? fault("device-without-room") : undefined;
+    return role === "sensor" ? (driverFault ?? roomFault) : (roomFault ?? driverFault);
   }
 }
 

@@ -1,4 +1,5 @@
-// The state of each device, from what the Pis that serve it have written.
+// Computes the state and the problems of each device, from the rows that its serving Pis have
+// written. Any Pi can do this for any device.
 
 import type { NodeId } from "#base/id";
 import { textsIn } from "#base/language/translate";
@@ -40,13 +41,13 @@ const reportedDevices = ofTables([deviceProblemTable, heardTable], (replica) => 
   return new Set([...deviceProblemTable.rows(replica), ...weak].map(({ key }) => key));
 });
 
-/** The documents of `some` devices, by default of all. */
+/** Returns the API documents of the `selected` devices, or of all devices by default. */
 export function deviceDocuments(
   devices: Devices,
-  some = allDevices(devices),
+  selected = allDevices(devices),
 ): readonly DeviceDocument[] {
   const { replica } = devices.context;
-  const states = deviceStates(devices, some);
+  const states = deviceStates(devices, selected);
   return states.map(({ device, room, server, failure, found, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
     const mayStayOn = mayKeepHeating(failSafeOf(config.platform), device.settings);
@@ -73,7 +74,10 @@ export function deviceDocuments(
   });
 }
 
-/** The problems of all devices. Those of an offline Pi have none: that Pi has. */
+/**
+ * Returns the problems of all devices. A device whose Pi is offline has no problem of its own,
+ * because the Pi is reported instead.
+ */
 export function deviceProblems(devices: Devices): readonly Problem[] {
   const { replica } = devices.context;
   const reported = reportedDevices(replica);
@@ -95,6 +99,7 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
 
   return troubled.flatMap(({ device, room, server, failure, found }) => {
     if (found === undefined) return [];
+
     const subject = deviceSubject(device);
     const reporter = server && pis.get(server);
     if (reporter && isOfType(found, "device-without-broker")) {
@@ -103,7 +108,8 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
       return [cause, problemOf(found, { subject, room, cause: cause.id })];
     }
 
-    // The Pi that took it over may be too far away.
+    // If the device's own Pi is offline, that is the likely cause, because the Pi that took over
+    // may be too far away.
     const ownPi = pis.get(device.pi);
     return problemOf(found, { subject, room, cause: failure && ownPi && offlineProblemId(ownPi) });
   });
@@ -119,7 +125,7 @@ export function confirmationProblems(devices: Devices): readonly Problem[] {
     });
 }
 
-/** The Pis that reach the broker, as their devices show. A Pi may be named several times. */
+/** Returns the Pis whose MQTT devices show that they reach the broker. It may list a Pi twice. */
 export function brokerUsers(devices: Devices): readonly NodeId[] {
   const states = deviceStates(devices, allDevices(devices));
   const cutOff = states.filter(({ found }) => found && isOfType(found, "device-without-broker"));
@@ -142,20 +148,23 @@ function allDevices({ context }: Devices): readonly Device[] {
   return [...officeDevices(context.replica).values()];
 }
 
-/** A `failure` keeps a device from working. `found` is that, or else a low battery. */
-function deviceStates(devices: Devices, some: readonly Device[]) {
+/**
+ * Returns the state of each device. `server` is its serving Pi, and `failure` is a fault that keeps
+ * it from working. `found` is the fault to show, which is the failure or a low battery.
+ */
+function deviceStates(devices: Devices, selected: readonly Device[]) {
   const { replica, self, clock } = devices.context;
   const working = devices.workingPis();
   const offline = offlineNodes(replica, self, clock.monotonicMs());
-  return some.map((device) => {
+  return selected.map((device) => {
     const { id, pi, room = nodeRoom(replica, pi) } = device;
     const listed = reportingPis(device, working, replica);
     const pis = listeningPis(device, listed, offline, replica).filter(
-      (one) => !offline.includes(one),
+      (listener) => !offline.includes(listener),
     );
     const [server] = pis;
-    const isLeft = server === undefined && replica.isRetired(pi);
-    const failure = isLeft ? fault("device-without-pi") : faultAmong(device, pis, replica);
+    const isOrphaned = server === undefined && replica.isRetired(pi);
+    const failure = isOrphaned ? fault("device-without-pi") : faultAmong(device, pis, replica);
 
     const isWireless = isWirelessSensor(device) || hearingPis(replica).has(id);
     const reception = isWireless ? receptionOf(id, pis, replica) : undefined;
@@ -164,10 +173,15 @@ function deviceStates(devices: Devices, some: readonly Device[]) {
   });
 }
 
-/** Each Pi of a push sensor has other values of it, so one fault is enough. */
+/**
+ * Returns a device's fault. Normally all its Pis must report one. For a push sensor, one Pi is
+ * enough, because each Pi receives different readings.
+ */
 function faultAmong(device: Device, pis: readonly NodeId[], replica: Replica): Fault | undefined {
   if (!isPushed(device)) return deviceFault(device.id, pis, replica);
-  return pis.map((pi) => deviceFault(device.id, [pi], replica)).find((one) => one !== undefined);
+  return pis
+    .map((pi) => deviceFault(device.id, [pi], replica))
+    .find((found) => found !== undefined);
 }
 
 function batteryFault(percent: number | undefined): Fault | undefined {
@@ -175,17 +189,20 @@ function batteryFault(percent: number | undefined): Fault | undefined {
   return isLow ? fault("battery-low", { percent }) : undefined;
 }
 
+/** Returns the API fields of a wireless device: its listeners, channels, signal and battery. */
 function receptionOf(id: string, pis: readonly NodeId[], replica: Replica) {
   const hearing = pis.filter((pi) => failureRow(replica, pi, id) === undefined);
   const rowOf = (pi: NodeId) => heardTable.get(replica, pi, id);
   const signal = hearing.map((pi) => rowOf(pi)?.signal).find(isSignal);
   // A Pi that no longer hears the device may still have the level of its old battery.
   const [battery] = (hearing.length > 0 ? hearing : pis).flatMap((pi) => rowOf(pi)?.battery ?? []);
-  const choices = pis.map((pi) => rowOf(pi)?.choices ?? []).find((some) => some.length > 0) ?? [];
+
+  const choices = pis.map((pi) => rowOf(pi)?.choices ?? []).find((list) => list.length > 0) ?? [];
   const channels = choices.flatMap(({ kind, names, used = "" }) => {
     if (!isKind(kind)) return [];
     return { kind, names: names.filter(isName), used: isName(used) ? used : null };
   });
+
   return {
     heard_by: hearing,
     ...(channels.length > 0 && { channels }),

@@ -1,3 +1,7 @@
+// Reads and writes the latest readings of sensors in the replicated tables. A "sample" holds one
+// sensor's latest reading of each kind. Entries can come from any Pi, so invalid readings are
+// dropped during decoding.
+
 import { brieflyPer } from "#base/once-per";
 import { isPlausible, KIND_NAMES, type Kind } from "#base/readings/kind";
 import { isName, type Reading } from "#base/readings/reading";
@@ -11,7 +15,7 @@ import { type SampleRecord, sampleTable, sharedSamplesTable } from "./tables.ts"
 export type StoredReading = SampleRecord["readings"][number] & {
   readonly sensor: string;
   readonly kind: Kind;
-  /** `SENSOR/KIND`. Tells it apart from all other readings of its node. */
+  /** `SENSOR/KIND`, which is unique among the readings of a node. */
   readonly key: string;
   readonly room: string;
   readonly ageMs: Millis;
@@ -24,26 +28,28 @@ export interface StoredSample {
   readonly readings: readonly StoredReading[];
 }
 
-/** Each decoded kind is a new string. The shared one is much faster to compare and to look up. */
+/** Interns decoded kinds, because a shared string is much faster to compare and to look up. */
 const KNOWN_KINDS: ReadonlyMap<string, Kind> = new Map(KIND_NAMES.map((kind) => [kind, kind]));
 const NONE: readonly StoredReading[] = [];
 /**
- * If the replica's clock is ahead of the wall clock by more than this, a reading carries both, so
- * that charts can place it.
+ * If the replica's clock is further ahead of the wall clock than this, a reading also stores the
+ * wall clock time, so that charts can place it correctly.
  */
 const CLOCK_GAP_MS_MAX = SECOND_MS;
-/** An invalid time in another Pi's entry must not make this Pi's next write fail. */
+/** Durations are capped, so that an absurd value from another Pi can't make our next write fail. */
 const SPAN_MS_MAX = 3_650 * DAY_MS;
 
+/** Whether an entry's key belongs to one of the tables that store readings. */
 export function hasReadings(key: string): boolean {
   return sampleTable.has(key) || sharedSamplesTable.has(key);
 }
 
-/** The entries of a Pi that can have readings. This decodes none of them. */
+/** Returns a Pi's entries that can contain readings, without decoding them. */
 export function sampleRows(pi: OriginState | undefined): readonly HeldEntry[] {
   return [...sampleTable.entriesIn(pi), ...sharedSamplesTable.entriesIn(pi)];
 }
 
+/** Returns the valid readings in an entry. The list is empty for entries of other tables. */
 export function readingsIn(entry: Entry): readonly StoredReading[] {
   return hasReadings(entry.key) ? allReadings(entry) : NONE;
 }
@@ -52,20 +58,24 @@ const allReadings = brieflyPer((entry: Entry) =>
   samplesIn(entry).flatMap(({ readings }) => readings),
 );
 
+/** Decodes an entry into its samples, one for each sensor. */
 export const samplesIn = brieflyPer((entry: Entry): readonly StoredSample[] => {
   const row = sampleTable.read(entry);
-  if (row !== undefined) return [validSample(row.key, row.value)];
+  if (row !== undefined) return [validateSample(row.key, row.value)];
+
   const { samples = [] } = sharedSamplesTable.read(entry)?.value ?? {};
-  return samples.flatMap((one) => (isName(one.sensor) ? validSample(one.sensor, one) : []));
+  return samples.flatMap((sample) =>
+    isName(sample.sensor) ? validateSample(sample.sensor, sample) : [],
+  );
 });
 
-function validSample(sensor: string, sample: SampleRecord): StoredSample {
+function validateSample(sensor: string, sample: SampleRecord): StoredSample {
   const readings: StoredReading[] = [];
   const isInRoom = isName(sample.room);
-  for (const one of sample.readings) {
-    const { value, simulated, restored, wallMs, stillMs, lateMs, changedMs, ageMs = 0 } = one;
-    const { room = sample.room, everyMs = sample.everyMs } = one;
-    const kind = KNOWN_KINDS.get(one.kind);
+  for (const reading of sample.readings) {
+    const { value, simulated, restored, wallMs, stillMs, lateMs, changedMs, ageMs = 0 } = reading;
+    const { room = sample.room, everyMs = sample.everyMs } = reading;
+    const kind = KNOWN_KINDS.get(reading.kind);
     const hasRoom = room === sample.room ? isInRoom : isName(room);
     if (kind === undefined || !isPlausible(kind, value) || !hasRoom) continue;
 
@@ -78,10 +88,10 @@ function validSample(sensor: string, sample: SampleRecord): StoredSample {
       restored,
       wallMs,
       stillMs: stillMs && Math.min(stillMs, SPAN_MS_MAX),
-      heldMs: one.heldMs && Math.min(one.heldMs, SPAN_MS_MAX),
+      heldMs: reading.heldMs && Math.min(reading.heldMs, SPAN_MS_MAX),
       lateMs,
       changedMs,
-      sending: one.sending,
+      sending: reading.sending,
       sensor,
       kind,
       key,
@@ -91,7 +101,7 @@ function validSample(sensor: string, sample: SampleRecord): StoredSample {
   return { sensor, readings };
 }
 
-/** A new reading of this Pi. `stillMs` is for motion: how long there has been none. */
+/** Converts a new reading for storage. For motion, `stillMs` is the time since the last motion. */
 export function storedReading(
   { clock, replica }: NodeContext,
   { sensor, kind, value, room = "", simulated, everyMs, ageMs = 0, sending }: Reading,
@@ -115,7 +125,7 @@ export function storedReading(
   };
 }
 
-/** When a reading was measured, by the clock of its node. */
+/** Returns when a reading was measured, on the wall clock of its node. */
 export function writtenAt({ stamp }: Entry, { ageMs, wallMs }: StoredReading): Millis {
   return ageMs > 0 && wallMs !== undefined ? wallMs : Math.max(0, stamp.wallMs - ageMs);
 }
@@ -130,56 +140,57 @@ export function compareLeakStates(left: LeakState, right: LeakState): number {
   return (left.changedMs ?? 0) - (right.changedMs ?? 0) || Number(left.value) - Number(right.value);
 }
 
-/** The last readings of a sensor of this node, with their present age. */
+/** Returns the last readings that this node wrote for a sensor, with their current age. */
 export function lastReadings(context: NodeContext, sensor: string): readonly StoredReading[] {
   const row = sampleTable.row(context.replica, context.self, sensor);
   return row === undefined ? NONE : agedReadings(context, row, readingsIn(row.entry));
 }
 
-/** Readings of an entry of this node, with their present age. */
+/** Adds the time since this node wrote `row` to the ages of its readings. */
 export function agedReadings(
   context: NodeContext,
   row: HeldEntry,
   readings: readonly StoredReading[],
 ) {
-  // At least 1, because charts take readings without an age as new ones.
+  // Add at least 1 ms, because charts treat a reading with an age of 0 as new.
   const moreMs = Math.max(1, Math.floor(context.clock.monotonicMs() - row.heardMs));
   return readings.map(
-    (one): StoredReading => ({
-      ...one,
-      ageMs: one.ageMs + moreMs,
-      // Ages are rounded. This stays the same, so nobody takes an old reading for a new one.
-      wallMs: writtenAt(row.entry, one),
+    (reading): StoredReading => ({
+      ...reading,
+      ageMs: reading.ageMs + moreMs,
+      // Ages are rounded, but this time never changes, so an old reading can't look like a new one.
+      wallMs: writtenAt(row.entry, reading),
     }),
   );
 }
 
-/** Writes new readings of a sensor, together with the last ones of its other kinds. */
+/** Writes a sensor's new readings, and keeps its last readings of all other kinds. */
 export function writeReadings(
   context: NodeContext,
   sensor: string,
   readings: readonly StoredReading[],
 ): void {
-  // Otherwise this write could replace readings that it has not seen.
+  // Take over the entries from before a restart first, so that this write doesn't drop readings.
   context.mesh.mergeFormerIncarnation();
-  const all = new Map(
-    [...lastReadings(context, sensor), ...readings].map((one) => [one.kind, one]),
+
+  const byKind = new Map(
+    [...lastReadings(context, sensor), ...readings].map((reading) => [reading.kind, reading]),
   );
-  sampleTable.set(context, sensor, toSample([...all.values()]));
+  sampleTable.set(context, sensor, toSample([...byKind.values()]));
 }
 
-/** The sample with these readings of one sensor. */
+/** Converts one sensor's readings into the record that is stored. */
 export function toSample(readings: readonly StoredReading[]): SampleRecord {
-  // Nearly always they all have the same.
+  // The readings nearly always share their room and interval, so these are only stored once.
   const { room = "", everyMs = 0 } = readings[0] ?? {};
   return {
     room,
     everyMs,
-    readings: readings.map((one) => ({
-      ...one,
-      ageMs: one.ageMs === 0 ? undefined : one.ageMs,
-      everyMs: one.everyMs === everyMs ? undefined : one.everyMs,
-      room: one.room === room ? undefined : one.room,
+    readings: readings.map((reading) => ({
+      ...reading,
+      ageMs: reading.ageMs === 0 ? undefined : reading.ageMs,
+      everyMs: reading.everyMs === everyMs ? undefined : reading.everyMs,
+      room: reading.room === room ? undefined : reading.room,
     })),
   };
 }

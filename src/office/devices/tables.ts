@@ -1,3 +1,8 @@
+// The replicated tables of the devices feature. Administrators write the settings of devices. Each
+// Pi writes its latest readings, the devices that it has discovered, and how well it reaches them.
+//
+// A flag is a field that is 1 when it is set.
+
 import * as v from "valibot";
 import { many, nested, optional, real, record, text, uint } from "#base/bytes/tlv";
 import { isOfType } from "#base/problems/fault";
@@ -16,7 +21,7 @@ import type { DeviceSettings } from "./schemas.ts";
 import { DEVICE_ID_PATTERN } from "./shared/device-id.ts";
 
 const NAME_BYTES_MAX = 64;
-/** More than there are kinds, for later versions. */
+/** This exceeds the number of kinds, to leave room for later versions. */
 const READINGS_PER_SAMPLE_MAX = 32;
 
 /** See `Sending`. The limits keep another Pi's entry from making this Pi's next write fail. */
@@ -33,27 +38,27 @@ const sending = record({
 const reading = record({
   kind: text(1, 32),
   value: real(2),
-  /** Age of the value when it was written. Missing: 0. */
+  /** The value's age when it was written. The default is 0. */
   ageMs: optional(uint(3)),
   everyMs: optional(uint(4)),
   simulated: optional(uint(5, 1)),
-  /** 1: written again after a restart, so its age is unknown. */
+  /** Set if the reading was rewritten after a restart, so that its age is unknown. */
   restored: optional(uint(6, 1)),
-  /** Time of the measurement by the writer's wall clock, if the entry's stamp differs from it. */
+  /** When the value was measured, on the writer's wall clock, if the entry's stamp differs. */
   wallMs: optional(uint(7)),
-  /** For motion: how long there had been none. */
+  /** For motion, the time since the last motion. */
   stillMs: optional(uint(8)),
   room: optional(text(9, NAME_BYTES_MAX)),
-  /** The part of its age that the value had when it was first written. Missing: 0. */
+  /** The value's age when it was first written. The default is 0. */
   lateMs: optional(uint(10)),
-  /** For a state that several Pis may report: when it changed. Each change has a later time. */
+  /** When a state that several Pis may report last changed. Each change has a later time. */
   changedMs: optional(uint(11)),
   /**
-   * For a wireless value that a Pi repeats: the time from the measurement until the repeat, from
-   * which `ageMs` counts. Missing: 0.
+   * For a wireless value that a Pi has republished, the time from the measurement until it was
+   * republished. `ageMs` counts from the republishing. The default is 0.
    */
   heldMs: optional(uint(12)),
-  /** For a value from a script or a board: how often it is sent. */
+  /** For a value from a script or a board, statistics on how often it is sent. */
   sending: optional(nested(13, sending)),
 });
 
@@ -61,7 +66,7 @@ const reading = record({
 export const sensorKey = textKey((sensor) => sensor !== "");
 
 const sampleFields = {
-  /** The room and the longest expected pause of all readings, unless one has its own. */
+  /** The default room and the default longest expected interval. A reading can override both. */
   room: text(1, NAME_BYTES_MAX),
   everyMs: uint(2),
   readings: many(nested(3, reading), READINGS_PER_SAMPLE_MAX),
@@ -70,28 +75,34 @@ const sampleRecord = record(sampleFields);
 export type SampleRecord = Parameters<typeof sampleRecord.encode>[0];
 
 function restored<S extends SampleRecord>(sample: S): S {
-  return { ...sample, readings: sample.readings.map((one) => ({ ...one, restored: 1 })) };
+  return { ...sample, readings: sample.readings.map((stored) => ({ ...stored, restored: 1 })) };
 }
 
 function aged<S extends SampleRecord>(sample: S, moreMs: number): S {
-  const readings = sample.readings.map((one) => ({ ...one, ageMs: (one.ageMs ?? 0) + moreMs }));
+  const readings = sample.readings.map((stored) => ({
+    ...stored,
+    ageMs: (stored.ageMs ?? 0) + moreMs,
+  }));
   return { ...sample, readings };
 }
 
-/** A repeated value gets this age, so that a change which another Pi hears now is newer. */
+/** A republished value gets this age, so that a change that another Pi receives now is newer. */
 export const REPEAT_AGE_MS = 2 * SECOND_MS;
 
-/** A wireless window or a leak sensor may not repeat its state, so that is saved promptly. */
-function isLastingState(one: SampleRecord["readings"][number]): boolean {
-  const { kind, value, changedMs, ageMs = 0 } = one;
+/**
+ * Whether a reading must be saved to disk promptly. A wireless window contact or a leak sensor may
+ * never repeat its state.
+ */
+function isLastingState(stored: SampleRecord["readings"][number]): boolean {
+  const { kind, value, changedMs, ageMs = 0 } = stored;
   const isChange = changedMs !== undefined && ageMs < REPEAT_AGE_MS;
   if (kind === "leak") return isChange || value !== 0;
   return kind === "contact" && isChange;
 }
 
 /**
- * The newest value of each kind that a sensor measures. One signed entry for all kinds costs a
- * fifth of one for each. Measured.
+ * The latest value of each kind that a sensor measures. All kinds share one signed entry, which was
+ * measured to cost a fifth as much as one entry per kind.
  */
 export const sampleTable = singleWriterTable({
   name: "sample",
@@ -109,13 +120,13 @@ export const sampleTable = singleWriterTable({
 export const SHARING_MAX = 12;
 const sharedSample = record({ ...sampleFields, sensor: text(4, NAME_BYTES_MAX) });
 
-/** The slow values of wireless sensors. They share entries, which is four times cheaper. */
+/** Slowly changing values of wireless sensors. Sharing entries makes them four times cheaper. */
 export const sharedSamplesTable = singleWriterTable({
   name: "samples",
   key: textKey((number) => /^(?:0|[1-9]\d{0,2})$/.test(number)),
   record: record({ samples: many(nested(1, sharedSample), SHARING_MAX) }),
   afterRestart: ({ samples }) => ({ samples: samples.map(restored) }),
-  aged: ({ samples }, moreMs) => ({ samples: samples.map((one) => aged(one, moreMs)) }),
+  aged: ({ samples }, moreMs) => ({ samples: samples.map((sample) => aged(sample, moreMs)) }),
   lists: ["rooms"],
   isRoutine: true,
   isSavedSeldom: true,
@@ -125,7 +136,7 @@ export const sharedSamplesTable = singleWriterTable({
 const idKey = textKey((id) => DEVICE_ID_PATTERN.test(id));
 const lists = ["rooms", "actuators"];
 
-/** The devices that administrators have adopted or added. */
+/** The settings of the devices that administrators have added, by device ID. */
 export const deviceTable = lwwMap({
   name: "device",
   key: idKey,
@@ -145,7 +156,7 @@ export const deviceTable = lwwMap({
   lists,
 });
 
-/** The passwords of devices. No answer shows them. */
+/** The passwords of devices. They never appear in an API response. */
 export const passwordTable = lwwMap({
   name: "device-password",
   key: idKey,
@@ -154,7 +165,7 @@ export const passwordTable = lwwMap({
   example: { key: "heater", value: "secret" },
 });
 
-/** For a Pi that was replaced: the one that has its devices now. */
+/** Maps each replaced Pi to the Pi that has taken over its devices. */
 export const successorTable = lwwMap({
   name: "successor",
   key: nodeKey,
@@ -173,17 +184,19 @@ export const VALUES_MAX = 8;
 const discoveredRecord = record({
   what: text(1, TEXT_BYTES_MAX),
   where: text(2, TEXT_BYTES_MAX),
-  /** `DeviceSettings` as JSON. Missing: there is no driver for it. */
+  /** The `DeviceSettings` as JSON. They are missing if there is no driver for the device. */
   settings: optional(text(3, 1_024)),
-  /** 1: it is certainly a sensor and needs no choice, so the Pi uses it by itself. */
+  /**
+   * Set if the Pi uses the device automatically, as it is certainly a sensor and needs no setup.
+   */
   isAutomatic: optional(uint(4, 1)),
   needsPassword: optional(uint(5, 1)),
-  /** Other texts that mean the same hardware in the settings `device` or `path`. */
+  /** Other names for the same hardware that may appear in a `device` or `path` setting. */
   names: many(text(6, TEXT_BYTES_MAX), NAMES_MAX),
   values: many(nested(7, record({ kind: text(1, 32), value: real(2) })), VALUES_MAX),
-  /** In dBm. */
+  /** The signal strength in dBm. */
   signal: optional(real(8)),
-  /** 1: the temperature of this automatic sensor doesn't count until someone confirms it. */
+  /** Set if this automatic sensor's temperature doesn't count until someone confirms it. */
   isUnconfirmed: optional(uint(9, 1)),
 });
 export type DiscoveredRecord = Parameters<typeof discoveredRecord.encode>[0];
@@ -199,7 +212,7 @@ export const discoveredTable = singleWriterTable({
   lists,
 });
 
-/** A Pi has this row while somebody looks at the new devices through it. */
+/** A Pi has this row while someone is using that Pi to look for new devices. */
 export const lookingTable = singleWriterTable({
   name: "looking",
   key: singleKey,
@@ -213,7 +226,7 @@ export const deviceProblemTable = singleWriterTable({
   key: idKey,
   record: faultRecord,
   lists: ["actuators"],
-  // It would take another day to find a stuck sensor again.
+  // Only a stuck sensor's problem survives a restart, because detecting it again takes a day.
   afterRestart: (row) => (isOfType(row, "sensor-stuck") ? row : undefined),
 });
 
@@ -235,8 +248,9 @@ export const pushedTable = singleWriterTable({
 });
 
 /**
- * The sensors behind the broker for which this Pi is listener enough: it is their first, and gets
- * their values often. They have no motion or contact, so a gap loses no event.
+ * The MQTT sensors that need no listener besides this Pi, because it is their first listener and
+ * receives their values frequently. They don't report motion or contacts, so a short gap can't lose
+ * an event.
  */
 export const frequentTable = singleWriterTable({
   name: "frequent",
@@ -246,7 +260,9 @@ export const frequentTable = singleWriterTable({
   afterRestart: () => undefined,
 });
 
-/** More than real devices have: kinds with a choice, and names for each. */
+/**
+ * The limits for kinds with several channels, and for channels per kind. Real devices have fewer.
+ */
 export const CHOICES_MAX = { kinds: 4, names: 8 };
 const choiceRecord = record({
   kind: text(1, 32),
@@ -255,8 +271,8 @@ const choiceRecord = record({
 });
 
 /**
- * How a Pi receives a wireless device: the signal in dBm, its battery in percent, and the kinds of
- * which it has several values.
+ * How a Pi receives a wireless device: the signal strength in dBm, the battery level in percent,
+ * and the kinds of reading for which the device offers a choice of channels.
  */
 export const heardTable = singleWriterTable({
   name: "heard",

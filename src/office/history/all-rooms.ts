@@ -1,5 +1,6 @@
-// The history of all rooms in one answer. Each room is encoded as soon as it is drawn, because
-// encoding megabytes at once would make a lamp wait.
+// Returns the history of all rooms in one response, as JSON or CSV. Each room is encoded as soon as
+// its points are ready, because encoding megabytes at once would block the event loop and delay the
+// control of actuators.
 
 import { stringify } from "csv-stringify/sync";
 import { groupBy } from "#base/group-by";
@@ -16,7 +17,7 @@ import type { History } from "./history.ts";
 /** The name of each room, by its key. */
 type RoomNames = ReadonlyMap<string, string>;
 
-/** An `OfficeHistoryDocument`. */
+/** Returns an `OfficeHistoryDocument` that is already encoded as JSON. */
 export async function allRoomsJson(
   history: History,
   query: HistoryQuery,
@@ -34,7 +35,10 @@ export async function allRoomsJson(
   return encodedJson(`{${fields},"rooms":[${rooms.join()}]}`);
 }
 
-/** A file that the demo can play. Throws `Refused` rather than leave out readings unnoticed. */
+/**
+ * Returns a CSV file that the demo can replay. Throws `Refused` with 503 while readings are still
+ * being fetched, because the file has no way to say that it is incomplete.
+ */
 export async function allRoomsCsv(
   history: History,
   query: HistoryQuery,
@@ -43,7 +47,7 @@ export async function allRoomsCsv(
 ): Promise<Encoded> {
   const { kind } = query;
   const unit = csvUnit(kind, format);
-  // All rooms have the same steps, and writing a local time is slow.
+  // Cache the formatted times. All rooms have the same steps, and formatting a local time is slow.
   const times = new Map<number, string>();
   const timeOf = ({ atMs }: ChartPoint) => {
     const time = times.get(atMs) ?? csvTime(atMs, format);
@@ -51,13 +55,13 @@ export async function allRoomsCsv(
     return time;
   };
 
-  const alike = groupBy(names.values(), roomKey);
+  const namesByKey = groupBy(names.values(), roomKey);
   // Excel needs the byte order mark to read UTF-8.
   const parts = ["\uFEFFtime,room,kind,value,unit\r\n"];
   const isComplete = await history.drawRooms(query, [...names.keys()], (room, points) => {
     const name = names.get(room) ?? room;
-    // Two rooms of the same name would become one in the demo.
-    const label = alike.get(roomKey(name))?.length === 1 ? name : room;
+    // Use the room's key if its name isn't unique, because the demo would merge such rooms.
+    const label = namesByKey.get(roomKey(name))?.length === 1 ? name : room;
     const cell = stringify([[label]], { eof: false, cast: { string: textCell } });
     const rows = points.map(
       (point) =>
@@ -74,7 +78,10 @@ export async function allRoomsCsv(
   return csvFile(`rooms-${kind}`, parts.join(""));
 }
 
-/** A recording has no half states or people. Any motion and any opening in a step count. */
+/**
+ * Returns the value to export for a step. States and counts of people can't be averaged, so a step
+ * shows its highest count, and shows motion or an open contact if there was any.
+ */
 function recordedValue(kind: Kind, { mean, min, max }: ChartPoint, format: CsvFormat): number {
   if (kind === "contact") return min;
   return isBooleanKind(kind) || kind === "count" ? max : +csvValue(kind, mean, format).toFixed(2);

@@ -1,5 +1,9 @@
-// Turns the buckets of a room's sensors into one number for each step. A month's report has
-// millions of steps, so they are kept in arrays of numbers.
+// Turns the stored history of a room's sensors into one value for each step of a chart.
+//
+// The input consists of buckets, each of which summarises a sensor's readings over a short time.
+// First, each sensor's buckets are sorted into the steps, and gaps are filled with its last valid
+// value. Then the sensors are combined. A monthly report has millions of steps, so the values are
+// kept in typed arrays.
 
 import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
@@ -19,9 +23,9 @@ export interface BucketRun {
 }
 
 interface SensorRun extends BucketRun {
-  /** The series "failure" of its device. */
+  /** The buckets of the device's "failure" series, in which 1 is failing and 0 is working. */
   readonly failures: readonly Bucket[];
-  /** None of its buckets touches these periods. */
+  /** The excluded periods. Buckets that touch them have already been removed. */
   readonly excluded: ExcludedSpans;
   /** Adding this to the times of buckets, failures and exclusions gives this node's time. */
   readonly shiftMs: Millis;
@@ -38,29 +42,29 @@ export interface SensorLine {
 interface Axis {
   readonly kind: Kind;
   readonly fromMs: Millis;
-  /** Exclusive. */
+  /** The end of the chart, exclusive. */
   readonly toMs: Millis;
   readonly stepMs: Millis;
 }
 
 export type StepFigure = "mean" | "min" | "max";
 
-/** A sensor's figures for each step, as stored (`toSteps`). NaN where it has no value. */
+/** A sensor's values for each step, in the stored unit (see `toSteps`). NaN means no value. */
 interface Figures extends Readonly<Record<StepFigure, Float64Array>> {
   /** The number of readings, which is 0 in a step that only repeats an earlier value. */
   readonly counts: Float64Array;
 }
 
 interface SteppedLine extends Omit<SensorLine, "runs"> {
-  /** The time of its last reading. */
+  /** The time of the sensor's last reading. */
   readonly lastMs: Millis;
   readonly figures: Figures;
 }
 
-/** The steps of a chart. Its sensors are combined as for the present value of their room. */
+/** The steps of a chart. Sensors are combined in the same way as for a room's current value. */
 export class ChartSteps {
   private readonly lines: readonly SteppedLine[];
-  private filling: ChartSteps | undefined;
+  private fallback: ChartSteps | undefined;
 
   constructor(
     private readonly axis: Axis,
@@ -72,65 +76,69 @@ export class ChartSteps {
         ({ buckets, shiftMs }) => buckets.get(buckets.length - 1).atMs + shiftMs,
       );
       const lastMs = ends.reduce((latest, endMs) => Math.max(latest, endMs), -Infinity);
-      return { node, sensor, isRemoved, lastMs, figures: figuresOf(axis, runs) };
+      return { node, sensor, isRemoved, lastMs, figures: computeFigures(axis, runs) };
     });
   }
 
-  /** Takes the steps that have no value from another chart with the same axis. */
+  /** Fills the steps that have no value from another chart with the same axis. */
   fillGapsFrom(other: ChartSteps): this {
-    if (other.lines.length > 0) this.filling = other;
+    if (other.lines.length > 0) this.fallback = other;
     return this;
   }
 
-  /** One number for each step, in the kind's unit. NaN for a step without a value. */
+  /** Returns one number for each step, in the kind's unit. A step without a value is NaN. */
   values(figure: StepFigure): Float64Array {
-    const own = this.combineLines(figure);
-    const filling = this.filling?.values(figure);
-    if (filling === undefined) return own;
-    return own.map((value, at) => (Number.isNaN(value) ? (filling[at] ?? value) : value));
+    const combined = this.combineLines(figure);
+    const fallbackValues = this.fallback?.values(figure);
+    if (fallbackValues === undefined) return combined;
+    return combined.map((value, step) =>
+      Number.isNaN(value) ? (fallbackValues[step] ?? value) : value,
+    );
   }
 
   private combineLines(figure: StepFigure): Float64Array {
     const { kind } = this.axis;
     const stepsPerUnit = toSteps(kind, 1);
-    // Most rooms have one sensor.
+    // Most rooms have only one sensor, so there is nothing to combine.
     const [only, second] = this.lines;
     if (only?.isRemoved === false && second === undefined) {
       const values = only.figures[figure].slice();
-      for (let at = 0; at < values.length; at++) values[at] = (values[at] ?? 0) / stepsPerUnit;
+      for (let index = 0; index < values.length; index++)
+        values[index] = (values[index] ?? 0) / stepsPerUnit;
       return values;
     }
 
     const values = new Float64Array(stepCount(this.axis)).fill(Number.NaN);
     let counting: readonly SteppedLine[] = [];
     let groups: readonly (readonly { readonly all: Float64Array }[])[] = [];
-    let at = 0;
-    const valueAt = ({ all }: { readonly all: Float64Array }) => all[at] ?? Number.NaN;
+    let step = 0;
+    const valueAt = ({ all }: { readonly all: Float64Array }) => all[step] ?? Number.NaN;
 
-    for (; at < values.length; at++) {
-      const now = this.countingAt(at);
-      if (now.length === 0) continue;
+    for (; step < values.length; step++) {
+      const current = this.countingAt(step);
+      if (current.length === 0) continue;
       // The groups depend only on which sensors count, and that seldom changes.
-      if (now !== counting && !areSame(now, counting)) {
-        counting = now;
-        const sensors = now.map((line) => ({ ...line, value: 0, all: line.figures[figure] }));
+      if (current !== counting && !areSame(current, counting)) {
+        counting = current;
+        const sensors = current.map((line) => ({ ...line, value: 0, all: line.figures[figure] }));
         groups = countingGroups(kind, sensors, this.rule);
       }
-      values[at] = combinedValue(kind, groups, valueAt) / stepsPerUnit;
+      values[step] = combinedValue(kind, groups, valueAt) / stepsPerUnit;
     }
     return values;
   }
 
   /** Whether a sensor sent a reading during a step. */
-  hasReading(at: number): boolean {
-    if (this.filling && this.countingAt(at).length === 0) return this.filling.hasReading(at);
+  hasReading(step: number): boolean {
+    if (this.fallback && this.countingAt(step).length === 0) return this.fallback.hasReading(step);
 
-    return this.lines.some(({ figures }) => (figures.counts[at] ?? 0) > 0);
+    return this.lines.some(({ figures }) => (figures.counts[step] ?? 0) > 0);
   }
 
-  private countingAt(at: number): readonly SteppedLine[] {
+  /** Returns the sensors that count for a step. */
+  private countingAt(step: number): readonly SteppedLine[] {
     const { lines } = this;
-    const hasValue = ({ figures }: SteppedLine) => !Number.isNaN(figures.mean[at]);
+    const hasValue = ({ figures }: SteppedLine) => !Number.isNaN(figures.mean[step]);
     if (lines.every((line) => !line.isRemoved && hasValue(line))) return lines;
 
     // The last value of a removed node must not hide the values of its replacement.
@@ -138,35 +146,38 @@ export class ChartSteps {
     const ofMembers = measured.filter(({ isRemoved }) => !isRemoved);
     if (ofMembers.length > 0 || measured.length === 0) return ofMembers;
 
-    // That also holds after the replacement is removed too.
-    const atMs = this.axis.fromMs + at * this.axis.stepMs;
+    // If the replacement was removed too, ignore the sensors that had already stopped reporting.
+    const atMs = this.axis.fromMs + step * this.axis.stepMs;
     const sinceMs = Math.min(atMs, Math.max(...measured.map(({ lastMs }) => lastMs)));
     return measured.filter(({ lastMs }) => lastMs >= sinceMs);
   }
 }
 
 function areSame(lines: readonly SteppedLine[], others: readonly SteppedLine[]): boolean {
-  return lines.length === others.length && lines.every((line, at) => line === others[at]);
+  return lines.length === others.length && lines.every((line, index) => line === others[index]);
 }
 
 function stepCount({ fromMs, toMs, stepMs }: Axis): number {
   return Math.max(0, Math.ceil((toMs - fromMs) / stepMs));
 }
 
-/** Steps without a reading repeat the last value while it is valid. */
-function figuresOf(axis: Axis, runs: readonly SensorRun[]): Figures {
+/**
+ * Computes one sensor's figures. A step without readings repeats the last value while it is valid.
+ */
+function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
   const { kind, fromMs, stepMs } = axis;
   const isEquipment = kind === "heating" || kind === "cooling";
-  // The first place is for all readings before the chart.
-  const places = stepCount(axis) + 1;
-  const counts = new Float64Array(places);
-  const mean = new Float64Array(places);
-  const min = new Float64Array(places).fill(Infinity);
-  const max = new Float64Array(places).fill(-Infinity);
-  // The time, the mean and the end of the last bucket in each step.
-  const lastMs = new Float64Array(places).fill(-Infinity);
-  const last = new Float64Array(places);
-  const untilMs = new Float64Array(places);
+
+  // Slot 0 collects all readings from before the chart, and the steps start at slot 1.
+  const slotCount = stepCount(axis) + 1;
+  const counts = new Float64Array(slotCount);
+  const mean = new Float64Array(slotCount);
+  const min = new Float64Array(slotCount).fill(Infinity);
+  const max = new Float64Array(slotCount).fill(-Infinity);
+  // For the last bucket in each step: its time, its mean, and when its value stops being valid.
+  const lastMs = new Float64Array(slotCount).fill(-Infinity);
+  const last = new Float64Array(slotCount);
+  const untilMs = new Float64Array(slotCount);
 
   for (const run of runs) {
     const { buckets, shiftMs, failures, excluded } = run;
@@ -176,36 +187,41 @@ function figuresOf(axis: Axis, runs: readonly SensorRun[]): Figures {
     for (let index = 0; index < buckets.length; index++) {
       const bucket = buckets.get(index);
       const atMs = bucket.atMs + shiftMs;
-      const at = Math.max(0, Math.floor((atMs - fromMs) / stepMs) + 1);
-      if (at >= places) break;
-      counts[at] = (counts[at] ?? 0) + bucket.count;
-      mean[at] = (mean[at] ?? 0) + bucket.sum;
-      min[at] = Math.min(min[at] ?? Infinity, bucket.min);
-      max[at] = Math.max(max[at] ?? -Infinity, bucket.max);
-      if ((lastMs[at] ?? -Infinity) > atMs) continue;
+      const slot = Math.max(0, Math.floor((atMs - fromMs) / stepMs) + 1);
+      if (slot >= slotCount) break;
+
+      counts[slot] = (counts[slot] ?? 0) + bucket.count;
+      mean[slot] = (mean[slot] ?? 0) + bucket.sum;
+      min[slot] = Math.min(min[slot] ?? Infinity, bucket.min);
+      max[slot] = Math.max(max[slot] ?? -Infinity, bucket.max);
+      if ((lastMs[slot] ?? -Infinity) > atMs) continue;
 
       const failureMs = failures.length > 0 ? nextFailureMs(run, bucket.atMs) + shiftMs : Infinity;
       const excludedMs = excluded.length > 0 ? nextExclusionMs(run, bucket.atMs) : Infinity;
-      lastMs[at] = atMs;
+      lastMs[slot] = atMs;
       // The order within a bucket is lost, so the state after both "on" and "off" is unknown.
       const isUnknown = isEquipment && bucket.min !== bucket.max && run.lengthMs <= stepMs;
-      last[at] = isUnknown ? Number.NaN : bucket.sum / bucket.count;
-      untilMs[at] = Math.min(failureMs, excludedMs + shiftMs, atMs + validMs);
+      last[slot] = isUnknown ? Number.NaN : bucket.sum / bucket.count;
+      untilMs[slot] = Math.min(failureMs, excludedMs + shiftMs, atMs + validMs);
     }
   }
 
-  for (let at = 1, filled = 0; at < places; at++) {
-    if (counts[at] !== 0) {
-      mean[at] = (mean[at] ?? 0) / (counts[at] ?? 0);
-      filled = at;
+  // Turn the sums into means, and fill the steps that have no readings.
+  for (let slot = 1, lastFilled = 0; slot < slotCount; slot++) {
+    if (counts[slot] !== 0) {
+      mean[slot] = (mean[slot] ?? 0) / (counts[slot] ?? 0);
+      lastFilled = slot;
       continue;
     }
-    const isValid = counts[filled] !== 0 && fromMs + (at - 1) * stepMs < (untilMs[filled] ?? 0);
-    const value = isValid ? (last[filled] ?? 0) : Number.NaN;
-    mean[at] = value;
-    min[at] = value;
-    max[at] = value;
+
+    const isValid =
+      counts[lastFilled] !== 0 && fromMs + (slot - 1) * stepMs < (untilMs[lastFilled] ?? 0);
+    const value = isValid ? (last[lastFilled] ?? 0) : Number.NaN;
+    mean[slot] = value;
+    min[slot] = value;
+    max[slot] = value;
   }
+
   return {
     mean: mean.subarray(1),
     min: min.subarray(1),
@@ -214,15 +230,18 @@ function figuresOf(axis: Axis, runs: readonly SensorRun[]): Figures {
   };
 }
 
-/** The first failure after the readings of a bucket. Infinity if there is none. */
+/**
+ * Returns the time of the first failure after a bucket's readings, or Infinity if there is none.
+ */
 function nextFailureMs({ failures, lengthMs }: SensorRun, startMs: Millis): Millis {
-  // The order within a bucket is lost. There, a failure counts unless the device also came back.
+  // The order of events within a bucket is lost. So a failure in the same bucket counts, unless the
+  // device also recovered in that bucket.
   const isAfter = ({ atMs, min, max }: Bucket) =>
     atMs >= startMs + lengthMs ? max > 0 : atMs >= startMs && min > 0;
   return failures.find(isAfter)?.atMs ?? Infinity;
 }
 
-/** The start of the next bucket that touches an excluded period. Infinity if there is none. */
+/** Returns the start of the next bucket that touches an exclusion, or Infinity if there is none. */
 function nextExclusionMs({ excluded, lengthMs }: SensorRun, startMs: Millis): Millis {
   const fromMs = excluded.find(([, toMs]) => toMs > startMs)?.[0] ?? Infinity;
   return lengthMs === 0 ? fromMs : Math.floor(fromMs / lengthMs) * lengthMs;

@@ -1,3 +1,10 @@
+// Computes the points of charts from the history that is stored on this node, leaving out excluded
+// readings. Reports and previews of rules also read the past through this file.
+//
+// A series holds one kind of reading from one sensor. It is stored in up to three tiers: raw
+// readings, minutes and hours. Each part of a chart is read from the most suitable tier that is
+// available, and `chart-steps.ts` then combines the series.
+
 import type { NodeId } from "#base/id";
 import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
@@ -19,29 +26,32 @@ import { PLANS, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
 /** The time axis of a chart, in wall clock times. */
 interface ChartSpan {
   readonly fromMs: Millis;
-  /** Exclusive. */
+  /** The end of the chart, exclusive. */
   readonly toMs: Millis;
   readonly stepMs: Millis;
-  /** The tiers to read, the best first. Default: `tiersFor` the step. */
+  /** The tiers to read, in order of preference. The default is `tiersFor(stepMs)`. */
   readonly tiers?: readonly Tier[] | undefined;
 }
 
-/** The readings of a room, or those of a device on all Pis and, without `room`, in all rooms. */
+/**
+ * Selects the readings of a room or of a device. A device's readings are taken from all Pis, and
+ * from all rooms unless `room` is given.
+ */
 export interface Subject {
   readonly room?: string | undefined;
   readonly device?: string | undefined;
-  /** Only this channel of the device. */
+  /** Restricts the readings to one channel of the device. */
   readonly channel?: string | undefined;
   readonly kind: Kind;
 }
 
 export interface HistoryQuery extends ChartSpan, Subject {}
 
-/** How far to look for the value that is valid at the start of the chart: first, and at most. */
+/** How far back to look for the value at the start of a chart, on the first and second attempt. */
 const LOOK_BACK_MS = HOUR_MS;
 const LOOK_BACK_MS_MAX = freshMs(HOLD_MS_MAX);
 
-/** Steps that `finest` draws at a time. Other work runs in between. */
+/** How many steps `finest` computes at a time. Other work can run between these parts. */
 const PART_STEPS = 1_440;
 /** By default, minutes are stored for this long. */
 const MINUTES_MS = 30 * DAY_MS;
@@ -53,7 +63,7 @@ export interface PastStep {
   readonly points: readonly (ChartPoint | undefined)[];
 }
 
-/** Tiers to read for a step length, the best first: the coarsest that is fine enough. */
+/** Returns the tiers in order of preference, starting with the coarsest that is fine enough. */
 export function tiersFor(stepMs: Millis): readonly Tier[] {
   if (stepMs >= HOUR_MS) return ["hour", "minute", "raw"];
   return stepMs >= MINUTE_MS ? ["minute", "raw", "hour"] : ["raw", "minute", "hour"];
@@ -71,7 +81,6 @@ export function isOfSubject(
   return isChannel && deviceOfSensor(name.sensor) === device;
 }
 
-/** Draws charts from the readings stored on this node, without the excluded ones. */
 export class Charts {
   constructor(
     private readonly index: SeriesIndex,
@@ -79,9 +88,9 @@ export class Charts {
     private readonly clocks: OriginClocks,
     /** The rules for combining the sensors of a room, the same as for its present value. */
     private readonly rules: RoomRules,
-    /** Whether the Pi or the device was removed, or the Pi does not have the device any more. */
+    /** Whether the Pi or the device was removed, or the Pi no longer has the device. */
     private readonly isRemoved: (node: NodeId, sensor: string) => boolean,
-    /** Lets other work run first. */
+    /** Yields to the event loop, so that other work isn't blocked. */
     private readonly pause: () => Promise<void>,
     /** The periods in which a series has no valid readings, in the time of the chart. */
     readonly excluded: (series: SeriesName) => ExcludedSpans,
@@ -89,25 +98,29 @@ export class Charts {
     private readonly imported?: Pick<Charts, "steps">,
   ) {}
 
-  /** The steps that have a value. */
+  /** Returns a point for each step that has a value. */
   async draw(query: HistoryQuery): Promise<readonly ChartPoint[]> {
     const steps = await this.steps(query);
     const lowest = steps.values("min");
     const highest = steps.values("max");
 
     const points: ChartPoint[] = [];
-    steps.values("mean").forEach((mean, at) => {
+    steps.values("mean").forEach((mean, step) => {
       if (Number.isNaN(mean)) return;
-      const atMs = query.fromMs + at * query.stepMs;
-      points.push({ atMs, mean, min: lowest[at] ?? mean, max: highest[at] ?? mean });
+      const atMs = query.fromMs + step * query.stepMs;
+      points.push({ atMs, mean, min: lowest[step] ?? mean, max: highest[step] ?? mean });
     });
     return points;
   }
 
-  /** `pastRule` combines the sensors in place of the room's present rule. */
+  /**
+   * Returns all steps of a chart. Pass `pastRule` to combine the sensors with that rule instead of
+   * the room's current one.
+   */
   async steps(query: HistoryQuery, pastRule?: RoomRule): Promise<ChartSteps> {
     const { room, kind, device } = query;
     const rule = pastRule ?? (room === undefined ? { nodes: [] } : this.rules(room, kind));
+
     const lines = new Map<string, SensorLine>();
     for (const state of this.seriesOf(query)) {
       const { origin, sensor } = state.name;
@@ -122,11 +135,12 @@ export class Charts {
         const excluded = this.excluded(state.name).map(
           ([fromMs, toMs]): Span => [fromMs - shiftMs, toMs - shiftMs],
         );
-        const stored = await this.runs(state, { ...query, ...window });
+        const stored = await this.readWithLookBack(state, { ...query, ...window });
         const found = await this.withoutExcluded(state, stored, excluded);
-        const failures = await this.failures(state, { ...query, ...window });
+        const failures = await this.readFailures(state, { ...query, ...window });
         line.runs.push(...found.map((run) => ({ ...run, failures, excluded, shiftMs })));
       }
+
       lines.set(key, line);
       await this.pause();
     }
@@ -136,16 +150,18 @@ export class Charts {
   }
 
   /**
-   * Walks through a span by minutes as far back as they are stored, and by hours before that. It
-   * must end at a full minute, and begin at a full hour if it is longer than 30 days.
+   * Yields all steps of a span in parts, at the finest stored resolution: minutes as far back as
+   * they are stored, and hours before that. The span must end on a full minute. If it is longer
+   * than 30 days, it must also start on a full hour.
    */
   async *finest(subjects: readonly Subject[], [startMs, endMs]: Span): AsyncGenerator<PastStep[]> {
     const series = subjects.flatMap((subject) => this.seriesOf(subject));
     const oldestMs = Math.min(
       endMs - MINUTES_MS,
-      ...series.map((one) => this.segments.fineMs(one)),
+      ...series.map((state) => this.segments.fineMs(state)),
     );
     const minutesFromMs = spanStart("raw", oldestMs);
+
     for (let fromMs = startMs, toMs = startMs; fromMs < endMs; fromMs = toMs) {
       const stepMs = fromMs < minutesFromMs ? HOUR_MS : MINUTE_MS;
       toMs = Math.min(fromMs + PART_STEPS * stepMs, stepMs === HOUR_MS ? minutesFromMs : endMs);
@@ -154,6 +170,7 @@ export class Charts {
         const points = await this.draw({ ...subject, fromMs, toMs, stepMs });
         lines.push(new Map(points.map((point) => [point.atMs, point])));
       }
+
       await this.pause();
       yield Array.from({ length: (toMs - fromMs) / stepMs }, (_, step) => {
         const atMs = fromMs + step * stepMs;
@@ -166,22 +183,23 @@ export class Charts {
     return [...this.index.all()].filter(({ name }) => isOfSubject(name, subject));
   }
 
-  /** When a series' Pi found its device failing (1) or working again (0), the oldest first. */
-  private async failures({ name }: SeriesState, span: ChartSpan): Promise<readonly Bucket[]> {
+  /** Returns when a series' device started failing (1) or working again (0), oldest first. */
+  private async readFailures({ name }: SeriesState, span: ChartSpan): Promise<readonly Bucket[]> {
     const device = deviceOfSensor(name.sensor);
     const state = this.index
       .ofOrigin(name.origin)
-      .find((one) => one.name.kind === "failure" && one.name.sensor === device);
+      .find((series) => series.name.kind === "failure" && series.name.sensor === device);
     if (state === undefined) return [];
 
     const runs = await this.read(state, { ...span, fromMs: span.fromMs - LOOK_BACK_MS_MAX });
-    return runs
-      .flatMap(({ buckets }) => buckets.unpacked())
-      .sort((one, other) => one.atMs - other.atMs);
+    return runs.flatMap(({ buckets }) => buckets.unpacked()).sort((a, b) => a.atMs - b.atMs);
   }
 
-  /** Reads one series, from the reading that is valid at the start. */
-  private async runs(state: SeriesState, span: ChartSpan): Promise<readonly BucketRun[]> {
+  /** Reads one series, including the earlier reading that is still valid at the span's start. */
+  private async readWithLookBack(
+    state: SeriesState,
+    span: ChartSpan,
+  ): Promise<readonly BucketRun[]> {
     let runs = await this.read(state, span);
     let toMs = span.fromMs;
 
@@ -225,7 +243,7 @@ export class Charts {
     return valid;
   }
 
-  /** Each part comes from the best tier that is stored. */
+  /** Reads a span from the preferred tier, and fills any gaps from the next tiers. */
   private async read(state: SeriesState, { fromMs, toMs, stepMs, tiers }: ChartSpan) {
     let missing: readonly Span[] = [[fromMs, toMs]];
     const runs: BucketRun[] = [];
@@ -238,7 +256,8 @@ export class Charts {
         for (const { startMs, holdMs, buckets } of found) {
           const span: Span = [startMs, startMs + spanMs];
           if (!overlaps(missing, span)) continue;
-          for (const [afterMs, beforeMs] of startsIn(missing, bucketMs)) {
+
+          for (const [afterMs, beforeMs] of findBucketStartRanges(missing, bucketMs)) {
             const wanted = buckets.between(afterMs, beforeMs);
             const lengthMs = tier === "raw" ? 0 : bucketMs;
             if (wanted.length > 0) runs.push({ lengthMs, holdMs, buckets: wanted });
@@ -251,6 +270,7 @@ export class Charts {
     return runs;
   }
 
+  /** Returns a series' segments in a tier, including the open hours that are still in memory. */
   private segmentsOf(
     state: SeriesState,
     tier: Tier,
@@ -259,6 +279,7 @@ export class Charts {
   ): readonly PackedSegment[] {
     const stored = this.segments.packed(state, tier, fromMs, toMs);
     if (tier !== "raw") return stored;
+
     const open = [...state.open]
       .filter(([startMs]) => startMs >= fromMs && startMs < toMs)
       .map(([startMs, span]) => this.segments.hour(state, startMs, span))
@@ -269,12 +290,12 @@ export class Charts {
 }
 
 /**
- * The times between which a bucket must begin to overlap one of these sorted spans. No bucket is in
- * two of them.
+ * Returns, for each of these sorted spans, the exclusive range in which a bucket must start in
+ * order to overlap it. No bucket falls into two ranges.
  */
-function startsIn(spans: readonly Span[], bucketMs: Millis): readonly Span[] {
-  return spans.map(([fromMs, toMs], at) => {
-    const takenMs = spans[at - 1]?.[1] ?? -Infinity;
+function findBucketStartRanges(spans: readonly Span[], bucketMs: Millis): readonly Span[] {
+  return spans.map(([fromMs, toMs], index) => {
+    const takenMs = spans[index - 1]?.[1] ?? -Infinity;
     return [Math.max(fromMs - bucketMs, Math.ceil(takenMs) - 1), toMs];
   });
 }
@@ -287,10 +308,10 @@ export interface ChartPoint {
   readonly max: number;
 }
 
-/** Start, and end (exclusive). */
+/** A start time and an exclusive end time. */
 export type Span = readonly [Millis, Millis];
 
-/** Cuts a span out of others. */
+/** Returns the parts of `spans` that lie outside the given span. */
 export function subtractSpan(spans: readonly Span[], [fromMs, toMs]: Span): readonly Span[] {
   return spans.flatMap(([startMs, endMs]) => {
     const parts: Span[] = [
@@ -301,7 +322,7 @@ export function subtractSpan(spans: readonly Span[], [fromMs, toMs]: Span): read
   });
 }
 
-/** Whether any of the spans shares some time with another one. */
+/** Whether any of `spans` overlaps the given span. */
 export function overlaps(spans: readonly Span[], [fromMs, toMs]: Span): boolean {
   return spans.some(([startMs, endMs]) => startMs < toMs && fromMs < endMs);
 }

@@ -1,4 +1,4 @@
-// Downloads show times and temperatures as the people of the office read them.
+// Formats times and values for CSV downloads, in the office's time zone and temperature unit.
 
 import * as v from "valibot";
 import { type Degrees, fromCelsius } from "#base/language/degrees";
@@ -20,13 +20,16 @@ export const degreesParameter = optionalField(
   "The temperature unit for CSV output. Defaults to the office's unit.",
 );
 
-/** The office's time zone, and its unit of temperatures unless the caller asks for the other. */
-export function csvFormat({ replica, use }: FeatureContext, asked?: Degrees): CsvFormat {
-  const degrees = asked ?? use(settingsFeature).now.office.temperature_unit;
+/** Returns the office's format. Pass `requestedDegrees` to override its temperature unit. */
+export function csvFormat({ replica, use }: FeatureContext, requestedDegrees?: Degrees): CsvFormat {
+  const degrees = requestedDegrees ?? use(settingsFeature).now.office.temperature_unit;
   return { zone: officeWeek(replica).zone, degrees };
 }
 
-/** RFC 3339 in the office's zone. The offset keeps the repeated hour in autumn unambiguous. */
+/**
+ * Formats a time as RFC 3339 in the office's time zone. The offset keeps the hour that is repeated
+ * in autumn unambiguous.
+ */
 export function csvTime(wallMs: Millis, { zone }: CsvFormat): string {
   const localMs = localDate(zone, wallMs).getTime();
   const minutes = Math.round((localMs - wallMs) / MINUTE_MS);

@@ -1,3 +1,7 @@
+// Gives reports access to the history in whole UTC days. It fetches a day's readings from other
+// Pis, and stores the summary that a report computes for the day. A day is identified by its start
+// time.
+
 import { equalBytes, fromUtf8, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { atMost } from "#base/time/deadline";
@@ -13,17 +17,18 @@ import type { SeriesName } from "./storage/segment.ts";
 import type { Tier } from "./storage/tiers.ts";
 
 /**
- * The quality of a Pi's day is its best tier's place in this list, from 1, or 0 without any.
- * Minutes come last, because a Pi publishes them only when its day is complete.
+ * The tiers from the worst to the best. The "quality" of a Pi's day is the position of its best
+ * tier in this list, starting at 1, or 0 if there is no data. Minutes rank highest, because a Pi
+ * only publishes them once the day is complete.
  */
 const QUALITIES: readonly Tier[] = ["hour", "raw", "minute"];
+/** The quality of a day for which only hourly values exist. */
 export const ONLY_HOURS = QUALITIES.indexOf("hour") + 1;
-/** A report reads a fetched day within this time. */
+/** How long a fetched day is protected from deletion, so that a report has time to read it. */
 const READ_MS = 5 * MINUTE_MS;
-/** How long the report of today waits for missed readings. */
+/** How long today's report waits for missed readings. */
 const OPEN_HOURS_MS_MAX = 10 * SECOND_MS;
 
-/** The history by whole UTC days, for reports. A day is named by its start. */
 export class HistoryDays {
   constructor(
     private readonly context: FeatureContext,
@@ -31,10 +36,11 @@ export class HistoryDays {
     private readonly recorder: Recorder,
     private readonly publisher: Publisher,
     private readonly catchUp: CatchUp,
-    /** Draws what is stored here. Call `fetchDay` first. */
+    /** Only reads the history that is stored on this node, so call `fetchDay` first. */
     readonly charts: Charts,
   ) {}
 
+  /** Returns the names of all stored series that belong to a room. */
   series(): readonly SeriesName[] {
     this.recorder.load();
     return [...this.recorder.index.all()].flatMap(({ name }) =>
@@ -42,11 +48,12 @@ export class HistoryDays {
     );
   }
 
-  /** The quality in which each Pi has published a day, also a removed Pi. */
+  /** Returns the quality in which each Pi has published a day, including removed Pis. */
   published(dayMs: Millis): ReadonlyMap<NodeId, number> {
     const { replica } = this.context;
     const pis = [...[...replica.origins()].map(({ origin }) => origin), ...replica.retiredNodes()];
-    const qualityOf = (pi: NodeId) => QUALITIES.findLastIndex((tier) => this.has(pi, tier, dayMs));
+    const qualityOf = (pi: NodeId) =>
+      QUALITIES.findLastIndex((tier) => this.hasPublishedTier(pi, tier, dayMs));
     return new Map(pis.map((pi) => [pi, qualityOf(pi) + 1]));
   }
 
@@ -55,20 +62,23 @@ export class HistoryDays {
     return this.recorder.space.isDeleted({ tier: "hour", startMs: dayMs }, DAY_MS);
   }
 
-  /** Whether a Pi offers the minutes of a day. */
+  /** Whether a Pi has published the minutes of a day, which means that the day is complete. */
   hasPublished(pi: NodeId, dayMs: Millis): boolean {
-    return this.has(pi, "minute", dayMs);
+    return this.hasPublishedTier(pi, "minute", dayMs);
   }
 
   /**
-   * Fetches a Pi's day and the day before it, and returns the quality that is here now. They stay
-   * at least until another day is fetched.
+   * Fetches a Pi's readings for a day and for the day before it, and returns the quality that this
+   * node now has. The readings are kept at least until another day is fetched.
    */
   async fetchDay(pi: NodeId, dayMs: Millis): Promise<number> {
     this.recorder.load();
     this.recorder.inUse = { fromMs: dayMs - DAY_MS, toMs: dayMs + DAY_MS };
     this.recorder.space.spareFor(READ_MS);
-    for (const tier of QUALITIES.toReversed().filter((one) => this.has(pi, one, dayMs))) {
+
+    for (const tier of QUALITIES.toReversed().filter((candidate) =>
+      this.hasPublishedTier(pi, candidate, dayMs),
+    )) {
       if (!(await this.catchUp.fetchRange(pi, tier, dayMs, dayMs + DAY_MS))) continue;
       await this.catchUp.fetchRange(pi, tier, dayMs - DAY_MS, dayMs);
       return QUALITIES.indexOf(tier) + 1;
@@ -85,24 +95,25 @@ export class HistoryDays {
     await atMost(this.context.timers, OPEN_HOURS_MS_MAX, work());
   }
 
-  /** The text that was saved for a day, unless it is damaged. */
+  /** Returns the saved summary of a day, or undefined if it is missing or damaged. */
   saved(dayMs: Millis): string | undefined {
     const row = this.file.day(dayMs);
     const isIntact = row && equalBytes(this.context.hash(row.body), row.hash);
     return isIntact ? fromUtf8(row.body) : undefined;
   }
 
-  /** The texts that some neighbours have saved for a day. Nobody has checked them. */
+  /** Fetches the summaries that a few peers have saved for a day. They are not verified. */
   async savedByPeers(dayMs: Millis): Promise<readonly string[]> {
     return (await this.catchUp.fetchSavedDays(dayMs)).flatMap((body) => fromUtf8(body) ?? []);
   }
 
+  /** Saves the summary of a day, with a hash to detect damage. */
   save(startMs: Millis, text: string): void {
     const body = utf8(text);
     this.file.commit({ day: { startMs, hash: this.context.hash(body), body } });
   }
 
-  private has(pi: NodeId, tier: Tier, dayMs: Millis): boolean {
+  private hasPublishedTier(pi: NodeId, tier: Tier, dayMs: Millis): boolean {
     return this.publisher.publishedIn(pi, tier, dayMs, dayMs + DAY_MS).length > 0;
   }
 }

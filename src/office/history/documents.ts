@@ -1,3 +1,5 @@
+// Builds the parts of API responses that several history operations share.
+
 import { unitOf } from "#base/readings/kind";
 import { SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
@@ -5,7 +7,7 @@ import { Encoded } from "#feature/operation";
 import type { ChartPoint, HistoryQuery } from "./charts.ts";
 import type { HistoryDocument } from "./schemas.ts";
 
-/** The fields that the history of one room and that of all rooms share. */
+/** Returns the fields that describe a chart's axes, for one room or for all rooms. */
 export function axisDocument({ kind, fromMs, toMs, stepMs }: HistoryQuery) {
   return {
     kind,
@@ -22,11 +24,11 @@ export function pointDocument({
   min,
   max,
 }: ChartPoint): HistoryDocument["points"][number] {
-  // Sensors do not resolve more digits.
+  // No sensor has a finer resolution than four decimals.
   return [instant(atMs), +mean.toFixed(4), min, max];
 }
 
-/** A download. `name` has no ending. */
+/** Returns a response that downloads a CSV file. Pass `name` without the extension. */
 export function csvFile(name: string, text: string): Encoded {
   const file = name.replace(/[^\w.-]/g, "_");
   const headers = { "Content-Disposition": `attachment; filename="${file}.csv"` };

@@ -1,14 +1,14 @@
-// History: every Pi stores the readings of all Pis in its own file, and draws charts from them.
+// The history feature. Every Pi records the readings of all Pis in its own SQLite file, and draws
+// charts from them. `storage/tiers.ts` explains how the readings are organised.
 //
-// Readings are not kept in tables. Each Pi only writes the hashes of the parts of its history that
-// are complete, so that the others can tell what they missed and fetch it.
+// Past readings aren't kept in replicated tables. Each Pi only publishes hashes of the completed
+// parts of its own history, so that the others can tell what they missed and fetch it. When a Pi
+// goes offline, the others still have its readings, and it catches up when it returns.
 //
-// An administrator can exclude wrong readings. They stay in the file, and `Charts`, through which
-// everything reads the past, leaves them out.
+// An administrator can exclude wrong readings. They stay in the file, but everything reads the
+// history through `Charts`, which leaves them out.
 //
-// Past readings can be imported. They only fill the gaps of what was measured: see `imports`.
-//
-// When a Pi dies, the others still have its readings. When it is back, it fetches what it missed.
+// Past readings can also be imported (see `imports`). They only fill gaps in the measured history.
 
 import type { Feature } from "#feature/feature";
 import { exclusionOperations } from "./exclusions/operations.ts";
@@ -28,7 +28,7 @@ export const historyFeature: Feature<History> = {
     const path = `${context.config.dataDir}/history.db`;
     const file = new SqliteHistory({ path, log: context.log, bytesMax: HISTORY_BYTES_MAX });
     const history = new History(context, file);
-    // It must hear the first entry that arrives, and save after the last.
+    // Start before the mesh and stop after it, so that every entry is recorded and saved.
     return context.run(history, "before the mesh");
   },
 };

@@ -1,3 +1,10 @@
+// The service through which the API and other features use the history. It connects these parts:
+// - `Recorder` stores readings as they arrive.
+// - `Publisher` announces hashes of this node's completed history.
+// - `CatchUp` fetches missed readings from peers.
+// - `Charts` turns stored readings into points, and `HistoryDays` provides them to reports.
+// - `Imports` manages imported readings.
+
 import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
@@ -36,12 +43,13 @@ import type { HistoryLimit } from "./storage/series-index.ts";
 import { PLANS, TIERS } from "./storage/tiers.ts";
 import { exclusionTable, importTable } from "./tables.ts";
 
-/** Maximum size of the file. Two years of 300 series fit (measured). */
+/** The maximum size of the history file. In a measurement, it held two years of 300 series. */
 export const HISTORY_BYTES_MAX = 512 * 1024 * 1024;
 /** How long a chart waits for missing readings from peers. */
 const FETCH_MS_MAX = 3 * SECOND_MS;
 
-const LIMITS = {
+/** The type of fault that is reported when each limit is reached. */
+const FAULT_BY_LIMIT = {
   series: "too-many-series",
   ended: "history-deleted",
   hours: "history-has-gaps",
@@ -62,8 +70,9 @@ export class History implements Service {
   private readonly slices: Slices;
   private readonly publisher: Publisher;
   private readonly catchUp: CatchUp;
-  /** Removed nodes whose last hours were closed. */
+  /** The removed nodes that `closeRemoved` has already handled. */
   private readonly closed = new Set<NodeId>();
+  /** Resolves when the last chart in the queue has been drawn, or has failed. */
   private lastChart: Promise<void> = Promise.resolve();
   private isStopped = false;
 
@@ -74,16 +83,18 @@ export class History implements Service {
     const { self, replica, clock, timers, hash, config, use } = context;
     const segments = new SegmentStore(file, hash);
     this.slices = new Slices(clock, timers);
+
     const retention = new Retention({
       self,
       hash,
       naming: use(nodesFeature).naming,
-      // The office can change them at any time.
+      // This is a getter, because the settings can change at any time.
       get settings() {
         return { ...use(settingsFeature).now.history, ...config.history };
       },
       nodes: () => [...replica.origins()].map(({ origin }) => origin),
     });
+
     this.recorder = new Recorder({
       self,
       file,
@@ -97,20 +108,23 @@ export class History implements Service {
       hasEnded: ({ origin, sensor, kind, room }) => {
         if (!mayReport(replica, origin, sensor)) return true;
         if (kind === "failure") return false;
-        const own = sampleTable.row(replica, origin, sensor);
-        const rows = [own ?? [], sharedSamplesTable.rowsIn(replica.state(origin))].flat();
-        const isSame = (one: StoredReading) =>
-          one.sensor === sensor && one.kind === kind && one.room === room;
-        return !rows.some(({ entry }) => readingsIn(entry).some(isSame));
+
+        const sensorRow = sampleTable.row(replica, origin, sensor);
+        const rows = [sensorRow ?? [], sharedSamplesTable.rowsIn(replica.state(origin))].flat();
+        const isInSeries = (reading: StoredReading) =>
+          reading.sensor === sensor && reading.kind === kind && reading.room === room;
+        return !rows.some(({ entry }) => readingsIn(entry).some(isInSeries));
       },
       onLimit: (limit, { sensor }) =>
-        context.counters.reached(fault(LIMITS[limit], { device: sensor })),
+        context.counters.reached(fault(FAULT_BY_LIMIT[limit], { device: sensor })),
     });
+
     const { recorder } = this;
     const segmentServer = new SegmentServer(recorder.index, file, segments, hash);
     this.publisher = new Publisher(context, segmentServer);
     this.catchUp = new CatchUp(context, recorder, retention, segmentServer, this.publisher);
     this.imports = new Imports(context, file, this.catchUp.requests);
+
     const isRemoved = (node: NodeId, sensor: string) =>
       replica.isRetired(node) || !mayReport(replica, node, sensor);
     const rules: RoomRules = (room, kind) => use(roomsFeature).ruleOf(room, kind);
@@ -127,19 +141,38 @@ export class History implements Service {
       excluded,
       this.imports.charts,
     );
-    // Days are saved for good, so today's clocks, rules and removals must not change them.
+
+    // The summaries of days are stored permanently, so they must not depend on the current clock
+    // corrections, room rules or removed devices.
     const noRules = () => ({ nodes: [] });
     const clocks = new OriginClocks();
-    const unmoved = new Charts(index, segments, clocks, noRules, () => false, giveWay, excluded);
-    this.days = new HistoryDays(context, file, recorder, this.publisher, this.catchUp, unmoved);
+    const unadjustedCharts = new Charts(
+      index,
+      segments,
+      clocks,
+      noRules,
+      () => false,
+      giveWay,
+      excluded,
+    );
+    this.days = new HistoryDays(
+      context,
+      file,
+      recorder,
+      this.publisher,
+      this.catchUp,
+      unadjustedCharts,
+    );
   }
 
   start(): void {
     const { mesh } = this.context;
-    // The journal can take a slow Pi so long that its neighbours would take it for lost.
+    // Read the journal before the mesh starts. On a slow Pi, this can take so long that connected
+    // neighbours would consider the Pi offline.
     if (this.file.exists()) this.recorder.load();
     this.catchUp.start();
     this.catchUp.openHours.start();
+
     mesh.onEntries((entries) => {
       this.recorder.record(entries);
       this.catchUp.noteEntries(entries);
@@ -164,12 +197,13 @@ export class History implements Service {
     return this.file.copyTo(path);
   }
 
+  /** Returns a chart, after waiting briefly for peers to send the readings that this Pi lacks. */
   async chart(query: HistoryQuery): Promise<HistoryView> {
     this.recorder.load();
     await this.fetchMissing(query);
 
-    // A question can ask for dozens of charts together. If they were also drawn together, each
-    // iteration of the event loop would take a step of all of them, and a lamp would have to wait.
+    // Draw charts one at a time. A question can request dozens at once, and advancing all of them
+    // in each turn of the event loop would delay the control of actuators.
     const points = this.lastChart.then(() => this.charts.draw(query));
     this.lastChart = points.then(
       () => {},
@@ -178,12 +212,12 @@ export class History implements Service {
     return { ...query, points: await points };
   }
 
-  /** The sorted keys of the rooms with a history of this kind, also of those that are gone. */
+  /** Returns the sorted keys of all rooms with a history of this kind, including former rooms. */
   roomsWith(kind: Kind): readonly string[] {
     this.recorder.load();
     const measured = this.charts.seriesOf({ kind }).map(({ name }) => name);
-    const all = [...measured, ...this.imports.charts.listSeries({ kind })];
-    return [...new Set(all.map(({ room }) => room))].sort();
+    const series = [...measured, ...this.imports.charts.listSeries({ kind })];
+    return [...new Set(series.map(({ room }) => room))].sort();
   }
 
   /**
@@ -210,14 +244,18 @@ export class History implements Service {
     return isComplete;
   }
 
-  /** See `Charts.finest`. */
+  /**
+   * Fetches missing readings, then yields the period by the minute where minutes are stored, and by
+   * the hour before that. See `Charts.finest` for the restrictions on the period.
+   */
   async *finest(subjects: readonly Subject[], [fromMs, toMs]: Span): AsyncGenerator<PastStep[]> {
     this.recorder.load();
-    for (const one of subjects)
-      await this.fetchMissing({ ...one, fromMs, toMs, stepMs: MINUTE_MS });
+    for (const subject of subjects)
+      await this.fetchMissing({ ...subject, fromMs, toMs, stepMs: MINUTE_MS });
     yield* this.charts.finest(subjects, [fromMs, toMs]);
   }
 
+  /** Lists the segments that this Pi stores for a room and kind, without their readings. */
   segments(room: string, kind: Kind): readonly SegmentDocument[] {
     this.recorder.load();
     const { file } = this;
@@ -235,7 +273,7 @@ export class History implements Service {
     );
   }
 
-  /** How far back this Pi's history reaches, and how long its space will last. */
+  /** Returns how far back this Pi's history reaches, and how long its space will last. */
   space(): HistorySpaceDocument {
     this.recorder.load();
     const document = this.recorder.space.document();
@@ -261,17 +299,22 @@ export class History implements Service {
     this.recorder.check();
     this.publisher.publish();
     this.imports.check();
+
     if (overlay.membership.views.active.size === 0) return;
     this.catchUp.run().catch((error: unknown) => {
       counters.warn("can't fetch past readings", String(error));
     });
   }
 
-  /** Closes the last hours of removed nodes, whose readings stay, and fetches what is missing. */
+  /**
+   * Closes the last open hours of removed nodes, and looks for readings that this node missed. The
+   * history of a removed node is kept.
+   */
   private closeRemoved(): void {
     const removed = this.context.replica.retiredNodes().filter((id) => !this.closed.has(id));
     // This node may now have to store readings that the removed node stored.
     if (removed.length > 0) this.catchUp.start();
+
     for (const origin of removed) {
       this.closed.add(origin);
       this.recorder.noteClosed(origin, Number.MAX_SAFE_INTEGER);
@@ -279,7 +322,7 @@ export class History implements Service {
     }
   }
 
-  /** Fetches missing readings of a chart. False if the time for that ran out. */
+  /** Fetches the readings that this Pi lacks for a chart. Returns false if that times out. */
   async fetchMissing(query: HistoryQuery): Promise<boolean> {
     const { fromMs, toMs, stepMs } = query;
     const { timers } = this.context;
@@ -289,7 +332,8 @@ export class History implements Service {
     let isLate = false;
     const origins = new Set(this.charts.seriesOf(query).map(({ name }) => name.origin));
     const work = async () => {
-      // Without a series, all its readings may be among the missed ones.
+      // If no series is known, this Pi may have missed all of its readings, so try every origin
+      // whose readings have gaps.
       for (const origin of origins.size > 0 ? origins : [...this.catchUp.openHours.origins()]) {
         if (isLate) return;
         for (const window of this.recorder.clocks.windows(origin, fromMs, toMs)) {
@@ -307,7 +351,10 @@ export class History implements Service {
     return isDone;
   }
 
-  /** A chart reads only the best tier of each time, so the others need not be fetched. */
+  /**
+   * Fetches a period from the tier that suits the step best, and tries the other tiers only for the
+   * remaining gaps. A chart reads just one tier for any point in time.
+   */
   private async fetchBestTiers(origin: NodeId, span: Span, stepMs: Millis): Promise<void> {
     let missing: readonly Span[] = [span];
     for (const tier of tiersFor(stepMs)) {
@@ -336,7 +383,7 @@ export class History implements Service {
     }
   }
 
-  /** Keeps fetched readings for a while, though this Pi would not store them otherwise. */
+  /** Postpones deletions, so that a chart can read fetched data that this Pi doesn't keep. */
   private keepFetched(): void {
     this.recorder.keepUntilMs = this.context.clock.monotonicMs() + 3 * FETCH_MS_MAX;
     this.recorder.space.spareFor(3 * FETCH_MS_MAX);

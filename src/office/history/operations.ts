@@ -1,3 +1,5 @@
+// The API operations that return the history as JSON or CSV, and that describe how it is stored.
+
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { isRoomKind } from "#base/readings/kind";
@@ -43,12 +45,12 @@ import {
 } from "./schemas.ts";
 
 /** How far back a chart goes by default. */
-const SPAN_MS = DAY_MS;
-/** The most points in one answer: more than a screen is wide. */
+const DEFAULT_SPAN_MS = DAY_MS;
+/** The maximum number of points in one chart. A typical screen is fewer pixels wide. */
 const POINTS_MAX = 2_000;
-/** The most points of all rooms together: a week of 300 rooms by the hour, about 3 MB. */
+/** The limit for all rooms together. It allows a week of hourly points for 300 rooms (3 MB). */
 const OFFICE_POINTS_MAX = 60_000;
-/** Points of a chart by default: one for every few pixels of a phone. */
+/** The number of points that the default step aims for: one for every few pixels of a phone. */
 const POINTS_WANTED = 300;
 /** Steps that are easy to read on an axis. */
 const STEPS_MS: readonly Millis[] = [
@@ -107,22 +109,26 @@ export const historyOperations: readonly Operation<History>[] = [
       const rooms = context.use(roomsFeature);
       const isCsv = /(^|,)\s*text\/csv\b/.test(caller.accepts);
       const format = csvFormat(context, query.degrees);
+
       if (query.room === undefined && query.device === undefined) {
-        const present = new Map(rooms.known().map((one) => [one.room, labelOf(one)]));
+        const currentNames = new Map(rooms.known().map((known) => [known.room, labelOf(known)]));
         const names = new Map(
-          history.roomsWith(query.kind).map((key) => [key, present.get(key) ?? nameOfRoomKey(key)]),
+          history
+            .roomsWith(query.kind)
+            .map((key) => [key, currentNames.get(key) ?? nameOfRoomKey(key)]),
         );
-        const ofAll = chartOf(query, context.clock.wallMs(), names.size);
-        if (isCsv) return allRoomsCsv(history, ofAll, names, format);
+        const officeQuery = parseChartQuery(query, context.clock.wallMs(), names.size);
+        if (isCsv) return allRoomsCsv(history, officeQuery, names, format);
 
         const thermostats = context.use(thermostatsFeature);
-        return allRoomsJson(history, ofAll, names, (room) => limitsIn(thermostats, room));
+        return allRoomsJson(history, officeQuery, names, (room) => limitsIn(thermostats, room));
       }
 
-      const wanted = chartOf(query, context.clock.wallMs());
+      const historyQuery = parseChartQuery(query, context.clock.wallMs());
       // A room without sensors may still have a history, and so may a removed device.
       const room = query.room && presentOrFormerRoom(query.room, rooms);
-      const view = await history.chart({ ...wanted, room });
+      const view = await history.chart({ ...historyQuery, room });
+      // Only report an unknown room or device if it has no history either.
       if (view.points.length === 0) {
         const { device = "" } = query;
         if (room !== undefined) knownRoom(room, rooms);
@@ -133,7 +139,7 @@ export const historyOperations: readonly Operation<History>[] = [
           );
         }
       }
-      return isCsv ? csv(view, format) : historyDocument(view);
+      return isCsv ? formatCsv(view, format) : historyDocument(view);
     },
   }),
   operation({
@@ -154,7 +160,8 @@ export const historyOperations: readonly Operation<History>[] = [
   }),
 ];
 
-function chartOf(
+/** Validates the request's parameters, and chooses the period and step. Throws `Refused`. */
+function parseChartQuery(
   query: v.InferOutput<typeof chartQuery>,
   nowMs: Millis,
   roomCount = 1,
@@ -173,36 +180,39 @@ function chartOf(
       `Rooms don't have ${kind} readings. Request the history of a device instead.`,
     );
   }
+
   const { fromMs, toMs } = spanOfQuery(query, nowMs);
   const spanMs = toMs - fromMs;
   const stepsMax = Math.min(POINTS_MAX, Math.ceil(OFFICE_POINTS_MAX / roomCount));
   const stepMs =
-    step === undefined ? fittingStep(spanMs, Math.min(POINTS_WANTED, stepsMax)) : spanOf(step);
+    step === undefined ? chooseStep(spanMs, Math.min(POINTS_WANTED, stepsMax)) : parseSpanMs(step);
   if (stepMs === undefined) {
     throw new Refused(
       400,
       "The step must be a whole number of seconds, or a duration such as 30s, 5m or 1h.",
     );
   }
+
   if (spanMs / stepMs > stepsMax) {
     const limit = `more than ${stepsMax} steps${roomCount > 1 ? ` for ${roomCount} rooms` : ""}`;
-    const enough = stepText(fittingStep(spanMs, stepsMax));
+    const suggestedStep = formatStep(chooseStep(spanMs, stepsMax));
     throw new Refused(
       400,
-      `This period has ${limit}. Use a step of ${enough}, or choose a shorter period.`,
+      `This period has ${limit}. Use a step of ${suggestedStep}, or choose a shorter period.`,
     );
   }
+
   // Steps begin at the same times on all nodes, so that their charts can be compared.
   return { device, channel, kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
 }
 
-/** How far back a relative `from` such as `-24h` reaches. Undefined for any other text. */
+/** Returns how far back a relative `from` such as `-24h` reaches, or undefined for other text. */
 function lookBackMs(from: string | undefined): Millis | undefined {
-  if (from === undefined) return SPAN_MS;
-  return from.startsWith("-") ? spanOf(from.slice(1)) : undefined;
+  if (from === undefined) return DEFAULT_SPAN_MS;
+  return from.startsWith("-") ? parseSpanMs(from.slice(1)) : undefined;
 }
 
-/** The times that the parameters `from` and `to` mean. Throws `Refused` if they are invalid. */
+/** Returns the period that `from` and `to` describe. Throws `Refused` if they are invalid. */
 export function spanOfQuery(
   { from, to }: Pick<v.InferOutput<typeof chartQuery>, "from" | "to">,
   nowMs: Millis,
@@ -220,23 +230,23 @@ export function spanOfQuery(
   return { fromMs, toMs };
 }
 
-/** Without a unit, the number is seconds. */
-function spanOf(text: string): Millis | undefined {
+/** Parses a duration or a number of seconds. Returns undefined if invalid or under a second. */
+function parseSpanMs(text: string): Millis | undefined {
   const spanMs = parseDuration(/\d$/.test(text) ? `${text}s` : text) ?? 0;
   return spanMs >= SECOND_MS ? spanMs : undefined;
 }
 
-/** The shortest usual step that cuts a span into at most `count` steps. */
-function fittingStep(spanMs: Millis, count: number): Millis {
+/** Returns the shortest round step that divides a span into at most `count` steps. */
+function chooseStep(spanMs: Millis, count: number): Millis {
   const step = STEPS_MS.find((stepMs) => spanMs / stepMs <= count);
-  // For longer spans, whole days.
+  // If even the longest of those steps is too short, use a whole number of days.
   return step ?? Math.ceil(spanMs / count / DAY_MS) * DAY_MS;
 }
 
-/** As the parameter `step` takes it. */
-function stepText(stepMs: Millis): string {
+/** Formats a duration as a value for the `step` parameter, such as "5min". */
+function formatStep(stepMs: Millis): string {
   const units = Object.entries({ d: DAY_MS, h: HOUR_MS, min: MINUTE_MS });
-  const [unit, unitMs] = units.find(([, oneMs]) => stepMs % oneMs === 0) ?? ["s", SECOND_MS];
+  const [unit, unitMs] = units.find(([, lengthMs]) => stepMs % lengthMs === 0) ?? ["s", SECOND_MS];
   return `${stepMs / unitMs}${unit}`;
 }
 
@@ -245,8 +255,8 @@ function historyDocument(view: HistoryView): HistoryDocument {
   return { room, device, ...axisDocument(view), points: points.map(pointDocument) };
 }
 
-/** CSV (RFC 4180) with the unit in the heading. */
-function csv({ room, device, kind, points }: HistoryView, format: CsvFormat): Encoded {
+/** Formats a chart as a CSV file (RFC 4180), with the unit in the column headings. */
+function formatCsv({ room, device, kind, points }: HistoryView, format: CsvFormat): Encoded {
   const unit = csvUnit(kind, format);
   const heading = ["time", ...["mean", "min", "max"].map((name) => `${name} (${unit})`)];
   const rows = points.map(({ atMs, mean, min, max }) => [

@@ -1,14 +1,19 @@
+// Estimates the clock offsets of other nodes from the times at which their readings arrive.
+//
+// Stored readings always keep the time of their origin, which is the node that reported them.
+// Charts correct for the offset, so that a Pi whose clock says 1970 still appears in today's chart.
+
 import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** Smaller differences are ignored: NTP errors and network delay. */
+/** Smaller offsets are ignored, because they may just be NTP errors or network delay. */
 const CLOSE_MS_MAX = 2 * MINUTE_MS;
 /**
- * Minimum time between two readings to compare. Old entries arrive all at once, and say nothing
- * about the clock.
+ * The minimum time between two observations. Old entries arrive in a burst, and their age must not
+ * be mistaken for a clock offset.
  */
 const INTERVAL_MS_MIN = 5 * SECOND_MS;
-/** Both readings must show the same difference, give or take this. */
+/** An offset is only accepted if two consecutive observations agree to within this time. */
 const JITTER_MS_MAX = 20 * SECOND_MS;
 /** If a clock is wrong by more than this, it may have been right earlier in the chart. */
 const WRONG_DATE_MS_MIN = 30 * 24 * HOUR_MS;
@@ -16,6 +21,7 @@ const WRONG_DATE_MS_MIN = 30 * 24 * HOUR_MS;
 interface Observation {
   /** This node's wall clock minus the origin's, when a reading arrived. */
   readonly aheadMs: Millis;
+  /** When the reading arrived, on this node's monotonic clock. */
   readonly nowMs: Millis;
 }
 
@@ -26,19 +32,20 @@ export interface ClockWindow {
   readonly shiftMs: Millis;
 }
 
-/**
- * Estimates how wrong the clocks of other nodes are. Only charts use this, so that a Pi whose clock
- * says 1970 still appears in today's chart. Stored readings keep the origin's time.
- */
 export class OriginClocks {
   private readonly last = new Map<NodeId, Observation>();
+  /** The time to add to each origin's clock. Origins with a correct clock have no entry. */
   private readonly shifts = new Map<NodeId, Millis>();
 
-  /** Compares the time of a new reading with this node's clocks. */
+  /**
+   * Compares the time of a new reading (`atMs`) with this node's wall clock (`wallMs`). `nowMs` is
+   * the monotonic time.
+   */
   observe(origin: NodeId, atMs: Millis, wallMs: Millis, nowMs: Millis): void {
     const aheadMs = wallMs - atMs;
     const last = this.last.get(origin);
     if (last !== undefined && nowMs - last.nowMs < INTERVAL_MS_MIN) return;
+
     this.last.set(origin, { aheadMs, nowMs });
     if (Math.abs(aheadMs) < CLOSE_MS_MAX) this.shifts.delete(origin);
     else if (last !== undefined && Math.abs(aheadMs - last.aheadMs) < JITTER_MS_MAX) {
@@ -51,6 +58,7 @@ export class OriginClocks {
     const unshifted = { fromMs, toMs, shiftMs: 0 };
     const shiftMs = this.shifts.get(origin);
     if (shiftMs === undefined) return [unshifted];
+
     const shifted = { fromMs: fromMs - shiftMs, toMs: toMs - shiftMs, shiftMs };
     // The clock may have been right for a part of the range.
     return Math.abs(shiftMs) > Math.max(WRONG_DATE_MS_MIN, toMs - fromMs)

@@ -1,3 +1,8 @@
+// Extracts readings from replicated entries, and holds them compactly until their hour is over.
+//
+// Until then, the hour is called open. Its readings are kept in memory (`OpenHour`), and are also
+// appended to a journal in the history file (`JournalBlock`), so that they survive a restart.
+
 import { attempt, ByteReader, ByteWriter } from "#base/bytes/byte-stream";
 import { spoilsValues } from "#base/problems/problem-types";
 import type { Millis } from "#base/time/time";
@@ -10,28 +15,33 @@ import { getSigned, putSigned, type SeriesName } from "./storage/segment.ts";
 /** A reading that an entry contains. */
 export interface NewReading {
   readonly name: SeriesName;
-  /** On the origin's clock, so it is the same on all peers. */
+  /** The time on the origin's clock, which makes it the same on all peers. */
   readonly atMs: Millis;
+  /** The value as a whole number. See `toSteps`. */
   readonly steps: number;
   /** The next reading should arrive within this time. */
   readonly holdMs: Millis;
 }
 
-/** The series of a failure belongs to its device, wherever that is. */
+/** The placeholder room of a series of failures, which belongs to a device wherever it is. */
 export const NO_ROOM = "-";
 /** The year 10000. RFC 3339 can't express later times. */
 const AT_MS_MAX = Date.UTC(10_000, 0, 1);
 /** After this time without a reading, a chart has a gap. */
 export const HOLD_MS_MAX = 24 * 3_600_000;
 
-/** The new readings in an entry. Others were in an earlier one, or are from before a restart. */
+/**
+ * Returns the new readings in an entry, skipping those that repeat an earlier entry or were
+ * restored after a restart. An entry about a device's problem becomes a `failure` reading, which is
+ * 1 while the problem makes the device's values unreliable, and 0 otherwise.
+ */
 export function newReadings(entry: Entry): readonly NewReading[] {
   const { origin, stamp } = entry;
   const device = deviceProblemTable.keyOf(entry.key);
   if (device !== undefined && stamp.wallMs < AT_MS_MAX) {
     const name = { origin, sensor: device, kind: "failure", room: NO_ROOM } as const;
-    const found = deviceProblemTable.read(entry)?.value;
-    const steps = Number(found !== undefined && spoilsValues(found));
+    const problem = deviceProblemTable.read(entry)?.value;
+    const steps = Number(problem !== undefined && spoilsValues(problem));
     return [{ name, atMs: stamp.wallMs, steps, holdMs: 0 }];
   }
 
@@ -40,6 +50,7 @@ export function newReadings(entry: Entry): readonly NewReading[] {
     const { sensor, kind, room, value, ageMs, restored, lateMs = 0 } = reading;
     const atMs = reading.wallMs ?? Math.max(0, stamp.wallMs - ageMs);
     if (restored === 1 || ageMs > lateMs || reading.everyMs === 0 || atMs >= AT_MS_MAX) continue;
+
     const name = { origin, sensor, kind, room };
     const holdMs = Math.min(reading.everyMs, HOLD_MS_MAX);
     readings.push({ name, atMs, steps: toSteps(kind, value), holdMs });
@@ -48,8 +59,8 @@ export function newReadings(entry: Entry): readonly NewReading[] {
 }
 
 /**
- * The readings of one series in an hour that is not closed yet. A large office has 360,000 in
- * memory, so each is stored as two varints: its time after the last one, and its value.
+ * The readings of one series in an hour that is still open. A large office has 360,000 readings in
+ * memory, so each is stored as two varints: the time since the previous reading, and the value.
  */
 export class OpenHour {
   private readonly writer = new ByteWriter();
@@ -74,7 +85,7 @@ export class OpenHour {
     this.holdMs = Math.max(this.holdMs, holdMs);
   }
 
-  /** In order of arrival. Several can have the same time. */
+  /** Yields the readings in order of arrival. Several can have the same time. */
   *readings(): IterableIterator<Bucket> {
     const reader = this.writer.reader();
     let atMs = this.firstMs;
@@ -93,7 +104,7 @@ export interface JournalReading {
   readonly holdMs: Millis;
 }
 
-/** The new readings of all series are one block, so that few pages are written. */
+/** Encodes the new readings of all series as one block, so that SQLite writes few pages. */
 export class JournalBlock {
   private readonly writer = new ByteWriter();
   private atMs: Millis = 0;
@@ -108,7 +119,7 @@ export class JournalBlock {
     this.holdMs = holdMs;
   }
 
-  /** Add nothing afterwards. */
+  /** Returns the encoded block. Don't add any readings afterwards. */
   finish(): Uint8Array {
     return this.writer.finish();
   }

@@ -1,3 +1,12 @@
+// Records the readings of all nodes in the history file. See `storage/tiers.ts` for the terms.
+// 1. A new reading joins its series' open hour in memory, and is soon appended to the journal.
+// 2. When the hour is over, it is closed: its readings are stored as a raw segment.
+// 3. When a longer span is over, its segments are rolled up to minutes, and later to hours.
+// 4. Segments beyond the retention limits are deleted.
+//
+// Clocks can differ, so the times in another node's readings decide when its hour is over. Long
+// jobs are generators, which `Slices` can pause at each `yield`.
+
 import type { NodeId } from "#base/id";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
@@ -13,28 +22,31 @@ import { type HistoryLimit, SeriesIndex, type SeriesState } from "./storage/seri
 import { Space } from "./storage/space.ts";
 import { coarserThan, PLANS, spanStart, TIERS, type Tier } from "./storage/tiers.ts";
 
-/** How often to write new readings to the card. A power cut loses the readings since then. */
+/** How often new readings are written to the SD card. A power cut loses the unwritten ones. */
 export const FLUSH_MS = MINUTE_MS;
 /** How often to check for hours that can be closed. */
 export const CHECK_MS = 2 * SECOND_MS;
 /** How long to wait for late readings of another node before closing its hour. */
 const LATE_MS_MAX = 10 * SECOND_MS;
-/** After a crash, neighbours send the last readings of this node within this time. */
+/** After a crash, neighbours send this node's last readings back to it within this time. */
 const RECOVERY_MS = 20 * SECOND_MS;
-/** Roll-ups of other nodes wait this long, so that missed readings can be fetched. */
-const FETCH_MS = 10 * MINUTE_MS;
-/** With at most this many open readings, the journal is rewritten. Takes 2 ms on a Pi. */
+/** Other nodes' spans are rolled up after this delay, so that missed readings can be fetched. */
+const ROLL_UP_DELAY_MS = 10 * MINUTE_MS;
+/** A journal with at most this many open readings is cheap to rewrite (2 ms on a Pi). */
 const SHORT_JOURNAL_MAX = 2_000;
-/** A start reads the whole journal, so it holds at most this many closed readings per open one. */
+/**
+ * The journal is rewritten once it has this many readings of closed hours for each open reading,
+ * because all of it has to be read at startup.
+ */
 const CLOSED_PER_OPEN_MAX = 10;
 /** With more blocks than this (3 hours), the journal is always rewritten. */
 const BLOCKS_MAX = 180;
-/** Each commit writes the pages of the index again, so larger commits spare the card. */
+/** Each commit rewrites the pages of the index, so larger commits wear the SD card less. */
 const ROWS_PER_COMMIT = 32;
-const DELETED_AT_ONCE = 64;
+const DROPS_PER_COMMIT = 64;
 /**
- * Each check rolls up and trims this many series. All of a large office took a slow Pi over a
- * minute, in which it closed no hour (measured).
+ * Each check rolls up and trims at most this many series. Handling all series of a large office at
+ * once took a slow Pi over a minute, during which it couldn't close any hours.
  */
 const SERIES_PER_CHECK = 32;
 
@@ -47,7 +59,7 @@ export interface RecorderParts {
   retention(series: SeriesName): RetentionLimits;
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited(span: SpanId): boolean;
-  /** Called when a span of this node itself was closed. */
+  /** Called when one of this node's own spans has been closed, so its hash can be published. */
   onSealed(tier: Tier, startMs: Millis): void;
   /** Called when one of this node's own roll-ups was deleted in order to create it again. */
   onReopened(tier: Tier, startMs: Millis): void;
@@ -59,38 +71,36 @@ export interface RecorderParts {
 interface ClosedHour {
   readonly state: SeriesState;
   readonly row: SegmentRow;
-  /** How many readings it had when the row was created. */
+  /** How many readings the open hour had when the row was created. */
   readonly size: number;
 }
 
-/**
- * Stores the readings of all nodes. Readings of the current hour are in memory and in a journal on
- * the disk. Later they become segments, which are rolled up to minutes and hours. When an hour of
- * another node ends depends on the times in its readings, not on this node's clock.
- */
 export class Recorder {
   readonly index = new SeriesIndex((limit, name) => this.parts.onLimit(limit, name));
   readonly clocks = new OriginClocks();
   readonly space: Space;
-  /** Until then (monotonic), a chart needs the segments that it has fetched. */
+  /** Until this monotonic time, segments that were fetched for a chart aren't trimmed. */
   keepUntilMs: Millis = 0;
-  /** Segments of this time stay however old they are, because a report is reading them. */
+  /** The period that a report is reading. Its segments aren't trimmed, however old they are. */
   inUse = { fromMs: 0, toMs: 0 };
   /** The latest known time on each origin's clock. */
   private readonly latest = new Map<NodeId, Millis>();
+  /** The readings that arrived since the last flush. */
   private unwritten: JournalBlock | undefined;
-  /** A block could not be written. Its readings are still in their open hours. */
+  /** Whether a journal block couldn't be written. Its readings are still in memory. */
   private hasLostBlock = false;
-  /** No hour of this node itself is closed before this time (monotonic). */
+  /** This node doesn't close its own hours before this monotonic time. See `RECOVERY_MS`. */
   private closeOwnAfterMs: Millis = 0;
   /** Approximate number of blocks in the journal. */
   private blocks = 0;
-  /** Readings in the journal whose hours are closed. */
+  /** The number of readings in the journal whose hours are already closed. */
   private closedReadings = 0;
-  /** The starts of this node's own hours that are being closed. */
+  /** The starts of this node's own closed hours for which `onSealed` hasn't been called yet. */
   private readonly unreportedHours = new Set<Millis>();
   private isLoaded = false;
+  /** The numbers of the series that may have something to roll up or trim. */
   private readonly dueSeries = new Set<number>();
+  /** The start of the UTC day of the last check. */
   private dayMs: Millis = 0;
   private isWorking = false;
   private movedAside: string | undefined;
@@ -99,46 +109,57 @@ export class Recorder {
     this.space = new Space({ ...parts, index: this.index, clocks: this.clocks });
   }
 
-  /** Reads the file. Later calls do nothing. */
+  /** Reads the series and the journal from the file. Does nothing once that has succeeded. */
   load(): void {
     if (this.isLoaded) return;
+
     this.index.load(this.parts.file);
     const { failure, movedAside } = this.parts.file.state();
     // If the file can't be read yet, new series could get numbers that are already in use there.
     const isUnread = failure === "read-only" || failure === "full";
     if (isUnread && this.index.all().next().done) return;
+
     this.isLoaded = true;
     this.space.load();
     this.movedAside = movedAside;
     for (const { number } of this.index.all()) this.dueSeries.add(number);
+
     const hasOpen = this.index.ofOrigin(this.parts.self).some(({ open }) => open.size > 0);
     if (hasOpen) this.closeOwnAfterMs = this.parts.clock.monotonicMs() + RECOVERY_MS;
   }
 
-  /** Reads the file if needed. While this is false, new series would get numbers in use. */
+  /**
+   * Loads the file if necessary, and returns whether it is loaded. Don't add a series before then,
+   * because its number could already be in use.
+   */
   isReady(): boolean {
     this.load();
     return this.isLoaded;
   }
 
-  /** Checks in the next runs what can be rolled up for an origin. */
+  /** Queues all series of an origin, so that the next checks roll up their finished spans. */
   checkRollUps(origin: NodeId): void {
     for (const { number } of this.index.ofOrigin(origin)) this.dueSeries.add(number);
   }
 
+  /** Adds the new readings in these entries to their open hours. `flush` saves them later. */
   record(entries: readonly Entry[]): void {
     const { clock } = this.parts;
     const wallMs = clock.wallMs();
     const nowMs = clock.monotonicMs();
+
     for (const reading of entries.flatMap(newReadings)) {
       this.load();
       if (!this.isLoaded) continue;
+
       const { name, atMs } = reading;
       this.latest.set(name.origin, atMs);
       this.clocks.observe(name.origin, atMs, wallMs, nowMs);
+
       const state = this.index.find(name);
       if (state === undefined || this.isSealed(state, atMs)) continue;
       if (this.index.add(state, reading) === "full") continue;
+
       this.unwritten ??= new JournalBlock();
       this.unwritten.add(state.number, reading);
     }
@@ -149,28 +170,31 @@ export class Recorder {
     this.load();
     const state = this.isLoaded ? this.index.findForUnsigned(series, startMs) : undefined;
     if (state === undefined || this.isSealed(state, startMs)) return;
+
     const known = this.parts.segments.hour(state, startMs, state.open.get(startMs));
     const knownMs = new Set(known?.buckets.map(({ atMs }) => atMs));
     for (const { atMs, sum: steps } of buckets) {
       const reading = { atMs, steps, holdMs };
       if (knownMs.has(atMs) || this.index.addUnsigned(state, reading) === "full") continue;
+
       this.unwritten ??= new JournalBlock();
       this.unwritten.add(state.number, reading);
     }
   }
 
-  /** An origin has closed all hours up to this time, and sends no more readings for them. */
+  /** Notes that an origin has closed all hours up to this time, so no more readings will come. */
   noteClosed(origin: NodeId, atMs: Millis): void {
     const latestMs = this.latest.get(origin) ?? 0;
     this.latest.set(origin, Math.max(latestMs, atMs + LATE_MS_MAX));
   }
 
-  /** The latest known time on an origin's clock. */
+  /** Returns the latest known time on an origin's clock, or undefined if none is known. */
   latestMs(origin: NodeId): Millis | undefined {
     const { self, clock } = this.parts;
     return origin === self ? clock.wallMs() : this.latest.get(origin);
   }
 
+  /** Appends the readings that arrived since the last flush to the journal. */
   flush(): void {
     if (this.hasLostBlock) this.rewriteJournal();
     if (this.unwritten === undefined) return;
@@ -179,7 +203,7 @@ export class Recorder {
     this.unwritten = undefined;
     if (this.parts.file.commit({ series: this.index.unsaved(), append }).ok) {
       this.blocks += 1;
-      this.index.saved();
+      this.index.markSaved();
     } else this.hasLostBlock = true;
     this.restoreLostFile();
   }
@@ -190,45 +214,56 @@ export class Recorder {
     // If the file could not be read at the start, an empty commit shows whether the disk works now.
     if (!this.isLoaded && file.state().failure !== undefined && file.commit({}).ok) this.load();
     if (!this.isLoaded || this.isWorking) return;
+
     // Try to write again, even without new readings.
     if (file.state().failure !== undefined) this.rewriteJournal();
-    // A series that has ended, as when another Pi reports its sensor, closes no more hours.
+
+    // Closing an hour normally triggers the roll-up. A series that has ended, for example because
+    // another Pi now reports its sensor, closes no more hours, so also check once a day.
     const dayMs = spanStart("minute", this.parts.clock.wallMs());
     if (dayMs !== this.dayMs) this.checkRollUps(this.parts.self);
     this.dayMs = dayMs;
+
     if (this.dueSeries.size === 0 && !this.hasFinishedHour() && !this.space.isDue()) return;
     this.isWorking = true;
     this.parts.slices.run(this.runChecks());
   }
 
-  /** Deletes the roll-up that a changed segment belongs to, so that it is created again. */
+  /**
+   * Deletes the roll-up that contains a changed segment, so that it is created again. The roll-up
+   * is kept if some of the segments that it was made from may have been deleted.
+   */
   segmentChanged({ series, tier, startMs }: SegmentId): void {
     this.dueSeries.add(series);
     this.space.noteStored({ tier, startMs });
+
     const coarser = coarserThan(tier);
     if (coarser === undefined) return;
+
     const isOwn = this.index.get(series)?.name.origin === this.parts.self;
     const range = { series, tier: coarser, fromMs: spanStart(coarser, startMs) };
     const heads = this.parts.file.heads({ ...range, toMs: range.fromMs + 1 });
     const stale = heads.filter(({ seal }) => seal === "open" || (isOwn && seal === "sealed"));
     if (stale.length === 0 || !this.hasAllSince(series, tier, range.fromMs)) return;
     if (this.space.isDeleted({ tier, startMs: range.fromMs }, PLANS[coarser].spanMs)) return;
+
     this.parts.file.commit({ drop: stale });
     if (isOwn) this.parts.onReopened(coarser, range.fromMs);
   }
 
   /**
-   * Whether all segments since `startMs` should still be here, because none was old enough to
-   * delete.
+   * Whether the retention limit can't have deleted any segment from `startMs` on. That is the case
+   * if an older segment still exists, or if the limit hasn't been reached.
    */
   private hasAllSince(series: number, tier: Tier, startMs: Millis): boolean {
     const name = this.index.get(series)?.name;
     if (name === undefined) return false;
+
     const { file, retention } = this.parts;
     const heads = file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER });
     const [oldest] = heads;
-    const isOld = oldest !== undefined && oldest.startMs < startMs;
-    return isOld || heads.length < retention(name).keepMax[tier];
+    const hasOlder = oldest !== undefined && oldest.startMs < startMs;
+    return hasOlder || heads.length < retention(name).keepMax[tier];
   }
 
   private *runChecks(): Steps {
@@ -249,14 +284,16 @@ export class Recorder {
     }
   }
 
+  /** Stores each finished hour as a raw segment, and releases its readings from memory. */
   private *closeHours(): Steps {
     let closed: ClosedHour[] = [];
     const commit = (): boolean => {
       const put = closed.map(({ row }) => row);
-      const done = this.parts.file.commit({ series: this.index.unsaved(), put });
+      const result = this.parts.file.commit({ series: this.index.unsaved(), put });
       this.restoreLostFile();
-      if (!done.ok) return false;
-      this.index.saved();
+      if (!result.ok) return false;
+
+      this.index.markSaved();
       for (const { state, row, size } of closed) {
         this.segmentChanged(row);
         if (row.seal === "sealed") this.unreportedHours.add(row.startMs);
@@ -266,12 +303,14 @@ export class Recorder {
       closed = [];
       return true;
     };
+
     for (const state of this.index.all()) {
       for (const startMs of this.finishedHours(state)) {
         if (this.isStoredSealed(state, startMs)) this.dropOpen(state, startMs);
         const open = state.open.get(startMs);
         const segment = open && this.parts.segments.hour(state, startMs, open);
         if (segment === undefined || open === undefined) continue;
+
         const row = this.parts.segments.row(state, segment, this.sealFor(state));
         closed.push({ state, row, size: open.size });
         yield;
@@ -282,7 +321,7 @@ export class Recorder {
     }
     if (closed.length > 0 && !commit()) return;
 
-    // Not earlier, because peers would try to fetch each half-closed state of the hour.
+    // Publish only after all series are done, or peers would fetch each half-closed state.
     for (const startMs of this.unreportedHours) this.parts.onSealed("raw", startMs);
     this.unreportedHours.clear();
     yield;
@@ -301,6 +340,7 @@ export class Recorder {
     const { file } = this.parts;
     let put: SegmentRow[] = [];
     let drop: SegmentId[] = [];
+
     const commit = () => {
       if (put.length + drop.length === 0) return;
       if (file.commit({ put, drop }).ok) {
@@ -312,15 +352,16 @@ export class Recorder {
       put = [];
       drop = [];
     };
+
     for (const state of numbers.map((number) => this.index.get(number))) {
       if (state === undefined) continue;
-      for (const row of this.rollUpsOf(state)) {
+      for (const row of this.createRollUps(state)) {
         if (row !== undefined) put.push(row);
         yield;
       }
-      drop.push(...this.surplus(state));
+      drop.push(...this.findSurplus(state));
       // Segments that are written together share one or two pages.
-      if (put.length >= ROWS_PER_COMMIT || drop.length >= DELETED_AT_ONCE) {
+      if (put.length >= ROWS_PER_COMMIT || drop.length >= DROPS_PER_COMMIT) {
         commit();
         yield* this.space.free();
       }
@@ -330,42 +371,47 @@ export class Recorder {
     yield;
   }
 
-  private *rollUpsOf(state: SeriesState): IterableIterator<SegmentRow | undefined> {
+  /** Yields a series' new roll-ups. In between, it yields undefined to let the caller pause. */
+  private *createRollUps(state: SeriesState): IterableIterator<SegmentRow | undefined> {
     const { file, segments } = this.parts;
     const { keepMax } = this.parts.retention(state.name);
     let hasNew = false;
     for (const tier of TIERS) {
       if (keepMax[tier] === 0) continue;
       for (const startMs of file.unrolled(state.number, tier)) {
-        if (!this.isFinished(state, startMs + PLANS[tier].spanMs, FETCH_MS)) continue;
-        // A part of a deleted day must not be published as the whole day.
-        const isPart = this.space.isDeleted({ tier, startMs }) && this.isCut(state, tier, startMs);
-        if (isPart) continue;
+        if (!this.isFinished(state, startMs + PLANS[tier].spanMs, ROLL_UP_DELAY_MS)) continue;
+        // The remainder of a partly deleted day must not be published as the whole day.
+        const isIncomplete =
+          this.space.isDeleted({ tier, startMs }) && this.lacksEarlyRollUp(state, tier, startMs);
+        if (isIncomplete) continue;
         if (this.parts.isAwaited({ origin: state.name.origin, tier, startMs })) continue;
-        const steps = segments.rolled(state, tier, startMs);
+
+        const steps = segments.rollUpSpan(state, tier, startMs);
         let step = steps.next();
         for (; !step.done; step = steps.next()) yield undefined;
         if (step.value === undefined) continue;
         hasNew = true;
         yield segments.row(state, step.value, this.sealFor(state));
       }
-      // The next run rolls them up further, when they are in the file.
+      // The next tier has to wait for the next run, when these roll-ups are in the file.
       if (hasNew) return;
     }
   }
 
   /** Whether a span has no early roll-up that holds its deleted part. */
-  private isCut({ number: series }: SeriesState, tier: Tier, fromMs: Millis): boolean {
+  private lacksEarlyRollUp({ number: series }: SeriesState, tier: Tier, fromMs: Millis): boolean {
     return this.parts.file.heads({ series, tier, fromMs, toMs: fromMs + 1 }).length === 0;
   }
 
-  private surplus(state: SeriesState): readonly SegmentId[] {
+  /** Returns the segments of a series that exceed its retention limits and can be deleted now. */
+  private findSurplus(state: SeriesState): readonly SegmentId[] {
     const { keepMax, role } = this.parts.retention(state.name);
     const { number: series } = state;
     const isKept = role === "other" && this.parts.clock.monotonicMs() < this.keepUntilMs;
     if (isKept) this.dueSeries.add(series);
+
     return (isKept ? [] : TIERS).flatMap((tier) => {
-      // A node that has no coarser tier does not wait for the roll-up.
+      // A segment is kept until it is rolled up, unless this node doesn't keep the coarser tier.
       const exempt = tier === "raw" || role === "holder" ? "unrolled" : "none";
       const starts = this.parts.file.surplus(series, tier, keepMax[tier], exempt);
       const { fromMs, toMs } = this.inUse;
@@ -374,15 +420,17 @@ export class Recorder {
     });
   }
 
-  /** Near the limit of series, deletes those that have ended, the oldest first. */
+  /** Deletes series that have ended, oldest first, while there are nearly too many series. */
   private *forgetEnded(): Steps {
     const { file, hasEnded } = this.parts;
     for (const state of this.index.all()) {
-      if (!this.index.isInTheWay(state) || !hasEnded(state.name)) continue;
-      const all = { series: state.number, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
-      const heads = TIERS.flatMap((tier) => file.heads({ ...all, tier }));
+      if (!this.index.isEvictable(state) || !hasEnded(state.name)) continue;
+
+      const wholeSeries = { series: state.number, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
+      const heads = TIERS.flatMap((tier) => file.heads({ ...wholeSeries, tier }));
       if (file.commit({ forget: state.number }).ok) {
-        // The published hashes include its segments, so no peer could fetch those spans any more.
+        // Publish new hashes. The old ones cover the deleted segments, so peers could no longer
+        // fetch those spans.
         for (const head of heads) if (head.seal === "sealed") this.reportSealed(head);
         this.index.forget(state);
       }
@@ -407,7 +455,7 @@ export class Recorder {
       this.hasLostBlock = false;
       this.blocks = 0;
       this.closedReadings = 0;
-      this.index.saved();
+      this.index.markSaved();
     }
   }
 
@@ -415,17 +463,22 @@ export class Recorder {
   private restoreLostFile(): void {
     const { movedAside } = this.parts.file.state();
     if (movedAside === this.movedAside) return;
+
     this.movedAside = movedAside;
-    this.index.unsaveAll();
+    this.index.markAllUnsaved();
     this.space.load();
     this.rewriteJournal();
   }
 
-  /** Checks each origin's oldest open hour first, because an office has many series. */
+  /**
+   * Whether any open hour can be closed. An office has many series, so an origin's series are only
+   * searched once its oldest open hour is over.
+   */
   private hasFinishedHour(): boolean {
     for (const [origin, startMs] of this.index.oldestOpenMs) {
       if ((this.latestMs(origin) ?? 0) < startMs + PLANS.raw.spanMs) continue;
-      if (this.index.ofOrigin(origin).some((one) => this.finishedHours(one).length)) return true;
+      if (this.index.ofOrigin(origin).some((state) => this.finishedHours(state).length))
+        return true;
     }
     return false;
   }
@@ -434,9 +487,12 @@ export class Recorder {
     const { spanMs } = PLANS.raw;
     const { self, clock } = this.parts;
     if (state.name.origin === self && clock.monotonicMs() < this.closeOwnAfterMs) return [];
-    return [...state.open.keys()].filter((at) => this.isFinished(state, at + spanMs, LATE_MS_MAX));
+    return [...state.open.keys()].filter((startMs) =>
+      this.isFinished(state, startMs + spanMs, LATE_MS_MAX),
+    );
   }
 
+  /** Whether the origin's clock has passed `endMs`. `graceMs` only applies to other nodes. */
   private isFinished({ name }: SeriesState, endMs: Millis, graceMs: Millis): boolean {
     const latestMs = this.latestMs(name.origin) ?? 0;
     return latestMs >= endMs + (name.origin === this.parts.self ? 0 : graceMs);
@@ -447,11 +503,15 @@ export class Recorder {
     if (origin === this.parts.self) this.parts.onSealed(tier, startMs);
   }
 
+  /** Only the origin knows that a segment is complete. Others must first compare its hash. */
   private sealFor({ name }: SeriesState): "sealed" | "open" {
     return name.origin === this.parts.self ? "sealed" : "open";
   }
 
-  /** Sealed hours of other nodes don't change. A node can change and seal its own again. */
+  /**
+   * Whether the hour that contains `atMs` accepts no more readings. This only applies to other
+   * nodes' hours, because a node can change its own hours and seal them again.
+   */
   private isSealed(state: SeriesState, atMs: Millis): boolean {
     const startMs = spanStart("raw", atMs);
     return !state.open.has(startMs) && this.isStoredSealed(state, startMs);

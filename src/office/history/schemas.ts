@@ -1,3 +1,5 @@
+// The request and response schemas of the API for charts, storage, exclusions and imports.
+
 import * as v from "valibot";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import {
@@ -78,7 +80,7 @@ export const segmentSchema = v.object({
 });
 export type SegmentDocument = v.InferOutput<typeof segmentSchema>;
 
-/** The history on the card of the Pi that answers. */
+/** The age, size and storage forecast of the history on the Pi that answers the request. */
 export const historySpaceSchema = v.object({
   since: described(v.nullable(time), "The time of the oldest readings, or null if there are none."),
   minutes_since: described(

@@ -1,15 +1,18 @@
+// Time slicing for the maintenance of the history. SQLite calls are synchronous, so a long job
+// would otherwise block the event loop and delay the node's messages.
+
 import type { Clock, Millis } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
 
-/** A job. It can pause after each step. */
+/** A job, written as a generator that yields wherever it can be paused. */
 export type Steps = Generator<void, void, void>;
 
-/** A slice ends after the first step that exceeds this. On a Pi, a step takes some milliseconds. */
+/** A slice ends after the step that exceeds this time. On a Pi, a step takes a few ms. */
 const SLICE_MS_MAX = 4;
-/** Pause between two slices, for the other work of the node. */
+/** The pause between two slices, in which the node does its other work. */
 const PAUSE_MS = 5;
 
-/** Runs long jobs in short slices, one job after the other, so that messages don't have to wait. */
+/** A queue of jobs, which it runs one after the other in short slices of time. */
 export class Slices {
   private readonly jobs: Steps[] = [];
   private cancel: (() => void) | undefined;

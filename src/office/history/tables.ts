@@ -1,3 +1,6 @@
+// The replicated tables of the history: the hashes that Pis verify fetched readings against, the
+// exclusions and the imports. The readings themselves are in each Pi's history file.
+
 import * as v from "valibot";
 import { equalBytes } from "#base/bytes/bytes";
 import { bytes, many, nested, record, uint } from "#base/bytes/tlv";
@@ -26,7 +29,7 @@ export const historyTable = singleWriterTable({
   name: "history",
   key: wordKey<Tier>(TIERS),
   record: spansRecord,
-  kept: keptSpans,
+  kept: copyRemovedHashes,
 });
 
 /** The hashes that a removed Pi had published. Any Pi can hold a copy. */
@@ -34,10 +37,13 @@ export const removedHistoryTable = singleWriterTable({
   name: "removed-history",
   key: keyOfParts({ tier: wordKey<Tier>(TIERS), node: nodeKey }),
   record: spansRecord,
-  kept: keptSpans,
+  kept: copyRemovedHashes,
 });
 
-/** Says which of those copies count: the lists that the Pi published when it was removed. */
+/**
+ * Identifies the lists of hashes that a Pi had published when it was removed. Only matching copies
+ * in `removedHistoryTable` are trusted.
+ */
 export const lastHistoryTable = lwwMap({
   name: "last-history",
   key: nodeKey,
@@ -51,10 +57,10 @@ const shortText = v.pipe(v.string(), v.nonEmpty(), v.maxLength(64));
 const storedExclusion = v.pipe(
   v.object({
     device: shortText,
-    /** Without it, all kinds are excluded. */
+    /** If this is missing, all kinds are excluded. */
     kind: v.exactOptional(v.picklist(KIND_NAMES)),
     fromMs: wallMs,
-    /** Exclusive. */
+    /** The end of the period. A reading at exactly this time isn't excluded. */
     toMs: wallMs,
     /** The office's time zone when the times were entered. It is only used to show them. */
     zone: shortText,
@@ -98,9 +104,7 @@ const storedImport = v.object({
 });
 export type StoredImport = v.InferOutput<typeof storedImport>;
 
-/**
- * The imports of past readings. An import takes effect with its row, and ends with its deletion.
- */
+/** The imports of past readings. Writing a row applies an import, and deleting it undoes that. */
 export const importTable = lwwMap({
   name: "history-import",
   key: textKey((id) => ID_PATTERN.test(id)),
@@ -128,8 +132,11 @@ export const HISTORY_TABLES = [
   exclusionTable,
 ];
 
-/** Copies a removed Pi's lists, and its copies of others, unless a Pi has the same copy. */
-function keptSpans(replica: Replica, self: NodeId, removed: readonly Entry[]): ToWrite[] {
+/**
+ * Returns the entries that this Pi must write to preserve a removed Pi's hashes, including the
+ * copies that it held for other removed Pis. Lists that some Pi has already copied are skipped.
+ */
+function copyRemovedHashes(replica: Replica, self: NodeId, removed: readonly Entry[]): ToWrite[] {
   return removed.flatMap(({ origin, key: from, value }) => {
     const tier = historyTable.keyOf(from);
     const key = tier === undefined ? from : removedHistoryTable.entryKey({ tier, node: origin });

@@ -1,10 +1,10 @@
-// Builds the changes of named hosts.
+// Builds the change that stores a host's label, which is its name and whether it is watched.
 
 import type { Change } from "#base/change";
 import type { HostLabel } from "./schemas.ts";
 import { labelTable } from "./tables.ts";
 
-/** Names a host, and says whether to watch it. Without a label, it removes both. */
+/** Returns the change that sets a host's label, or that removes it if `label` is omitted. */
 export function labelChange(mac: string, label?: HostLabel): Change {
   return labelTable.change(mac, label && { ...label, name: label.name.trim() });
 }

@@ -1,3 +1,9 @@
+// Works out which subnets are being scanned, from the role that each Pi publishes for its subnets.
+// The MAC-to-IP map uses this to tell a host that has left from a host that no Pi is looking for.
+//
+// A Pi is "working" in a subnet if it is online, still has an address there, and isn't "deaf",
+// which means that nothing replies to its probes.
+
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
@@ -16,7 +22,7 @@ export interface SubnetMember extends SubnetRecord {
   readonly subnet: string;
 }
 
-/** The Pis of each range of addresses, whether they are in contact or not. */
+/** Returns the Pis of each address range, sorted by ID, including those that are offline. */
 export const membersBySubnet = ofTables(
   [subnetTable],
   (replica): ReadonlyMap<string, readonly SubnetMember[]> => {
@@ -28,15 +34,15 @@ export const membersBySubnet = ofTables(
   },
 );
 
-/** The state of a subnet without a scanner: that of its first Pi with one of these roles. */
-const UNSCANNED = [
+/** Pairs a role with the state of a subnet that has no scanner. The first role found applies. */
+const UNSCANNED_STATES = [
   ["ready", "starting"],
   ["public", "public"],
   ["off", "off"],
   ["unreadable", "unreadable"],
 ] as const;
 
-/** Which subnets the Pis can see at one moment, as this Pi knows it. */
+/** A snapshot of the subnets that the Pis can see. Create a new one for each evaluation. */
 export class Coverage {
   private readonly members: ReturnType<typeof membersBySubnet>;
   private readonly nowMs: Millis;
@@ -47,7 +53,7 @@ export class Coverage {
     this.nowMs = context.clock.monotonicMs();
   }
 
-  /** The time since this process was last in contact with a Pi. Infinity if it never was. */
+  /** Returns the time since this process last had contact with a Pi, or Infinity if it had none. */
   unreachedMs(pi: NodeId): Millis {
     return unreachedMs(this.context.replica, this.context.self, this.nowMs, pi);
   }
@@ -57,35 +63,39 @@ export class Coverage {
   }
 
   isScanning(pi: NodeId, subnet: string): boolean {
-    return this.working(subnet).some((one) => one.pi === pi && one.role === "scanning");
+    return this.findWorkingMembers(subnet).some(
+      (member) => member.pi === pi && member.role === "scanning",
+    );
   }
 
   /** Whether a Pi scans a subnet, or is about to. */
   hasScanner(subnet: string): boolean {
-    return this.working(subnet).some(({ role }) => role === "scanning" || role === "ready");
+    return this.findWorkingMembers(subnet).some(
+      ({ role }) => role === "scanning" || role === "ready",
+    );
   }
 
-  /** Why there is no report of a registered host. */
+  /** Returns the reason why no Pi has reported a registered host. */
   whyUnseen(): UnknownReason {
     return this.skipsAddresses() ? "partly-scanned" : "never-seen";
   }
 
-  /** Why a host of this subnet is neither here nor gone. */
+  /** Returns the reason why the Pis can't tell whether a host of this subnet is here or gone. */
   whyUnknown(subnet: string): UnknownReason {
     if (this.hasScanner(subnet)) return "not-checked";
-    if (this.working(subnet).length > 0) return "not-scanned";
+    if (this.findWorkingMembers(subnet).length > 0) return "not-scanned";
 
     const online = (this.members.get(subnet) ?? []).filter(({ pi }) => this.isInContact(pi));
     if (online.some(({ role }) => role === "deaf")) return "no-replies";
     return online.length > 0 ? "subnet-changed" : "no-pi";
   }
 
-  /** The subnets in which a Pi works. */
+  /** Returns the subnets that have a working Pi. */
   subnetsWithPi(): readonly string[] {
-    return [...this.members.keys()].filter((subnet) => this.working(subnet).length > 0);
+    return [...this.members.keys()].filter((subnet) => this.findWorkingMembers(subnet).length > 0);
   }
 
-  /** The subnets that a Pi is in, or was in when it went offline. */
+  /** Describes the subnets that a Pi is in, or was in when it went offline, for the API. */
   documents(): readonly SubnetDocument[] {
     return [...this.members.keys()].sort().flatMap((subnet) => this.documentsOf(subnet));
   }
@@ -97,6 +107,7 @@ export class Coverage {
     );
   }
 
+  /** Returns one document per scanner, because separate networks can use the same range. */
   private documentsOf(subnet: string): readonly SubnetDocument[] {
     const nameOf = ({ pi }: SubnetMember) => nodeName(this.context.replica, pi);
     const members = (this.members.get(subnet) ?? []).filter(({ role }) => role !== "left");
@@ -104,10 +115,12 @@ export class Coverage {
 
     const common = { subnet, partly: !isSweptWhole(subnet), pis: members.map(nameOf).sort() };
 
-    const working = this.working(subnet);
+    const working = this.findWorkingMembers(subnet);
     const scanners = working.filter(({ role }) => role === "scanning");
     if (scanners.length === 0) {
-      const found = UNSCANNED.find(([role]) => working.some((one) => one.role === role));
+      const found = UNSCANNED_STATES.find(([role]) =>
+        working.some((member) => member.role === role),
+      );
       return [{ ...common, state: found?.[1] ?? "no-pi", scanned_by: null }];
     }
 
@@ -118,7 +131,7 @@ export class Coverage {
     }));
   }
 
-  private working(subnet: string): readonly SubnetMember[] {
+  private findWorkingMembers(subnet: string): readonly SubnetMember[] {
     const working =
       this.workingMembers.get(subnet) ??
       (this.members.get(subnet) ?? []).filter(

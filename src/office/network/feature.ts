@@ -1,12 +1,12 @@
-// Network: the map of MAC addresses to IP addresses, with the name and the owner of each host.
+// The network feature maintains the map of MAC addresses to IP addresses, with the name and the
+// owner of each host. `office-networks.ts` decides which networks belong to the office.
 //
-// `office-networks.ts` decides which networks belong to the office.
+// One Pi scans each subnet and reports its hosts (see `scan`). A host with a name or an owner is
+// called registered, and is probed more often. Owners are registered by the `people` feature.
+// Routers and access points can report the hosts of other networks (see `sightings`).
 //
-// One Pi scans each subnet, and reports its hosts (`scan`). It asks more often for those that
-// have a name or an owner. The feature `people` registers the owners. Routers and access points
-// can report the hosts of other networks (`sightings`).
-//
-// When a Pi dies, another one in its subnet takes over. If there is none, its hosts are unknown.
+// When the scanning Pi goes offline, another Pi in its subnet takes over. If there is none, the
+// state of the subnet's hosts becomes unknown.
 
 import { seesPeople } from "#base/problems/audience";
 import { SECOND_MS } from "#base/time/time";
@@ -83,7 +83,10 @@ export const networkFeature: Feature<Network> = {
   },
 };
 
-/** Tells the feature `devices` when this node leaves the office, before any driver is opened. */
+/**
+ * Keeps telling the `devices` feature whether this node has left the office. The first call is
+ * immediate, so that it comes before any driver is opened.
+ */
 function keepDevicesInformed({ mesh, run, use }: FeatureContext, networks: OfficeNetworks): void {
   const inform = () => use(devicesFeature).setLeftOffice({ hasLeft: networks.hasLeft() });
   inform();
@@ -95,14 +98,16 @@ function keepDevicesInformed({ mesh, run, use }: FeatureContext, networks: Offic
   });
 }
 
+/** Combines the office's settings with this node's configuration file. */
 function scanSettings({ config, use }: FeatureContext): ScanSettings {
   const { neighbours, presence } = use(settingsFeature).now;
-  // A computer that only tries the program must not scan the network that it happens to be in.
-  const ownScan = config.neighbours.scan ?? (config.isInstalled ? "private" : "none");
+  // Unless Watercooler is installed, scanning is off by default. A laptop on which someone tries it
+  // out must not scan whichever network it happens to be in.
+  const configuredScan = config.neighbours.scan ?? (config.isInstalled ? "private" : "none");
   return {
     awayAfterMs: presence.awayAfterMs,
     keepMs: neighbours.keepMs,
     record: config.neighbours.read ? neighbours.record : "none",
-    scan: neighbours.allow_scans === "on" ? ownScan : "none",
+    scan: neighbours.allow_scans === "on" ? configuredScan : "none",
   };
 }

@@ -1,4 +1,5 @@
-// When each host was first seen, and whether it is new. `host-memory.ts` writes the data.
+// Tells when each host was first seen, and whether it counts as new. `host-memory.ts` writes the
+// records that this is based on.
 
 import { DAY_MS, type Millis } from "#base/time/time";
 import { instant } from "#feature/fields";
@@ -6,46 +7,51 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import type { HostView } from "./host-views.ts";
 import type { HostDocument } from "./schemas.ts";
-import { firstSeenTable, type Sighting } from "./tables.ts";
+import { type FirstSeenRecord, firstSeenTable } from "./tables.ts";
 
+/** A host counts as new for this long. */
 const NEW_MS = 7 * DAY_MS;
 const FRIDAY_TO_SUNDAY = [5, 6, 0];
 
-/** The sightings of all Pis by MAC address or subnet, with the earliest time and the latest day. */
-export const sightingsById = ofTables(
+/** Merges all Pis' records by MAC address or subnet, keeping the earliest time and latest day. */
+export const firstSeenById = ofTables(
   [firstSeenTable],
-  (replica): ReadonlyMap<string, Sighting> => {
-    const byId = new Map<string, Sighting>();
-    for (const one of firstSeenTable.rows(replica).flatMap(({ value }) => value.sightings)) {
-      const other = byId.get(one.id) ?? one;
-      byId.set(one.id, {
-        id: one.id,
-        firstWallMs: Math.min(one.firstWallMs, other.firstWallMs),
-        lastDay: Math.max(one.lastDay, other.lastDay),
+  (replica): ReadonlyMap<string, FirstSeenRecord> => {
+    const byId = new Map<string, FirstSeenRecord>();
+    for (const record of firstSeenTable.rows(replica).flatMap(({ value }) => value.sightings)) {
+      const other = byId.get(record.id) ?? record;
+      byId.set(record.id, {
+        id: record.id,
+        firstWallMs: Math.min(record.firstWallMs, other.firstWallMs),
+        lastDay: Math.max(record.lastDay, other.lastDay),
       });
     }
     return byId;
   },
 );
 
-/** The fields `first_seen` and `new` of a host. `wallMs` is the office's time. */
+/** Returns a host's `first_seen` and `new` fields. `wallMs` is the office's current time. */
 export function firstSeenOf(
   replica: Replica,
   { mac, subnet = "", stay }: HostView,
   wallMs: Millis,
 ): Pick<HostDocument, "first_seen" | "new"> {
-  const sightings = sightingsById(replica);
-  const firstWallMs = sightings.get(mac)?.firstWallMs ?? stay?.sinceWallMs;
+  const records = firstSeenById(replica);
+  const firstWallMs = records.get(mac)?.firstWallMs ?? stay?.sinceWallMs;
   if (firstWallMs === undefined) return { first_seen: null };
 
-  const scan = sightings.get(subnet);
-  const learnedWallMs = scan === undefined ? Infinity : endOfLearning(scan.firstWallMs);
+  const subnetRecord = records.get(subnet);
+  const learnedWallMs =
+    subnetRecord === undefined ? Infinity : endOfLearning(subnetRecord.firstWallMs);
   const isNew = firstWallMs > learnedWallMs && wallMs - firstWallMs < NEW_MS;
   return { first_seen: instant(firstWallMs), ...(wallMs > learnedWallMs && { new: isNew }) };
 }
 
-/** The usual hosts of a subnet need a working day to show up. */
+/**
+ * Returns the time from which an unfamiliar host counts as new. After scanning begins, the regular
+ * hosts of a subnet need a whole working day to show up.
+ */
 function endOfLearning(beganWallMs: Millis): Millis {
-  const meetsWeekend = FRIDAY_TO_SUNDAY.includes(new Date(beganWallMs).getUTCDay());
-  return beganWallMs + (meetsWeekend ? 3 : 1) * DAY_MS;
+  const includesWeekend = FRIDAY_TO_SUNDAY.includes(new Date(beganWallMs).getUTCDay());
+  return beganWallMs + (includesWeekend ? 3 : 1) * DAY_MS;
 }

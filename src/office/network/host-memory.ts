@@ -1,7 +1,9 @@
-// The map forgets a host after a day. This longer memory tells a new host from one that is back.
+// Remembers when each host was first seen. By default, the MAC-to-IP map forgets a host after a
+// day, so this longer memory is needed to tell a new host from a returning one.
 //
-// Two Pis, the keepers, each write all of it, so it outlives the removal of either. They read the
-// map, so it does not matter which Pi scans. When a keeper dies, another Pi takes its place.
+// Two Pis, called the keepers, each write a full copy, so that it survives the removal of either.
+// They read the shared map, so it doesn't matter which Pi scans. When a keeper goes offline,
+// another Pi takes its place.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -12,13 +14,18 @@ import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { Coverage } from "./coverage.ts";
-import { sightingsById } from "./first-seen.ts";
+import { firstSeenById } from "./first-seen.ts";
 import type { Network } from "./network.ts";
 import { registeredMacs } from "./reports.ts";
-import { firstSeenTable, SIGHTING_GROUPS, SIGHTINGS_MAX, type Sighting } from "./tables.ts";
+import {
+  FIRST_SEEN_GROUPS,
+  FIRST_SEEN_PER_GROUP_MAX,
+  type FirstSeenRecord,
+  firstSeenTable,
+} from "./tables.ts";
 
 const KEEPERS = 2;
-/** Longer than a summer holiday. */
+/** How long an absent host is remembered. This is longer than a summer holiday. */
 const KEPT_DAYS = 90;
 /** A host that came only once has left the map after this many days, by default. */
 const VISIT_DAYS = 2;
@@ -56,15 +63,19 @@ export class HostMemory implements Service {
     const keepers = [...writers].filter((pi) => pi === self || coverage.isInContact(pi)).sort();
     if (keepers.length >= KEEPERS && !writers.has(self)) return;
 
+    // If there are too many keepers, those with the lowest IDs stay. The others delete each of
+    // their rows once a remaining keeper has the same records.
     const successors = keepers.indexOf(self) >= KEEPERS ? keepers.slice(0, KEEPERS) : [];
-    const groups = groupBy(this.sightings(), groupOf);
-    // At midnight all groups change. They take turns, so that this causes no burst.
-    this.rounds += 1;
-    const turn = SIGHTING_GROUPS[this.rounds % SIGHTING_GROUPS.length];
+    const groups = groupBy(this.collectRecords(), groupOf);
 
-    for (const group of SIGHTING_GROUPS) {
-      const wanted = bounded(groups.get(group) ?? []);
-      const textOf = group === turn ? wholeText : textWithoutDays;
+    // At midnight, `lastDay` changes in every group. To avoid a burst of writes, only one group per
+    // round is rewritten for that reason.
+    this.rounds += 1;
+    const turn = FIRST_SEEN_GROUPS[this.rounds % FIRST_SEEN_GROUPS.length];
+
+    for (const group of FIRST_SEEN_GROUPS) {
+      const wanted = limitGroup(groups.get(group) ?? []);
+      const textOf = group === turn ? textWithDays : textWithoutDays;
       const isStoredBy = (pi: NodeId) =>
         textOf(firstSeenTable.get(replica, pi, group)?.sightings ?? []) === textOf(wanted);
 
@@ -73,11 +84,11 @@ export class HostMemory implements Service {
     }
   }
 
-  /** The memory of all Pis, with the hosts and the scanned subnets that are on the map now. */
-  private sightings(): readonly Sighting[] {
+  /** Returns the records of all Pis, updated with the current hosts and scanned subnets. */
+  private collectRecords(): readonly FirstSeenRecord[] {
     const wallMs = Math.floor(officeWallMs(this.context));
     const today = Math.floor(wallMs / DAY_MS);
-    const byId = new Map(sightingsById(this.context.replica));
+    const byId = new Map(firstSeenById(this.context.replica));
 
     const note = (id: string, sinceWallMs: Millis) => {
       if (Math.min(sinceWallMs, wallMs) < CLOCK_SET_S * SECOND_MS) return;
@@ -95,43 +106,50 @@ export class HostMemory implements Service {
     }
 
     return [...byId.values()].filter(
-      (one) => today - one.lastDay <= KEPT_DAYS && this.mayKeep(one),
+      (record) => today - record.lastDay <= KEPT_DAYS && this.mayKeep(record),
     );
   }
 
-  /** Subnets go too, so that the Pis learn the usual hosts again when they may record all. */
-  private readonly mayKeep = ({ id }: Sighting): boolean => {
+  /**
+   * Whether `neighbours.record` allows a record. Subnets are only kept with `all`, so that
+   * returning to that setting starts a new period of learning the regular hosts.
+   */
+  private readonly mayKeep = ({ id }: FirstSeenRecord): boolean => {
     const { replica, use } = this.context;
     const { record } = use(settingsFeature).now.neighbours;
     return record === "all" || (record === "registered" && registeredMacs(replica).has(id));
   };
 
-  private write(group: string, sightings: readonly Sighting[]): void {
+  private write(group: string, sightings: readonly FirstSeenRecord[]): void {
     if (sightings.length === 0) firstSeenTable.delete(this.context, group);
     else firstSeenTable.set(this.context, group, { sightings });
   }
 }
 
-function groupOf({ id }: Sighting): string {
+function groupOf({ id }: FirstSeenRecord): string {
   return id.includes("/") ? "subnets" : id.slice(-1);
 }
 
-/** Regular hosts go last, so that a flood of made-up addresses does not push them out. */
-function bounded(sightings: readonly Sighting[]): readonly Sighting[] {
-  const isRegular = (one: Sighting) => one.lastDay - one.firstWallMs / DAY_MS > VISIT_DAYS;
-  const byId = (left: Sighting, right: Sighting) => compareTexts(left.id, right.id);
-  const byWorth = (left: Sighting, right: Sighting) =>
+/**
+ * Limits a group to the records that fit into a row. Regular hosts are the last to be dropped, so
+ * that a flood of made-up addresses can't push them out.
+ */
+function limitGroup(records: readonly FirstSeenRecord[]): readonly FirstSeenRecord[] {
+  const isRegular = (record: FirstSeenRecord) =>
+    record.lastDay - record.firstWallMs / DAY_MS > VISIT_DAYS;
+  const byId = (left: FirstSeenRecord, right: FirstSeenRecord) => compareTexts(left.id, right.id);
+  const byPriority = (left: FirstSeenRecord, right: FirstSeenRecord) =>
     Number(isRegular(right)) - Number(isRegular(left)) ||
     right.lastDay - left.lastDay ||
     left.firstWallMs - right.firstWallMs ||
     byId(left, right);
-  return sightings.toSorted(byWorth).slice(0, SIGHTINGS_MAX).sort(byId);
+  return records.toSorted(byPriority).slice(0, FIRST_SEEN_PER_GROUP_MAX).sort(byId);
 }
 
-function textWithoutDays(sightings: readonly Sighting[]): string {
-  return sightings.map(({ id, firstWallMs }) => `${id} ${firstWallMs}`).join();
+function textWithoutDays(records: readonly FirstSeenRecord[]): string {
+  return records.map(({ id, firstWallMs }) => `${id} ${firstWallMs}`).join();
 }
 
-function wholeText(sightings: readonly Sighting[]): string {
-  return `${textWithoutDays(sightings)} ${sightings.map(({ lastDay }) => lastDay)}`;
+function textWithDays(records: readonly FirstSeenRecord[]): string {
+  return `${textWithoutDays(records)} ${records.map(({ lastDay }) => lastDay)}`;
 }

@@ -1,8 +1,8 @@
-// The map of MAC addresses to IP addresses.
+// Computes the map of MAC addresses to IP addresses.
 //
-// Each Pi writes its own reports, so the replica joins them without conflicts. This file folds them
-// into one row for each MAC address. Pis that have the same entries, and are in contact with the
-// same Pis, get the same rows.
+// Each Pi only writes its own reports about hosts, so they replicate without conflicts. This file
+// combines them into one view for each MAC address. Pis that have the same entries, and are in
+// contact with the same Pis, compute the same map.
 
 import type { NodeId } from "#base/id";
 import { isIpv4, isLinkLocal } from "#base/ip";
@@ -13,7 +13,7 @@ import { Coverage } from "./coverage.ts";
 import { type HostReport, registeredMacs, reportsByMac } from "./reports.ts";
 import type { FoundName, HostDocument, UnknownReason } from "./schemas.ts";
 
-/** The spans that decide who is in. */
+/** The timeouts after which a silent host is gone, and after which it is forgotten. */
 export interface PresenceSpans {
   /** A host is gone after it has not answered for this long. */
   readonly awayAfterMs: Millis;
@@ -21,7 +21,7 @@ export interface PresenceSpans {
   readonly keepMs: Millis;
 }
 
-/** A host, as all Pis together know it. */
+/** The combined view of all reports about one host. */
 export interface HostView {
   readonly mac: string;
   readonly state: HostDocument["state"];
@@ -29,24 +29,25 @@ export interface HostView {
   /** IPv4 before IPv6, and the newest first. */
   readonly ips: readonly string[];
   readonly subnet?: string;
-  /** When its last stay began, and when it was last seen. Missing if it never was. */
+  /** When the host last arrived, and when it was last seen. Missing if it was never seen. */
   readonly stay?: { readonly sinceWallMs: Millis; readonly seenWallMs: Millis };
   readonly maker?: string | undefined;
   readonly foundName?: FoundName | undefined;
+  /** Whether several hosts use this MAC address, for example behind a Wi-Fi repeater. */
   readonly isShared: boolean;
   readonly seenBy: readonly NodeId[];
-  /** The names of the routers and access points on whose reports its state rests. */
+  /** The names of the routers and access points whose reports determined the state. */
   readonly reportedBy?: readonly string[];
-  /** The building that such a reporter has named. The office may have no such building. */
+  /** The building that those reports name. It may not be one of the office's buildings. */
   readonly reportedBuilding?: string | undefined;
 }
 
-interface Verdict extends Pick<HostView, "state" | "reason"> {
-  /** The reports that it rests on, the latest sighting first. */
+interface StateDecision extends Pick<HostView, "state" | "reason"> {
+  /** The reports that the decision is based on, newest first. */
   readonly reports: readonly HostReport[];
 }
 
-/** All known and all registered hosts, in the order of their MAC addresses. */
+/** Returns every host that is reported or registered, sorted by MAC address. */
 export function hostViews(
   context: Pick<NodeContext, "replica" | "self" | "clock">,
   { awayAfterMs, keepMs }: PresenceSpans,
@@ -55,38 +56,47 @@ export function hostViews(
   const registered = registeredMacs(context.replica);
   const byMac = reportsByMac(context.replica);
 
-  // A Pi that is off can't delete its old reports.
+  // An offline Pi can't delete its expired reports, so ignore them here.
   const oldestWallMs = context.clock.wallMs() - keepMs;
   const isKept = ({ mac, by, seenWallMs }: HostReport) =>
     registered.has(mac) || coverage.isInContact(by) || seenWallMs >= oldestWallMs;
 
-  const verdicts = new Map<string, Verdict>();
+  const decisions = new Map<string, StateDecision>();
   for (const mac of [...new Set([...byMac.keys(), ...registered])].sort()) {
     const reports = (byMac.get(mac) ?? []).filter(isKept);
     if (reports.length === 0 && !registered.has(mac)) continue;
-    verdicts.set(mac, verdictOf(reports, coverage, awayAfterMs));
+    decisions.set(mac, decideHostState(reports, coverage, awayAfterMs));
   }
 
-  const holds = addressHolders(verdicts.values(), coverage);
-  return [...verdicts].map(([mac, verdict]) => viewOf(mac, verdict, holds));
+  const holdsAddress = resolveIpConflicts(decisions.values(), coverage);
+  return [...decisions].map(([mac, decision]) => buildHostView(mac, decision, holdsAddress));
 }
 
-/** "Gone" counts only from a Pi that is still asking, and only for the latest sighting. */
-function verdictOf(all: readonly HostReport[], coverage: Coverage, awayAfterMs: Millis): Verdict {
-  const [latest] = all;
+/**
+ * Decides a host's state from its reports, which must be sorted newest first. The host is here if
+ * any online Pi says so. It is only gone if a Pi that is still scanning says so in a report of the
+ * latest version, because the host may have turned up elsewhere since an older one.
+ */
+function decideHostState(
+  hostReports: readonly HostReport[],
+  coverage: Coverage,
+  awayAfterMs: Millis,
+): StateDecision {
+  const [latest] = hostReports;
   if (latest === undefined) return { state: "unknown", reason: coverage.whyUnseen(), reports: [] };
 
-  const here = all.filter(({ state, by }) => state === "here" && coverage.isInContact(by));
+  const here = hostReports.filter(({ state, by }) => state === "here" && coverage.isInContact(by));
   if (here.length > 0) return { state: "here", reports: here };
 
-  const lastSightings = all.filter(({ version }) => version === latest.version);
-  const gone = lastSightings.find(
+  const latestReports = hostReports.filter(({ version }) => version === latest.version);
+  const gone = latestReports.find(
     ({ state, by, subnet }) => state === "gone" && coverage.isScanning(by, subnet),
   );
   if (gone !== undefined) return { state: "gone", reports: [gone] };
 
-  // The word of a Pi that has just died stands while another one takes over.
-  const inherited = lastSightings.find(
+  // During a scanner failover, keep using the offline Pi's last report, so that its hosts don't
+  // briefly become unknown.
+  const inherited = latestReports.find(
     ({ state, by, subnet }) =>
       state === "here" && coverage.unreachedMs(by) <= awayAfterMs && coverage.hasScanner(subnet),
   );
@@ -98,17 +108,18 @@ function verdictOf(all: readonly HostReport[], coverage: Coverage, awayAfterMs: 
 type HoldsAddress = (report: HostReport, ip: string) => boolean;
 
 /**
- * Decides between hosts that were seen with the same address: one that is here wins, then the later
- * report. Two scanners can both be right, because two networks can use the same range.
+ * Returns a function that tells whether a reported host still has an IP address. If several hosts
+ * were seen with the same address, a host that is here wins, and then the later report. A host that
+ * a scanner currently sees always keeps its address, because two networks can use the same range.
  */
-function addressHolders(verdicts: Iterable<Verdict>, coverage: Coverage): HoldsAddress {
+function resolveIpConflicts(decisions: Iterable<StateDecision>, coverage: Coverage): HoldsAddress {
   const strongest = new Map<string, { readonly rank: number; readonly report: HostReport }>();
   const certain = new Set<HostReport>();
 
-  for (const { state, reports } of verdicts) {
+  for (const { state, reports } of decisions) {
     for (const report of reports) {
-      const isScanners = coverage.isScanning(report.by, report.subnet);
-      if (isScanners && report.state === "here") certain.add(report);
+      const isFromScanner = coverage.isScanning(report.by, report.subnet);
+      if (isFromScanner && report.state === "here") certain.add(report);
 
       const rank = Number(state === "here") + Number(certain.has(report));
       for (const ip of report.ips) {
@@ -124,14 +135,18 @@ function addressHolders(verdicts: Iterable<Verdict>, coverage: Coverage): HoldsA
   return (report, ip) => certain.has(report) || strongest.get(ip)?.report.mac === report.mac;
 }
 
-function viewOf(mac: string, { reports, ...verdict }: Verdict, holds: HoldsAddress): HostView {
+function buildHostView(
+  mac: string,
+  { reports, ...decision }: StateDecision,
+  holdsAddress: HoldsAddress,
+): HostView {
   const [latest] = reports;
-  if (latest === undefined) return { mac, ...verdict, ips: [], isShared: false, seenBy: [] };
+  if (latest === undefined) return { mac, ...decision, ips: [], isShared: false, seenBy: [] };
 
-  const held = reports.flatMap((report) => report.ips.filter((ip) => holds(report, ip)));
+  const held = reports.flatMap((report) => report.ips.filter((ip) => holdsAddress(report, ip)));
   return {
     mac,
-    ...verdict,
+    ...decision,
     ips: [...new Set(held)].sort((left, right) => usefulness(right) - usefulness(left)),
     subnet: latest.subnet,
     stay: {
@@ -145,7 +160,7 @@ function viewOf(mac: string, { reports, ...verdict }: Verdict, holds: HoldsAddre
   };
 }
 
-/** People look for an IPv4 address first, and for a link-local one last. */
+/** Ranks addresses by how likely people are to want them: IPv4 highest, link-local lowest. */
 function usefulness(ip: string): number {
   return isLinkLocal(ip) ? 0 : 1 + Number(isIpv4(ip));
 }

@@ -1,12 +1,15 @@
+// The schema for a MAC address in an API request.
+
 import * as v from "valibot";
 import { parseMac } from "#base/mac";
 import { textParameter } from "#feature/fields";
 
+/** The second digit must be even, which rules out multicast addresses. */
 const MAC_PATTERN =
   "^[0-9A-Fa-f][02468ACEace]" +
   "(([:-][0-9A-Fa-f]{2}){5}|[0-9A-Fa-f]{10}|[0-9A-Fa-f]{2}(\\.[0-9A-Fa-f]{4}){2})$";
 
-/** A MAC address in any usual spelling. The result has colons and small letters. */
+/** Accepts any common notation, and converts it to lower case with colons. */
 export const macParameter = v.pipe(
   textParameter("3c:22:fb:01:02:03", MAC_PATTERN),
   v.description(

@@ -1,9 +1,11 @@
+// The Prometheus metrics of the network feature.
+
 import type { Counters } from "#base/counters";
 import { gauge, type Metric, samplesBy } from "#base/service";
 import { REJECTED_NAMES } from "./names.ts";
 import type { Network } from "./network.ts";
 
-/** The numbers of hosts in the whole office, and of the names that this Pi rejected. */
+/** Counts the office's hosts by state, and the host names that this Pi has rejected. */
 export function networkMetrics(network: Network, counters: Counters): readonly Metric[] {
   const hosts = { here: 0, gone: 0, unknown: 0 };
   for (const { state } of network.list()) hosts[state] += 1;

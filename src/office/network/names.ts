@@ -1,4 +1,5 @@
-// The names that hosts have without anybody typing them.
+// Helpers for the names that hosts get automatically, either from a lookup on the network or
+// because the host is one of the office's devices.
 
 import { parseMac } from "#base/mac";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
@@ -7,14 +8,14 @@ import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
 
 export const REJECTED_NAMES = "watercooler_host_names_rejected_total";
 
-/** Whether a stranger's text is one plain label of a host name. Nothing else is stored or shown. */
+/** Whether an untrusted name is a single plain DNS label. Other names aren't stored or shown. */
 export function isPlainLabel(text: string): boolean {
   return /^[a-z\d][\w-]{0,62}$/i.test(text);
 }
 
 /**
- * The names of the office's devices by MAC address, or by IP address for those without one.
- * A host with several devices has the name of the first, by id.
+ * Returns the names of the office's devices by MAC address, or by IP address if no MAC address is
+ * configured. If a host provides several devices, the device with the lowest ID names it.
  */
 export const deviceNames = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<string, string> => {
   const devices = [...officeDevices(replica).values()];

@@ -1,3 +1,6 @@
+// The service through which the API and other features read the office's hosts and subnets. It adds
+// owners, names and other details to the MAC-to-IP map.
+
 import { isInSubnet } from "#base/ip";
 import { isPrivateMac } from "#base/mac";
 import { instant } from "#feature/fields";
@@ -16,7 +19,6 @@ import { withReportedHosts } from "./sightings/joined-views.ts";
 import type { Sightings } from "./sightings/sightings.ts";
 import { labelTable } from "./tables.ts";
 
-/** Lists the hosts and subnets of the whole office. */
 export class Network {
   constructor(
     private readonly context: NodeContext,
@@ -26,7 +28,7 @@ export class Network {
     readonly sightings: Sightings,
   ) {}
 
-  /** The hosts on the network, with their owners and names. */
+  /** Returns all hosts with their owners and names. Apply `hostFor` before showing them. */
   list(): readonly HostDocument[] {
     const { replica } = this.context;
     const owners = ownersByMac(replica);
@@ -45,6 +47,7 @@ export class Network {
       const device = devices.get(mac) ?? (host.isShared ? undefined : devices.get(ips[0] ?? ""));
       const found = (label ?? pi ?? device) === undefined && host.foundName;
       const requestedFor = requested.get(mac);
+
       return {
         mac,
         ip: ips[0] ?? null,
@@ -57,7 +60,8 @@ export class Network {
         ...(maker && { maker }),
         private_address: isPrivateMac(mac),
         ...(label && { name: label.name }),
-        // Two halves of a partitioned office can each have allowed one of the two.
+        // A personal device is never watched. It can still have both settings, if they were made on
+        // different sides of a network partition.
         ...(label?.watched && person === undefined && { watched: true }),
         ...(person && { person }),
         ...(pi && { pi: nodeName(replica, pi) }),
@@ -72,24 +76,24 @@ export class Network {
     });
   }
 
-  /** The hosts whose absence is an alert. */
+  /** Returns the hosts that raise an alert when they leave the network. */
   watched(): readonly HostDocument[] {
     const hasAny = labelTable.rows(this.context.replica).some(({ value }) => value.watched);
     return hasAny ? this.list().filter(({ watched }) => watched) : [];
   }
 
-  /** The office's networks: those that have a Pi, and then the others in `access.networks`. */
+  /** Returns the subnets that have a Pi, followed by the others in `access.networks`. */
   subnets(): readonly SubnetDocument[] {
     const withPi = new Coverage(this.context).documents();
     const listed = [...new Set(this.office.listedSubnets())]
-      .filter((subnet) => !withPi.some((one) => one.subnet === subnet))
+      .filter((subnet) => !withPi.some((covered) => covered.subnet === subnet))
       .map((subnet): SubnetDocument => {
         return { subnet, state: "listed", scanned_by: null, partly: false, pis: [] };
       });
     return [...withPi, ...listed];
   }
 
-  /** Whether an address is in an office network of this Pi, and not behind a router. */
+  /** Whether an address is in an office network that this Pi is directly connected to. */
   isNear(ip: string): Promise<boolean> {
     return this.office.isNear(ip);
   }
@@ -102,10 +106,12 @@ export class Network {
 
   /** Whether several hosts use a MAC address, so that nobody can register it. */
   isShared(mac: string): boolean {
-    return this.scan.isShared(mac) || this.views().some((one) => one.mac === mac && one.isShared);
+    return (
+      this.scan.isShared(mac) || this.views().some((host) => host.mac === mac && host.isShared)
+    );
   }
 
-  /** The hosts as the Pis and the routers report them, without owners and names. */
+  /** Returns the hosts as the Pis and reporters see them, without owners and given names. */
   views(): readonly HostView[] {
     return withReportedHosts(hostViews(this.context, this.spans()), this.sightings.reporters());
   }

@@ -1,13 +1,13 @@
-// The one definition of "the office's networks". Visitors, scanning, the network map, the scan
-// for devices and the Internet filter all use it.
+// Decides which networks belong to the office. Visitor access, scanning, the network map, device
+// discovery and the filter for requests from the Internet all use this definition.
 //
 // An installed Pi stays in the office, so every network that it is plugged into counts. Any other
-// node may be a laptop that is opened in a café. Only its home networks count, which are those in
-// which it first ran, and the networks that another node of the office is in. Many networks use the
-// same address range, so the MAC address of the router has to match too.
+// node may be a laptop that someone opens in a café. For such a node, two kinds of network count:
+// its home networks, in which it first ran, and networks that another node of the office is in.
+// Many networks use the same address range, so the MAC address of the router has to match too.
 //
-// VPNs never count by themselves. An administrator can add them, like any network behind a router,
-// to `access.networks`.
+// VPNs never count automatically. An administrator can add them to `access.networks`, like any
+// other network behind a router.
 
 import { isInSubnet, isIpv4, isLinkLocal } from "#base/ip";
 import { type Fault, fault } from "#base/problems/fault";
@@ -24,7 +24,7 @@ import { HOME_NETWORKS_MAX, type HomeNetwork, homeNetworksTable } from "./tables
 
 /** How often a node that is not installed checks which networks it is in. */
 const CHECK_MS = 5 * SECOND_MS;
-/** A scan checks before each step, but reuses a result of up to this age. */
+/** The scan requests a check before each step. A result up to this old is reused. */
 const FRESH_MS = SECOND_MS;
 
 /** A network that this machine is connected to now. */
@@ -34,14 +34,13 @@ interface Attachment extends OwnSubnet {
   readonly hasRouter: boolean;
 }
 
-/** Decides which of this machine's networks belong to the office. */
 export class OfficeNetworks implements Service {
   /** This machine's networks without those that are outside the office. */
   readonly local: LocalNetworks;
   private homes: readonly HomeNetwork[] | undefined;
   private areHomesSaved = false;
-  /** The addresses that this machine had when it chose its homes, until they change. */
-  private chosenAt: string | undefined;
+  /** This machine's addresses when it chose its home networks. Cleared once they change. */
+  private addressesWhenChosen: string | undefined;
   /** The keys of the addresses that the last check found to be in the office. */
   private inside: ReadonlySet<string> = new Set();
   private attachments: readonly Attachment[] = [];
@@ -59,7 +58,7 @@ export class OfficeNetworks implements Service {
     const { replica, self, config } = context;
     if (!config.trustsNetwork) this.homes = homeNetworksTable.get(replica, self, ONLY)?.networks;
     this.areHomesSaved = this.homes !== undefined;
-    this.local = config.isInstalled ? machine : this.insideOnly();
+    this.local = config.isInstalled ? machine : this.restrictToOffice();
   }
 
   async start(): Promise<void> {
@@ -93,34 +92,38 @@ export class OfficeNetworks implements Service {
 
     await this.checkNow();
     if (isLinkLocal(ip)) return this.trustsLinkLocal();
-    return this.local.addresses().some((own) => isLan(own) && isInSubnet(ip, own.subnet));
+    return this.local
+      .addresses()
+      .some((address) => isLan(address) && isInSubnet(ip, address.subnet));
   }
 
-  /** Whether an address is in `access.networks`. Away from the office, no address is. */
+  /** Whether an address is in `access.networks`. Always false while away from the office. */
   isListed(ip: string): boolean {
     return this.listedSubnets().some((subnet) => isInSubnet(ip, subnet)) && !this.isAway();
   }
 
-  /** Whether an address belongs to another host in one of this machine's foreign networks. */
+  /** Whether an address is another host's, in a connected network that isn't the office's. */
   isOutside(ip: string): boolean {
     const outside = this.outsideAddresses();
-    const isOwn = outside.some((own) => own.ip === ip);
+    const isOwn = outside.some((address) => address.ip === ip);
     return !isOwn && outside.some(({ subnet }) => isInSubnet(ip, subnet));
   }
 
   /**
-   * Whether this machine is only in foreign networks. A network without a router, such as that of
-   * a virtual machine, travels with a laptop, so it only counts if there is no other.
+   * Whether this machine is only connected to networks outside the office. A network without a
+   * router, such as a virtual machine's, travels with a laptop, so it only counts if there is no
+   * other.
    */
   isAway(): boolean {
     const routed = this.attachments.filter(({ hasRouter }) => hasRouter);
-    const telling = routed.length > 0 ? routed : this.attachments;
-    return telling.length > 0 && !telling.some(({ main }) => this.inside.has(keyOf(main)));
+    const relevant = routed.length > 0 ? routed : this.attachments;
+    return relevant.length > 0 && !relevant.some(({ main }) => this.inside.has(keyOf(main)));
   }
 
   /**
-   * Whether this node has left the rest of its office: it is in none of the office's networks, and
-   * reaches no other node. Having no network counts too, because the next one may be foreign.
+   * Whether this node has left the rest of its office, which means that it is in none of the
+   * office's networks and can't reach any other node. Having no network at all counts too, because
+   * the next one may be outside the office.
    */
   hasLeft(): boolean {
     if (this.context.config.isInstalled || this.homes === undefined) return false;
@@ -131,25 +134,25 @@ export class OfficeNetworks implements Service {
     return others > 0 && unreachedNodes(replica, self, clock.monotonicMs()).length >= others;
   }
 
-  /** A link-local address fits every network, so it counts only if all of them are the office's. */
+  /** A link-local address could be in any connected network, so all must be the office's. */
   private trustsLinkLocal(): boolean {
     if (this.context.config.isInstalled || this.homes === undefined) return true;
     return this.inside.size > 0 && this.outsideAddresses().length === 0;
   }
 
   private outsideAddresses(): readonly OwnAddress[] {
-    const all = this.attachments.flatMap(({ addresses }) => addresses);
-    return all.filter((own) => !this.inside.has(keyOf(own)));
+    const connected = this.attachments.flatMap(({ addresses }) => addresses);
+    return connected.filter((address) => !this.inside.has(keyOf(address)));
   }
 
-  /** A new address is left out until a check has found it to be in the office. */
-  private insideOnly(): LocalNetworks {
+  /** Wraps the machine's networks, hiding each address until a check finds it in the office. */
+  private restrictToOffice(): LocalNetworks {
     const { machine } = this;
     return {
       addresses: () => {
-        const all = machine.addresses();
-        void this.check(all);
-        return all.filter((own) => this.inside.has(keyOf(own)));
+        const current = machine.addresses();
+        void this.check(current);
+        return current.filter((address) => this.inside.has(keyOf(address)));
       },
       neighbours: async () => {
         const table = await machine.neighbours();
@@ -160,14 +163,14 @@ export class OfficeNetworks implements Service {
       routers: () => machine.routers(),
       routerMac: (ip, from) => machine.routerMac(ip, from),
       ask: (ip, from) => machine.ask(ip, from),
-      listen: (at, onSender) => machine.listen(at, onSender),
+      listen: (address, onSender) => machine.listen(address, onSender),
       nameServers: () => machine.nameServers(),
       reverseName: (ip, server) => machine.reverseName(ip, server),
       makerOf: (mac) => machine.makerOf(mac),
     };
   }
 
-  /** Like `check`, but it uses nothing that was read before this call. */
+  /** Like `check`, but never reuses a result that was read before this call. */
   private async checkNow(): Promise<void> {
     await this.checking;
     this.checked = { ...this.checked, atMs: -Infinity };
@@ -184,44 +187,44 @@ export class OfficeNetworks implements Service {
     const atMs = this.context.clock.monotonicMs();
     if (current === this.checked.addresses && atMs - this.checked.atMs < FRESH_MS) return;
 
-    this.checking = this.attachmentsOf(addresses).then((attachments) => {
+    this.checking = this.findAttachments(addresses).then((attachments) => {
       this.checking = undefined;
       this.checked = { addresses: current, atMs };
       this.attachments = attachments;
       this.chooseHomes(attachments);
-      this.setInside(attachments.filter((one) => this.belongsToOffice(one)));
+      this.setInside(attachments.filter((attachment) => this.belongsToOffice(attachment)));
     });
     return this.checking;
   }
 
-  private async attachmentsOf(addresses: readonly OwnAddress[]): Promise<readonly Attachment[]> {
+  private async findAttachments(addresses: readonly OwnAddress[]): Promise<readonly Attachment[]> {
     const routers = (await this.machine.routers()).filter(isIpv4);
-    const attachments = ownSubnets(addresses).map(async (own) => {
-      const router = routers.find((ip) => sourceFor(ip, own) !== undefined);
-      if (router === undefined) return { ...own, routerMac: undefined, hasRouter: false };
+    const attachments = ownSubnets(addresses).map(async (ownSubnet) => {
+      const router = routers.find((ip) => sourceFor(ip, ownSubnet) !== undefined);
+      if (router === undefined) return { ...ownSubnet, routerMac: undefined, hasRouter: false };
 
-      // A router that restarts is silent for a minute, but the network stays the same.
-      const before = this.attachments.find(({ main }) => keyOf(main) === keyOf(own.main));
-      const routerMac = (await this.machine.routerMac(router, own.main)) ?? before?.routerMac;
-      return { ...own, routerMac, hasRouter: true };
+      // Keep the router's last known MAC address, because it is silent for a minute if it restarts.
+      const before = this.attachments.find(({ main }) => keyOf(main) === keyOf(ownSubnet.main));
+      const routerMac = (await this.machine.routerMac(router, ownSubnet.main)) ?? before?.routerMac;
+      return { ...ownSubnet, routerMac, hasRouter: true };
     });
     return Promise.all(attachments);
   }
 
-  /** Makes the present networks this node's homes, if it has none yet. */
+  /** Makes the current networks this node's home networks, if it has none yet. */
   private chooseHomes(attachments: readonly Attachment[]): void {
     const { addresses } = this.checked;
     if (this.homes === undefined && attachments.length > 0 && this.knowsOffice()) {
       this.homes = attachments.map(({ subnet, routerMac }) => ({ subnet, routerMac }));
-      this.chosenAt = addresses;
+      this.addressesWhenChosen = addresses;
     }
 
-    if (this.chosenAt === addresses) this.addLateRouters(attachments);
-    else this.chosenAt = undefined;
+    if (this.addressesWhenChosen === addresses) this.addLateRouters(attachments);
+    else this.addressesWhenChosen = undefined;
     this.saveHomes();
   }
 
-  /** After a power cut, a router can come up later than this machine. */
+  /** Adds missing routers to the home networks. After a power cut, a router can start late. */
   private addLateRouters(attachments: readonly Attachment[]): void {
     this.homes = this.homes?.map((home) => {
       const routerMac = attachments.find(({ subnet }) => subnet === home.subnet)?.routerMac;
@@ -233,8 +236,9 @@ export class OfficeNetworks implements Service {
   }
 
   /**
-   * A node that has joined, but has not reached the office since, may be anywhere. It has no data
-   * to protect yet, so it waits with the choice of its homes.
+   * Whether this node founded the office, or has heard from another node. Otherwise it could be
+   * anywhere, so it doesn't choose its home networks yet. That is safe, as it has no data to
+   * protect.
    */
   private knowsOffice(): boolean {
     const { replica, self, joinedAs } = this.context;
@@ -260,7 +264,7 @@ export class OfficeNetworks implements Service {
     const { replica, self } = this.context;
     const members = membersBySubnet(replica).get(subnet) ?? [];
     return members.some(
-      (one) => one.pi !== self && one.role !== "left" && one.routerMac === routerMac,
+      (member) => member.pi !== self && member.role !== "left" && member.routerMac === routerMac,
     );
   }
 
@@ -273,17 +277,17 @@ export class OfficeNetworks implements Service {
   }
 }
 
-/** The prefix of an IPv6 network is unique, so it needs no router to tell it apart. */
+/** Compares the subnet and the router. An IPv6 prefix is unique, so it is enough by itself. */
 function isSameNetwork(home: HomeNetwork, { addresses, routerMac }: Attachment): boolean {
   if (!addresses.some(({ subnet }) => subnet === home.subnet)) return false;
   return !isIpv4(home.subnet) || home.routerMac === routerMac;
 }
 
-/** The interface of a VPN has no MAC address. */
+/** Tells a local network from a VPN, whose interface has no MAC address. */
 function isLan({ mac }: OwnAddress): boolean {
   return mac !== undefined;
 }
 
-function keyOf(own: OwnAddress): string {
-  return `${own.interface} ${own.ip} ${own.subnet}`;
+function keyOf(address: OwnAddress): string {
+  return `${address.interface} ${address.ip} ${address.subnet}`;
 }

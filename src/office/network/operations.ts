@@ -1,3 +1,5 @@
+// The API operations that list hosts and subnets, and that name and watch a host.
+
 import * as v from "valibot";
 import { mergePatch } from "#base/settings/values";
 import { audienceOf, meets } from "#feature/caller";
@@ -5,7 +7,7 @@ import { list, optionalField, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
 import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
-import { deviceIp } from "#firmware-bridge/network/arp-table";
+import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import { labelChange } from "./changes.ts";
 import { macParameter } from "./mac-parameter.ts";
 import type { Network } from "./network.ts";
@@ -39,16 +41,22 @@ export const networkOperations: readonly Operation<Network>[] = [
     run: ({ query: { mac, ip, name }, caller }, network) => {
       checkSeesPeople(caller);
 
-      const isNamed = (text = "") => text !== "" && personKey(text).includes(personKey(name ?? ""));
+      const matchesName = (text = "") =>
+        text !== "" && personKey(text).includes(personKey(name ?? ""));
       const hosts = network
         .list()
         .map((host) => hostFor(audienceOf(caller), host))
         .filter((host) => mac === undefined || host.mac === mac)
-        .filter((host) => ip === undefined || host.ips.includes(deviceIp(ip) ?? ""));
+        .filter((host) => ip === undefined || host.ips.includes(parseHostIp(ip) ?? ""));
       if (name === undefined) return hosts;
 
-      const given = hosts.filter((one) => [one.name, one.person, one.pi, one.device].some(isNamed));
-      return [...new Set([...given, ...hosts.filter(({ found }) => isNamed(found?.name))])];
+      // Hosts that only match by the unverified name that they gave themselves come last.
+      const byGivenName = hosts.filter((host) =>
+        [host.name, host.person, host.pi, host.device].some(matchesName),
+      );
+      return [
+        ...new Set([...byGivenName, ...hosts.filter(({ found }) => matchesName(found?.name))]),
+      ];
     },
   }),
   operation({
@@ -118,7 +126,10 @@ export const networkOperations: readonly Operation<Network>[] = [
   }),
 ];
 
-/** The ETag of a host covers its label. A name can be private, so only administrators get one. */
+/**
+ * Returns the label from which a host's ETag is computed. A name can be private, so only
+ * administrators get an ETag.
+ */
 function labelVersion({ params, caller, context }: Call<{ mac: string }>): unknown {
   if (!meets(caller, "admin")) return undefined;
   return labelTable.get(context.replica, params.mac) ?? {};

@@ -1,3 +1,6 @@
+// Looks up the people behind MAC addresses: the owners of registered hosts, the names that someone
+// has requested, and the authors of changes.
+
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import type { LwwMapWrite } from "#mesh/tables/lww-map";
@@ -6,18 +9,20 @@ import { isIpAddress } from "./shared/visitor-address.ts";
 import { phoneTable, requestTable } from "./tables.ts";
 
 /**
- * The owner of each registered host, by MAC. "Ana" and "ana" are one person. The most frequent
- * spelling is shown, or the first one by name.
+ * Returns the owner of each personal device, by MAC address. "Ana" and "ana" are the same person,
+ * so all of their hosts get the same spelling.
  */
 export const ownersByMac = ofTables([phoneTable], (replica): ReadonlyMap<string, string> => {
   const rows = phoneTable.rows(replica);
-  const names = spellings(rows.map(({ value }) => value.person));
+  const names = chooseSpellings(rows.map(({ value }) => value.person));
   return new Map(rows.map(({ key, value }) => [key, names.get(personKey(value.person)) ?? ""]));
 });
 
-function spellings(all: readonly string[]): ReadonlyMap<string, string> {
+/** Returns the most frequent spelling for each `personKey`. In a tie, the first sorted wins. */
+function chooseSpellings(names: readonly string[]): ReadonlyMap<string, string> {
   const counts = new Map<string, number>();
-  for (const person of all) counts.set(person, (counts.get(person) ?? 0) + 1);
+  for (const person of names) counts.set(person, (counts.get(person) ?? 0) + 1);
+
   const chosen = new Map<string, string>();
   for (const name of [...counts.keys()].sort()) {
     const best = chosen.get(personKey(name));
@@ -27,7 +32,7 @@ function spellings(all: readonly string[]): ReadonlyMap<string, string> {
   return chosen;
 }
 
-/** The names that the users of unregistered hosts have asked for, by MAC address. */
+/** Returns the names that users of unregistered hosts have requested, by MAC address. */
 export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
   const owners = ownersByMac(replica);
   const rows = requestTable
@@ -42,8 +47,8 @@ export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
 }
 
 /**
- * The author of a write, for display. Anybody can register a phone under a free name, so a visitor
- * is never shown by a name alone.
+ * Describes the author of a write for display. Anyone can register a phone under an unused name, so
+ * a visitor appears as "Ana's phone", and never just as "Ana".
  */
 export function writerOf(
   replica: Replica,

@@ -1,14 +1,17 @@
+// Limits what people other than administrators can learn about hosts. The API, the live socket and
+// the answers to questions all apply these rules.
+
 import { type Audience, seesPeople } from "#base/problems/audience";
 import { audienceOf, type Caller } from "#feature/caller";
 import { Refused } from "#feature/operation";
 import type { HostDocument } from "./schemas.ts";
 
 /**
- * A host as a reader may see it. The API, the live socket and the answers all use this.
+ * Returns a host without the fields that the reader may not see.
  *
- * Only administrators learn when somebody left. A host without a name can be a person's too: she
- * may have removed her registration, or never made one. For the same reason, only administrators
- * see the name that a host gives itself, such as `Anas-MacBook`.
+ * Only administrators can see when someone left. This also covers hosts without a name, whose
+ * owners may have removed their registration or never made one. For the same reason, only
+ * administrators see the name that a host gives itself, such as `Anas-MacBook`.
  */
 export function hostFor(reader: Audience, host: HostDocument): HostDocument {
   if (reader === "administrators") return host;
@@ -18,7 +21,7 @@ export function hostFor(reader: Audience, host: HostDocument): HostDocument {
   return {
     ...withoutFound,
     last_seen: showsTime ? host.last_seen : null,
-    // Her first visit may have been her last.
+    // If someone only came once, this would reveal their last visit too.
     ...(!showsTime && { first_seen: null }),
   };
 }

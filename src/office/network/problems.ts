@@ -1,3 +1,5 @@
+// Reports problems about the hosts that an administrator has chosen to watch.
+
 import { toHex, utf8 } from "#base/bytes/bytes";
 import { fault } from "#base/problems/fault";
 import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
@@ -7,16 +9,16 @@ import type { HostDocument } from "./schemas.ts";
 
 const HOST_ID_LENGTH = 8;
 
-/** The watched hosts that are gone, or that no Pi can see. */
+/** Returns a problem for each watched host that is gone, or that no Pi can check. */
 export function hostProblems(network: Network, context: FeatureContext): readonly Problem[] {
   return network.watched().flatMap((host) => {
     if (host.state === "here" || host.reason === "not-checked") return [];
-    const found = fault(host.state === "gone" ? "host-missing" : "host-unwatched");
-    return problemOf(found, { subject: hostSubject(host, context), room: "" });
+    const hostFault = fault(host.state === "gone" ? "host-missing" : "host-unwatched");
+    return problemOf(hostFault, { subject: hostSubject(host, context), room: "" });
   });
 }
 
-/** Everybody may read problems, but not the addresses of hosts. So the id is a hash. */
+/** Identifies a host by a hash, because everyone may read problems, but not MAC addresses. */
 export function hostSubject(
   { mac, name = "" }: HostDocument,
   { hash, meshId }: FeatureContext,

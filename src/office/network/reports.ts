@@ -1,10 +1,13 @@
+// Reads what the Pis have reported about hosts from the replica, and removes invalid values. Both
+// the MAC-to-IP map and the scanner work from these reports.
+
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
 import { visibleText } from "#base/text/visible-text";
 import { compareStamps, type Stamp } from "#base/time/hlc";
 import type { Millis } from "#base/time/time";
-import { deviceIp } from "#firmware-bridge/network/arp-table";
+import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
@@ -17,25 +20,25 @@ export interface HostReport extends HostRecord {
   readonly subnet: string;
   readonly by: NodeId;
   readonly stamp: Stamp;
-  /** When it arrived here, monotonic. */
+  /** When the report reached this Pi, on its monotonic clock. */
   readonly heardMs: Millis;
 }
 
-const checked = oncePer(
+const sanitiseRecord = oncePer(
   (host: HostRecord): HostRecord => ({
     ...host,
-    ips: [...new Set(host.ips.filter((ip) => deviceIp(ip) === ip))],
+    ips: [...new Set(host.ips.filter((ip) => parseHostIp(ip) === ip))],
     maker: host.maker && visibleText(host.maker),
     foundName: isPlainLabel(host.foundName?.name ?? "") ? host.foundName : undefined,
   }),
 );
 
-/** The reports of all Pis by MAC address, the latest sighting first. */
+/** Returns the reports of all Pis by MAC address, newest first. */
 export const reportsByMac = ofTables(
   [hostTable],
   (replica): ReadonlyMap<string, readonly HostReport[]> => {
     const reports = hostTable.rows(replica).map(({ key, value, origin, entry, heardMs }) => ({
-      ...checked(value),
+      ...sanitiseRecord(value),
       ...key,
       by: origin,
       stamp: entry.stamp,
@@ -55,7 +58,7 @@ function latestFirst(left: HostReport, right: HostReport): number {
   );
 }
 
-/** The MAC addresses that have an owner or a name. The Pis ask for these, and never forget them. */
+/** Returns the MAC addresses with an owner or a name, which Pis keep probing and never forget. */
 export const registeredMacs = ofTables(
   [phoneTable, labelTable],
   (replica: Replica): ReadonlySet<string> =>

@@ -1,9 +1,11 @@
+// The request and response schemas of the API for hosts, subnets and reporters.
+
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
 import { described, list, nodeId, optionalField, time, wholeNumber, word } from "#feature/fields";
 
 const PERSON_BYTES_MAX = 64;
-/** Letters of any script, then also spaces and the marks that names contain. */
+/** A name starts with a letter or digit of any script, and may have spaces and some punctuation. */
 export const PERSON_PATTERN = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._'-]*$/u;
 
 export const personName = v.pipe(
@@ -24,7 +26,7 @@ export const phoneCode = v.pipe(
 
 export const HOST_NAME_LENGTH_MAX = 40;
 
-/** The name that an administrator gave a host, and whether its absence is an alert. */
+/** The name that an administrator gave a host, and whether its absence raises an alert. */
 export const hostLabelBody = v.pipe(
   v.strictObject({
     name: v.pipe(
@@ -113,7 +115,7 @@ export type FoundName = v.InferOutput<typeof foundName>;
 
 const SOURCE_TEXTS = { mdns: "mDNS", dns: "DNS", reporter: "reported" };
 
-/** A found name with its source, so that nobody takes it for a given one. */
+/** Formats a discovered name with its source, so it isn't mistaken for one that a person gave. */
 export function foundNameText({ name, source }: FoundName): string {
   return `${name} (${SOURCE_TEXTS[source] ?? source})`;
 }
@@ -196,7 +198,7 @@ export function newestFirst(hosts: readonly HostDocument[]): readonly HostDocume
   return hosts.toSorted((left, right) => firstMs(right) - firstMs(left));
 }
 
-/** One of the office's networks. Two networks with the same address range are listed apart. */
+/** One of the office's networks. Two networks with the same range are listed separately. */
 export const subnetSchema = v.object({
   subnet: v.string(),
   state: described(
@@ -247,7 +249,7 @@ export const REJECTED_LINES_MAX = 100;
 const rejectedLine = v.object({ line: wholeNumber, detail: v.string() });
 export type RejectedLine = v.InferOutput<typeof rejectedLine>;
 
-/** The answer to a report of hosts. */
+/** The response to a report of hosts. */
 export const receivedSchema = v.object({
   reporter: described(v.string(), "The name of the reporter."),
   accepted: described(wholeNumber, "The number of entries that count as connected hosts."),

@@ -1,3 +1,6 @@
+// The replicated tables of the network feature. They hold each Pi's reports about hosts and
+// subnets, and the owners and names that people have given to hosts.
+
 import * as v from "valibot";
 import { many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import { isInSubnet } from "#base/ip";
@@ -15,29 +18,32 @@ const subnetKey = textKey(
 
 export const MAC_BYTES = 17;
 export const IP_BYTES_MAX = 45;
-/** IPv6 privacy gives a host several. A router that answers for others can have hundreds. */
+/**
+ * The most addresses that are stored for a host. IPv6 privacy extensions give a host several, and a
+ * router that answers for other hosts can have hundreds.
+ */
 export const HOST_IPS_MAX = 8;
 export const MAKER_LENGTH_MAX = 60;
 export const LABEL_BYTES_MAX = 63;
 const UTF8_BYTES_MAX = 4;
-/** 1,000 Pis with one report a second each would need 30 years to get there. */
+/** Even 1,000 Pis that each wrote one report per second would need 30 years to reach this. */
 export const VERSION_MAX = 2 ** 40;
 
 const hostRecord = record({
-  /** "gone": it was asked, and did not answer. "unchecked": it was not asked. */
+  /** "gone" means that the host didn't answer probes, and "unchecked" that it wasn't probed. */
   state: oneOf(1, ["here", "gone", "unchecked"] as const),
-  /** Newest first. */
+  /** The host's addresses, newest first. */
   ips: many(text(2, IP_BYTES_MAX), HOST_IPS_MAX),
   /**
-   * Above all versions that the writer knew when the host arrived or got an address. So the later
-   * sighting wins, whatever the clocks say.
+   * A logical clock. When the host arrives or gets a new address, the writer chooses a version
+   * above all that it knows, so the later observation wins even if the wall clocks are wrong.
    */
   version: uint(3, VERSION_MAX),
-  /** When its stay began, and when it was last seen. They are shown, and decide no state. */
+  /** When the host arrived, and when it was last seen. These times don't decide its state. */
   sinceWallMs: uint(4, WALL_MS_MAX),
   seenWallMs: uint(5, WALL_MS_MAX),
   maker: optional(text(6, MAKER_LENGTH_MAX * UTF8_BYTES_MAX)),
-  /** 1: several hosts use this MAC address, for example behind a Wi-Fi repeater. */
+  /** Set to 1 if several hosts use this MAC address, for example behind a Wi-Fi repeater. */
   shared: optional(uint(7, 1)),
   foundName: optional(
     nested(12, record({ name: text(1, LABEL_BYTES_MAX), source: oneOf(2, NAME_SOURCES) })),
@@ -46,34 +52,39 @@ const hostRecord = record({
 export type HostRecord = Parameters<typeof hostRecord.encode>[0];
 
 /**
- * A host in a subnet, as one Pi knows it. A report holds until its Pi changes it, so an unchanged
- * host causes hardly any entries.
+ * Each Pi's reports about the hosts in its subnets. A report stays valid until its Pi changes it,
+ * so an unchanged host causes hardly any writes.
  */
 export const hostTable = singleWriterTable({
   name: "host",
   key: keyOfParts({ mac: macKey, subnet: subnetKey }),
   record: hostRecord,
-  // Without a battery clock, a Pi can't tell a restart from a weekend without power.
+  // Without a battery-backed clock, a Pi can't tell a restart from a weekend without power.
   afterRestart: (host) => ({ ...host, state: "unchecked" as const }),
   lists,
   isSavedSeldom: true,
 });
 
-/** A cable and Wi-Fi can lead to the same subnet. */
+/** A Pi can have several MAC addresses in one subnet, for example with both a cable and Wi-Fi. */
 export const PI_MACS_MAX = 4;
 
 const subnetRecord = record({
   /**
-   * "left": the Pi has no address there now. "off", "public": it may not scan. "ready": it would.
-   * "deaf": it scanned, and nothing answered, not even the router.
-   * "unreadable": it can't read its neighbour table.
+   * The Pi's part in scanning the subnet.
+   * - `left`: it no longer has an address there.
+   * - `off`: scanning is turned off.
+   * - `public`: it may only scan private addresses, and these are public.
+   * - `ready`: it could scan, but isn't the scanner.
+   * - `scanning`: it is the scanner.
+   * - `deaf`: it has scanned, but not even the router answered.
+   * - `unreadable`: it can't read its neighbour table.
    */
   role: oneOf(1, ["left", "off", "public", "ready", "scanning", "deaf", "unreadable"] as const),
   ip: optional(text(2, IP_BYTES_MAX)),
   macs: many(text(3, MAC_BYTES), PI_MACS_MAX),
   wired: optional(uint(4, 1)),
   routerMac: optional(text(5, MAC_BYTES)),
-  /** The first sweep has asked all addresses before this one, counted from the subnet's first. */
+  /** The first sweep has probed all addresses before this offset in the subnet. */
   sweptUpTo: uint(6),
   // Don't reuse the field number 7: saved rows may still have it.
 });
@@ -115,7 +126,7 @@ export const phoneTable = lwwMap({
   lists: [...lists, "rooms"],
 });
 
-/** The names of hosts, and which of them are watched. A name can be about a person. */
+/** The names of hosts, and which are watched. Rows are private, as a name can reveal a person. */
 export const labelTable = lwwMap({
   name: "host-label",
   key: macKey,
@@ -128,8 +139,8 @@ export const labelTable = lwwMap({
 });
 
 /**
- * A host whose user asks an administrator for a name that is taken. It names a registered host
- * of that person, so that the name is stored nowhere else.
+ * Requests to register a host under a name that is already taken, which an administrator has to
+ * approve. A row refers to one of that person's registered hosts, so the name isn't stored twice.
  */
 export const requestTable = singleWriterTable({
   name: "phone-request",
@@ -138,25 +149,25 @@ export const requestTable = singleWriterTable({
   lists: ["network"],
 });
 
-const sightingRecord = record({
+const firstSeenRecord = record({
   /** A MAC address, or a subnet. A subnet counts as seen while a Pi scans it. */
   id: text(1, IP_BYTES_MAX),
   firstWallMs: uint(2, WALL_MS_MAX),
-  /** Its last day on the map, counted from 1970. */
+  /** The last day on which it was in the MAC-to-IP map, in days since 1970. */
   lastDay: uint(3),
 });
-export type Sighting = Parameters<typeof sightingRecord.encode>[0];
+export type FirstSeenRecord = Parameters<typeof firstSeenRecord.encode>[0];
 
-/** A Pi has too few keys for one row for each host, so hosts are grouped by their last digit. */
-export const SIGHTING_GROUPS = [..."0123456789abcdef", "subnets"];
-/** The hosts of one group. They take 6.5 kB of the 8 kB that an entry can have. */
-export const SIGHTINGS_MAX = 200;
+/** A row per host would exceed a Pi's quota, so hosts are grouped by their last hex digit. */
+export const FIRST_SEEN_GROUPS = [..."0123456789abcdef", "subnets"];
+/** The most records in one group. They take 6.5 kB of the 8 kB that an entry can have. */
+export const FIRST_SEEN_PER_GROUP_MAX = 200;
 
-/** When hosts were first seen, also those that the map has forgotten. */
+/** When hosts were first seen, including those that the MAC-to-IP map has forgotten. */
 export const firstSeenTable = singleWriterTable({
   name: "first-seen",
-  key: wordKey(SIGHTING_GROUPS),
-  record: record({ sightings: many(nested(1, sightingRecord), SIGHTINGS_MAX) }),
+  key: wordKey(FIRST_SEEN_GROUPS),
+  record: record({ sightings: many(nested(1, firstSeenRecord), FIRST_SEEN_PER_GROUP_MAX) }),
   lists: ["network"],
   isSavedSeldom: true,
 });

@@ -1,7 +1,8 @@
-// Whether the Pis agree on all that people have set: targets, devices, rules, names and access.
+// Checks whether the Pis agree on everything that people have set, such as targets, devices, rules,
+// names and access.
 //
-// Each Pi publishes a short hash of its LWW maps with its connections. Readings are left out: some
-// are always on their way, so the hashes of the whole state are seldom equal in a large office.
+// Each Pi publishes a short hash of its LWW maps together with its connections. Readings are left
+// out, because in a large office some are always in transit, so the hashes would rarely be equal.
 //
 // A connection doesn't prove that data gets through. For example, a VPN with a wrong MTU passes
 // handshakes and drops everything larger. So each Pi also checks the result from end to end. It
@@ -31,7 +32,7 @@ const CHECK_MS = 4 * SECOND_MS;
  * a connection that keeps failing is only retried about once a minute.
  */
 const AWAY_MS_MAX = 90 * SECOND_MS;
-/** This allows for a quiet Pi that drops out just before its sign of life, and then catches up. */
+/** This allows for a quiet Pi that drops out just before its heartbeat, and then catches up. */
 const STALLED_MS = ALIVE_MS + AWAY_MS_MAX + 30 * SECOND_MS;
 
 /** The hash of the current values of all LWW maps. */
@@ -40,7 +41,8 @@ export interface SettingsHash {
   isChangedBy(entryKey: string): boolean;
 }
 
-export function settingsHashOf({ mesh, replica, hash }: FeatureContext): SettingsHash {
+/** Creates a `SettingsHash` that only hashes a table again when that table has changed. */
+export function createSettingsHash({ mesh, replica, hash }: FeatureContext): SettingsHash {
   const lwwMaps = [...mesh.tables.lwwMaps].sort((a, b) => compareTexts(a.name, b.name));
   // An empty table adds nothing, so a version that has one more table can still agree.
   const parts = lwwMaps.map((table) =>
@@ -58,13 +60,13 @@ export function settingsHashOf({ mesh, replica, hash }: FeatureContext): Setting
   };
 }
 
-type Verdict = "same" | "different" | "unknown";
+type Comparison = "same" | "different" | "unknown";
 
 /** Another Pi's newest entry and hash, from when the two Pis last made progress. */
 interface Progress {
   readonly newest: Dot;
   readonly hash: Uint8Array;
-  /** The time since then. */
+  /** The time since the last progress. */
   stalledMs: Millis;
   /** The time since the other Pi was last in contact. */
   awayMs: Millis;
@@ -86,20 +88,20 @@ export class Agreement implements Service {
 
   /** Summarises whether these Pis agree with this Pi right now. */
   summarise(nodes: readonly NodeView[]): MeshDocument["agreement"] {
-    const verdictOf = ({ id, state }: NodeView) => {
+    const compareNode = ({ id, state }: NodeView) => {
       if (state !== "online") return "offline";
       return this.isStalled(id) ? "different" : this.compareWith(id);
     };
-    const verdicts = nodes.filter(({ id }) => id !== this.context.self).map(verdictOf);
-    const count = (wanted: string) => verdicts.filter((verdict) => verdict === wanted).length;
+    const results = nodes.filter(({ id }) => id !== this.context.self).map(compareNode);
+    const count = (wanted: string) => results.filter((result) => result === wanted).length;
 
-    const stateOf = () => {
+    const decideState = () => {
       if (count("different") > 0) return "differing";
       if (count("unknown") > 0) return "unknown";
       if (count("same") === 0) return "alone";
       return count("offline") > 0 ? "online-agree" : "all-agree";
     };
-    return { state: stateOf(), agreeing: 1 + count("same") };
+    return { state: decideState(), agreeing: 1 + count("same") };
   }
 
   /** Names a single pair of Pis, because one bad link between two sites stalls many pairs. */
@@ -157,13 +159,13 @@ export class Agreement implements Service {
     this.progress.set(id, { newest, hash, stalledMs: 0, awayMs: 0 });
   }
 
-  private compareWith(id: NodeId): Verdict {
+  private compareWith(id: NodeId): Comparison {
     const { replica, self } = this.context;
     const theirs = this.hashOf(id);
     if (theirs === undefined) return "unknown";
     if (equalBytes(theirs, this.settings.now())) return "same";
 
-    // Another version may read the same entries in another way.
+    // Different versions may interpret the same entries differently, so their hashes can differ.
     const versionOf = (pi: NodeId) => nodeTable.get(replica, pi, ONLY)?.version;
     return versionOf(id) === versionOf(self) ? "different" : "unknown";
   }

@@ -1,10 +1,16 @@
+// Works out which Pi was the first to use a name or a room. This decides, for example, which Pi
+// keeps a name that several Pis have.
+
 import { groupBy } from "#base/group-by";
 import type { BareNode } from "#feature/feature";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Arrivals } from "./nodes.ts";
 import { piTable } from "./tables.ts";
 
-/** For each name and room, the Pis that joined with it or got it from an administrator. */
+/**
+ * Returns, for each name and room, the Pis that joined with it or were given it by an
+ * administrator. They are listed in the order in which they joined the office.
+ */
 export function arrivalsOf({
   replica,
   joinedAs,
@@ -14,7 +20,8 @@ export function arrivalsOf({
     const { name = [], room = [] } = piTable.get(replica, origin) ?? {};
     return [...new Set([names, name, room].flat())].map((used) => ({ used, origin, rank }));
   });
+
   uses.sort((left, right) => left.rank - right.rank || compareTexts(left.origin, right.origin));
   const byName = [...groupBy(uses, ({ used }) => used)];
-  return new Map(byName.map(([name, found]) => [name, found.map(({ origin }) => origin)]));
+  return new Map(byName.map(([name, nameUses]) => [name, nameUses.map(({ origin }) => origin)]));
 }

@@ -1,9 +1,14 @@
-// Which Pis this Pi is in contact with.
+// The failure detector, which decides which other Pis this Pi is in contact with.
 //
-// Each Pi publishes its connections, and drops one as soon as it breaks. A Pi is in contact while a
-// chain of connections leads to it. So the Pis behind a partition are offline together, whatever
-// they last said about each other, and no Pi can accuse another one: it can only leave out a
-// connection of its own.
+// Each Pi publishes its connections, and drops one as soon as it breaks. A Pi is "reached" while a
+// chain of connections leads to it. So all Pis behind a network partition go offline together,
+// whatever they last said about each other. No Pi can falsely declare another one offline, because
+// it can only leave out its own connections.
+//
+// A Pi that is no longer reached goes through three stages:
+// - It is "offline" after `OFFLINE_MS`, which people see.
+// - It is "absent" after `ABSENT_MS`, when other Pis take over its network devices.
+// - It is "silent" after `SILENT_MS`, when its readings are stale and all of its work moves.
 
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
@@ -16,22 +21,22 @@ import { connectionsTable } from "./tables.ts";
 
 type NodeState = "online" | "offline" | "stopped";
 
-/** A Pi without contact has this long to refute that, with new connections or any other entry. */
+/** An unreached Pi has this long to show that it is running, with a connection or any entry. */
 const OFFLINE_MS = 2 * SECOND_MS;
-/** Others serve the devices of an offline Pi after this time without contact. Lamps wait for it. */
+/** This is short, because the Pi's actuators can't be switched until another Pi takes over. */
 const ABSENT_MS = 5 * SECOND_MS;
-/** After this time, a Pi's values are old and all its work moves. A restart takes less. */
+/** This is longer than a normal restart takes. */
 export const SILENT_MS = 20 * SECOND_MS;
 
 export interface Contact {
   readonly state: NodeState;
-  /** The time since the last contact: 0 while connections lead to the Pi. */
+  /** The time since the last contact, or 0 while the Pi is reached. */
   readonly ageMs: Millis;
 }
 
 const IN_CONTACT: Contact = { state: "online", ageMs: 0 };
 
-/** Whether a Pi is online, as `self` sees it. */
+/** Returns the state of a Pi as `self` sees it. `nowMs` is monotonic throughout this file. */
 export function contactWith(
   replica: Replica,
   self: NodeId,
@@ -39,13 +44,14 @@ export function contactWith(
   node: OriginState,
 ): Contact {
   if (reachedNodes(replica, self, nowMs).has(node.origin)) return IN_CONTACT;
+
   const lastMs = Math.max(node.lastHeardMs, reachedOrAssumedMs(replica, node));
   const ageMs = Math.max(0, nowMs - lastMs);
   if (connectionsTable.valueIn(node, ONLY)?.stopped === 1) return { state: "stopped", ageMs };
   return { state: ageMs > OFFLINE_MS ? "offline" : "online", ageMs };
 }
 
-/** The time since connections last led this process to a Pi: 0 while they do, Infinity if never. */
+/** Returns the time since a Pi was last reached: 0 if it still is, and Infinity if it never was. */
 export function unreachedMs(replica: Replica, self: NodeId, nowMs: Millis, id: NodeId): Millis {
   if (reachedNodes(replica, self, nowMs).has(id)) return 0;
   const node = replica.state(id);
@@ -72,8 +78,9 @@ export function wasReachedSince(
 }
 
 /**
- * The Pis whose readings don't count, because nothing proves that they are still running. A running
- * Pi marks its own readings as stale, but a dead Pi's readings look new when they arrive late.
+ * Returns the Pis whose readings don't count, because nothing proves that they are still running. A
+ * running Pi marks its own readings as stale, but a failed Pi's readings look new if they arrive
+ * late.
  */
 export function unprovenNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   const sinceMs = nowMs - SILENT_MS;
@@ -82,7 +89,7 @@ export function unprovenNodes(replica: Replica, self: NodeId, nowMs: Millis): re
     .filter((id) => !wasReachedSince(replica, self, nowMs, { id, sinceMs }));
 }
 
-/** The contact with each Pi to which no connections lead. Some may still count as online. */
+/** Returns the state of each Pi that isn't reached. Some may still count as online. */
 export function unreachedNodes(
   replica: Replica,
   self: NodeId,
@@ -94,14 +101,14 @@ export function unreachedNodes(
     .map((node) => ({ id: node.origin, ...contactWith(replica, self, nowMs, node) }));
 }
 
-/** The Pis that are offline or stopped. For what people see; decisions wait longer. */
+/** Returns the Pis that are offline or stopped. This is for display, as failover waits longer. */
 export function offlineNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   return unreachedNodes(replica, self, nowMs).flatMap(({ id, state }) =>
     state === "online" ? [] : id,
   );
 }
 
-/** The Pis that have been offline or stopped for so long that their values no longer count. */
+/** Returns the Pis that have been offline or stopped for so long that their values don't count. */
 export function silentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   return unreachedNodes(replica, self, nowMs).flatMap(({ id, ageMs }) =>
     ageMs > SILENT_MS ? id : [],
@@ -109,8 +116,8 @@ export function silentNodes(replica: Replica, self: NodeId, nowMs: Millis): read
 }
 
 /**
- * The Pis whose devices others serve: the silent ones, and sooner those that are offline. A Pi that
- * has stopped in order is probably restarting.
+ * Returns the Pis whose network devices other Pis should take over. A Pi that shut down cleanly is
+ * probably restarting, so it only counts once it is silent.
  */
 export function absentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[] {
   const unreached = unreachedNodes(replica, self, nowMs);
@@ -118,7 +125,8 @@ export function absentNodes(replica: Replica, self: NodeId, nowMs: Millis): read
     ({ state, ageMs }) => state !== "stopped" && ageMs <= SILENT_MS,
   );
 
-  // A Pi that loses most others at once is probably itself cut off, slow or just started.
+  // If this Pi loses most others at once, it is probably cut off, overloaded or just starting, so
+  // it waits longer.
   const isInDoubt = justOffline.length > reachedNodes(replica, self, nowMs).size;
   return unreached.flatMap(({ id, state, ageMs }) => {
     const limitMs = isInDoubt || state === "stopped" ? SILENT_MS : ABSENT_MS;
@@ -126,13 +134,13 @@ export function absentNodes(replica: Replica, self: NodeId, nowMs: Millis): read
   });
 }
 
-/** The time until the next Pi that has just been lost can count as absent. Infinity if none. */
+/** Returns the time until the next unreached Pi can become absent, or Infinity if none will. */
 export function nextAbsenceInMs(replica: Replica, self: NodeId, nowMs: Millis): Millis {
   const times = unreachedNodes(replica, self, nowMs).map(({ ageMs }) => ABSENT_MS - ageMs);
   return Math.min(...times.filter((leftMs) => leftMs >= 0));
 }
 
-/** Counts a Pi as in contact until `untilMs`, without connections. */
+/** Treats a Pi that hasn't been reached yet as being in contact until `untilMs`. */
 export function assumeContact(replica: Replica, node: OriginState, untilMs: Millis): void {
   memoryOf(replica).assumedMs.set(node, untilMs);
 }
@@ -142,8 +150,11 @@ function reachedOrAssumedMs(replica: Replica, node: OriginState): Millis {
   return reachedMs.get(node) ?? assumedMs.get(node) ?? -Infinity;
 }
 
-/** If this Pi reaches at most half of the Pis that should run: how many of the others it does. */
-export function cutOff(replica: Replica, self: NodeId, nowMs: Millis) {
+/**
+ * Checks whether at least half of the Pis that should be running are offline. If so, returns how
+ * many other Pis there are, and how many of them this Pi reaches. Otherwise returns undefined.
+ */
+export function detectIsolation(replica: Replica, self: NodeId, nowMs: Millis) {
   const unreached = unreachedNodes(replica, self, nowMs);
   const count = (wanted: NodeState) => unreached.filter(({ state }) => state === wanted).length;
   const offline = count("offline");
@@ -160,18 +171,18 @@ const connectionsOf = ofTables(
   },
 );
 
-interface Memory {
+interface ContactMemory {
   /** The connections from which `reached` was computed. */
   connections?: unknown;
   reached: ReadonlySet<NodeId>;
-  /** When connections last led to a Pi, monotonic. */
+  /** When each lost Pi was last reached, on the monotonic clock. */
   readonly reachedMs: WeakMap<OriginState, Millis>;
   /** The times from `assumeContact`. */
   readonly assumedMs: WeakMap<OriginState, Millis>;
 }
 
 const memoryOf = oncePer(
-  (_: Replica): Memory => ({
+  (_: Replica): ContactMemory => ({
     reached: new Set(),
     reachedMs: new WeakMap(),
     assumedMs: new WeakMap(),
@@ -179,14 +190,15 @@ const memoryOf = oncePer(
 );
 
 /**
- * The Pis to which a chain of connections leads, and `self`. A connection counts if both ends
- * publish it, so that the outdated row of one Pi does not keep a stopped or dead Pi in contact.
+ * Returns `self` and the Pis that a chain of connections leads to. Both ends must publish a
+ * connection, so that one Pi's outdated row doesn't keep a stopped or failed Pi in contact.
  */
 function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySet<NodeId> {
   const memory = memoryOf(replica);
   const connections = connectionsOf(replica);
   if (memory.connections === connections) return memory.reached;
-  // A Pi knows its own connections for sure.
+
+  // This Pi's own connections need no confirmation. A breadth-first search finds the rest.
   const reached = new Set([
     self,
     ...(connections.get(self) ?? []).filter((id) => connections.has(id)),
@@ -196,10 +208,12 @@ function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySe
       if (connections.get(to)?.includes(from) && !isStillLost(replica, to)) reached.add(to);
     }
   }
+
   for (const id of memory.reached) {
     const node = reached.has(id) ? undefined : replica.state(id);
     if (node !== undefined) memory.reachedMs.set(node, nowMs);
   }
+
   memory.connections = connections;
   memory.reached = reached;
   return reached;

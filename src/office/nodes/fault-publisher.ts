@@ -1,3 +1,6 @@
+// Collects the faults of this Pi's services and publishes them, so that every Pi can show the
+// problems of the whole office.
+
 import { type Fault, fault } from "#base/problems/fault";
 import { SEVERITIES } from "#base/problems/order";
 import { rulesOf } from "#base/problems/problem-types";
@@ -11,12 +14,11 @@ import { isNews, recordOfFault } from "./fault-record.ts";
 import { nodeName } from "./nodes.ts";
 import { FAULTS_MAX, faultsTable } from "./tables.ts";
 
-/** How often to look for faults. Short ones are not worth a message to all Pis. */
+/** How often faults are collected. Shorter-lived faults aren't worth a message to all Pis. */
 const CHECK_MS = 15 * SECOND_MS;
-/** New settings have failed by then, for example because a broker refuses the password. */
+/** The time that new settings need in order to fail, as when a broker refuses a password. */
 const AFTER_CHANGE_MS = 2 * SECOND_MS;
 
-/** Collects the faults of this Pi's services, and tells the other Pis. */
 export class FaultPublisher implements Service {
   /** The faults at the last poll. A Pi that can't write its row still shows them itself. */
   faultsFound: readonly Fault[] = [];
@@ -40,10 +42,10 @@ export class FaultPublisher implements Service {
   poll(): void {
     const { context } = this;
     const rankOf = ({ type }: Fault) => SEVERITIES.indexOf(rulesOf(type).severity);
-    const all = [...context.faults(), ...this.unreadableData()];
-    this.faultsFound = all.sort((left, right) => rankOf(left) - rankOf(right));
+    const collected = [...context.faults(), ...this.findUnknownData()];
+    this.faultsFound = collected.sort((left, right) => rankOf(left) - rankOf(right));
 
-    const faults = fitting(this.faultsFound).map(recordOfFault);
+    const faults = limitFaults(this.faultsFound).map(recordOfFault);
     const written = faultsTable.get(context.replica, context.self, ONLY)?.faults ?? [];
     const nowMs = context.clock.monotonicMs();
     if (!isNews(written, faults, nowMs - this.writtenMs)) return;
@@ -53,8 +55,11 @@ export class FaultPublisher implements Service {
     else faultsTable.set(context, ONLY, { faults });
   }
 
-  /** Two builds can have one version number. Data that this one doesn't know tells them apart. */
-  private unreadableData(): readonly Fault[] {
+  /**
+   * Reports a fault if an online Pi writes tables that this build doesn't know. Comparing version
+   * numbers isn't enough, because two builds can have the same number.
+   */
+  private findUnknownData(): readonly Fault[] {
     const { replica, self, mesh, clock } = this.context;
     const ignored = [self, ...offlineNodes(replica, self, clock.monotonicMs())];
     const isUnknown = (table: string) => table !== INCARNATION_KEY && !mesh.tables.of(table);
@@ -65,7 +70,8 @@ export class FaultPublisher implements Service {
   }
 }
 
-function fitting(faults: readonly Fault[]): readonly Fault[] {
+/** Replaces the faults that don't fit into a row with a single fault that counts them. */
+function limitFaults(faults: readonly Fault[]): readonly Fault[] {
   if (faults.length <= FAULTS_MAX) return faults;
   const kept = faults.slice(0, FAULTS_MAX - 1);
   return [...kept, fault("too-many-problems", { count: faults.length - kept.length })];

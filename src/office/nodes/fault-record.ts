@@ -1,4 +1,5 @@
-// How a Pi tells the others of a fault, and how often.
+// Encodes faults for replication, and limits how often they are rewritten. A fault's "figures" are
+// the texts and numbers that are inserted into its message.
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { many, nested, optional, real, record, text } from "#base/bytes/tlv";
@@ -12,7 +13,7 @@ const TEXT_BYTES_MAX = 300;
 const FIGURES_MAX = 4;
 const TYPE = /^[a-z0-9-]+$/;
 
-/** Figures may change all the time. New words and new numbers wait this long. */
+/** Figures can change constantly, so changed texts and numbers are only written this often. */
 const WORDS_PAUSE_MS = 10 * SECOND_MS;
 const NUMBERS_PAUSE_MS = 5 * MINUTE_MS;
 
@@ -27,7 +28,7 @@ export function declareFaultRecord(figuresMax: number) {
   return record({
     type: text(1, NAME_BYTES_MAX),
     figures: many(nested(2, figureRecord), figuresMax),
-    /** For Pis that don't know the type yet. */
+    /** The message in English, for Pis whose version doesn't know this type of fault yet. */
     text: text(3, TEXT_BYTES_MAX),
   });
 }
@@ -35,36 +36,40 @@ export function declareFaultRecord(figuresMax: number) {
 export const faultRecord = declareFaultRecord(FIGURES_MAX);
 export type FaultRecord = Parameters<typeof faultRecord.encode>[0];
 
-/** Long texts are cut, so that the record fits. */
+/** Converts a fault to a record, truncating long texts so that they fit. */
 export function recordOfFault(fault: Fault): FaultRecord {
   const figures = Object.entries(fault.figures).map(([name, value]) =>
-    typeof value === "number" ? { name, number: value } : { name, words: cut(value) },
+    typeof value === "number" ? { name, number: value } : { name, words: truncate(value) },
   );
-  return { type: fault.type, figures, text: cut(problemSentence(fault, "en")) };
+  return { type: fault.type, figures, text: truncate(problemSentence(fault, "en")) };
 }
 
-/** Reads another Pi's record. Undefined if its type is not about one of these subjects. */
+/**
+ * Reads another Pi's record. Returns undefined if its type is malformed, or isn't about one of
+ * these subjects. A fault of an unknown type is returned with its English text.
+ */
 export function faultOfRecord(
-  { type, figures: all, text }: FaultRecord,
+  { type, figures: figureRecords, text }: FaultRecord,
   subjects: readonly SubjectKind[],
 ): Fault | undefined {
   const figures = Object.fromEntries(
-    all.map(({ name, words = "", number }) => [
+    figureRecords.map(({ name, words = "", number }) => [
       name,
       Number.isFinite(number) ? (number ?? 0) : words,
     ]),
   );
+
   if (!isProblemType(type)) return TYPE.test(type) ? { type, figures, text } : undefined;
   return subjects.includes(PROBLEM_TYPES[type].subject) ? { type, figures } : undefined;
 }
 
-/** Whether to replace the records that were written `ageMs` ago. Another type does not wait. */
+/** Whether to replace the records written `ageMs` ago. A change of types is always written. */
 export function isNews(
   written: readonly FaultRecord[],
   present: readonly FaultRecord[],
   ageMs: Millis,
 ): boolean {
-  const differIn = (part: (one: FaultRecord) => unknown) =>
+  const differIn = (part: (faultRow: FaultRecord) => unknown) =>
     JSON.stringify(written.map(part)) !== JSON.stringify(present.map(part));
 
   if (differIn(({ type }) => type)) return true;
@@ -73,6 +78,6 @@ export function isNews(
   return hasNewNumber && ageMs >= NUMBERS_PAUSE_MS;
 }
 
-function cut(words: string): string {
+function truncate(words: string): string {
   return cutToBytes(words, TEXT_BYTES_MAX);
 }

@@ -1,10 +1,11 @@
-// Nodes: which Pis are in the office, what they are called, and whether they work.
+// The nodes feature tracks which Pis are in the office, what they are called, and whether they
+// work.
 //
-// Each Pi writes about itself: its name and addresses, its connections, a hash of its settings, a
-// sign of life, and its faults. People can rename a Pi, which that Pi stores.
+// Each Pi publishes its own name and addresses, its connections, a hash of its settings, a
+// heartbeat and its faults. When an administrator renames a Pi, that Pi adopts the new name.
 //
-// When a Pi dies, its entries stay. Its neighbours drop their connections to it, and two seconds
-// later all Pis list it as offline (`contact.ts`).
+// When a Pi fails, its entries remain. Its neighbours drop their connections to it, and two seconds
+// later all Pis list it as offline (see `contact.ts`).
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";

@@ -1,3 +1,6 @@
+// Reports the health of the mesh as this node sees it, as an API document, as faults and as
+// Prometheus metrics.
+
 import { toHex } from "#base/bytes/bytes";
 import { type NodeId, shortId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
@@ -29,7 +32,6 @@ const COUNTERS: readonly (readonly [name: string, label: string, help: string])[
   ["watercooler_dials_failed_total", "reason", "Number of failed attempts to open a connection."],
 ];
 
-/** Reports on the mesh as this node sees it: its view, faults and metrics. */
 export class MeshStatus implements Service {
   constructor(
     private readonly context: FeatureContext,
@@ -37,12 +39,13 @@ export class MeshStatus implements Service {
     private readonly agreement: Agreement,
   ) {}
 
-  /** This node's place in the overlay. */
+  /** Describes this node's peers and connections, and whether it is in sync with the others. */
   view(): MeshDocument {
     const { self, mesh, replica, meshId, overlay, transport } = this.context;
     const { views, keepAlives } = overlay.membership;
     const nodes = this.nodes();
     const names = new Map(nodes.map(({ id, name }) => [id, name]));
+
     return {
       mesh: meshId,
       self,
@@ -73,7 +76,7 @@ export class MeshStatus implements Service {
       ...this.storeFaults(),
       ...this.discoveryFaults(),
       ...this.identityFaults(),
-      ...this.conductFaults(),
+      ...this.misbehaviourFaults(),
       ...clockFaults(this.context),
     ];
   }
@@ -85,10 +88,12 @@ export class MeshStatus implements Service {
     const peers = Object.entries({ active: active.size, passive: passive.size });
     const nodes = { online: 0, offline: 0, stopped: 0 };
     for (const { state } of this.nodes()) nodes[state] += 1;
+
     const connections = transport.stats();
-    const sum = (of: "bytesIn" | "bytesOut") =>
-      connections.reduce((all, connection) => all + connection[of], 0);
+    const sum = (direction: "bytesIn" | "bytesOut") =>
+      connections.reduce((total, connection) => total + connection[direction], 0);
     const traffic = Object.entries({ in: sum("bytesIn"), out: sum("bytesOut") });
+
     return [
       ...COUNTERS.map(([name, label, help]) => counters.metric(name, label, help)),
       gauge(
@@ -138,17 +143,17 @@ export class MeshStatus implements Service {
   private identityFaults(): readonly Fault[] {
     const { mesh } = this.context;
     if (mesh.isClone) return [fault("sd-card-cloned")];
-    return mesh.clones.found().map((id) => fault("identity-shared", { pi: this.named(id) }));
+    return mesh.clones.found().map((id) => fault("identity-shared", { pi: this.describeNode(id) }));
   }
 
-  /** A node that writes too much or sends invalid messages has a bug or broken hardware. */
-  private conductFaults(): readonly Fault[] {
+  /** Reports nodes that flood or send invalid messages, which suggests a bug or bad hardware. */
+  private misbehaviourFaults(): readonly Fault[] {
     const { intake, scores } = this.context.overlay;
     const flooding = intake.budgets.flooding(this.nowMs());
     const blocked = scores.banned(this.nowMs());
     return [
-      ...flooding.map((id) => fault("pi-flooding", { pi: this.named(id) })),
-      ...blocked.map((id) => fault("pi-blocked", { pi: this.named(id) })),
+      ...flooding.map((id) => fault("pi-flooding", { pi: this.describeNode(id) })),
+      ...blocked.map((id) => fault("pi-blocked", { pi: this.describeNode(id) })),
     ];
   }
 
@@ -157,8 +162,8 @@ export class MeshStatus implements Service {
     return nodeViews(replica, self, this.nowMs(), this.arrivals());
   }
 
-  /** Two Pis can have the same name. Only then does the id have to tell them apart. */
-  private named(id: NodeId): string {
+  /** Returns a Pi's name, followed by its short ID if another Pi has the same name. */
+  private describeNode(id: NodeId): string {
     const { replica } = this.context;
     const name = nodeName(replica, id);
     const isShared = [...replica.origins()].some(

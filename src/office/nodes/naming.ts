@@ -1,3 +1,9 @@
+// Decides this node's name and room. An administrator's choice overrides the configuration.
+//
+// Another running node may have had the configured name first, for example if several SD cards were
+// written from one image. This node then appends four characters of its ID. It keeps that name
+// until someone renames it, so that its history stays together.
+
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import type { Service } from "#base/service";
@@ -13,7 +19,7 @@ import { nodeTable, piTable } from "./tables.ts";
 /** How often to look for another node with the same name. */
 const POLL_MS = SECOND_MS;
 
-const RENAME = "To rename it, use the dashboard or set node.name in its configuration file.";
+const RENAME_ADVICE = "To rename it, use the dashboard or set node.name in its configuration file.";
 
 /** A node's name and room. */
 export interface NodeNaming {
@@ -24,21 +30,15 @@ export interface NodeNaming {
 
 export interface NamingParts {
   readonly configured: NodeNaming;
-  /** "name": without a configured room, it is named after the node. */
+  /** "name" means that no room is configured, so the room is named after the node. */
   readonly roomSource: "configured" | "name";
   /** The node is neither installed nor configured by a file. */
   readonly isAdHoc?: boolean;
   arrivals(): Arrivals;
 }
 
-/**
- * This node's name and room. Those that an administrator gave it come before the configured ones.
- *
- * If a living node had the configured name first, as with several cards written from one image,
- * this node adds four characters of its id. It keeps that name, so that its history stays together,
- * until somebody gives it another one.
- */
 export class Naming implements NodeNaming, Service {
+  /** Whether another node had the configured name first. */
   private isTaken = false;
   private configured: NodeNaming;
 
@@ -50,19 +50,19 @@ export class Naming implements NodeNaming, Service {
   }
 
   get name(): string {
-    return this.given?.name ?? this.usual().name;
+    return this.given?.name ?? this.defaultNaming().name;
   }
 
   get room(): string {
-    return this.given?.room ?? this.usual().room;
+    return this.given?.room ?? this.defaultNaming().room;
   }
 
-  /** A node on somebody's own computer stands in no room until it is moved to one. */
+  /** Whether this node runs on someone's own computer, and hasn't been assigned to a room. */
   get isRoomUnchosen(): boolean {
     return this.parts.isAdHoc === true && this.given?.room === undefined;
   }
 
-  /** Reads the names that this node had before, and begins to look for others with its name. */
+  /** Restores the suffix that this node had before, and starts watching for a name conflict. */
   start(): void {
     const { replica, self, mesh } = this.context;
     const { name } = this.parts.configured;
@@ -70,16 +70,16 @@ export class Naming implements NodeNaming, Service {
     mesh.every(POLL_MS, () => this.poll());
   }
 
-  /** Sets the key of the room in the configuration, once the feature `rooms` has looked it up. */
+  /** Sets the key of the configured room, once the `rooms` feature has looked it up. */
   setConfiguredRoom(room: string): void {
     this.configured = { name: this.configured.name, room };
   }
 
-  /** Refuses a name that another living Pi has. Throws `Refused`. */
+  /** Throws `Refused` if a change would give a Pi the name of another running Pi. */
   checkChanges(changes: readonly Change[]): void {
     for (const { key: node, value } of piTable.writtenBy(changes)) {
       const name = value?.name;
-      if (name === undefined || this.livingWith(name, node).length === 0) continue;
+      if (name === undefined || this.findReachableNamesakes(name, node).length === 0) continue;
       throw new Refused(
         409,
         `Another running Pi is already called "${name}". Choose a different name, or shut ` +
@@ -88,12 +88,14 @@ export class Naming implements NodeNaming, Service {
     }
   }
 
+  /** The name and room that an administrator has given this node, if any. */
   private get given() {
     return piTable.get(this.context.replica, this.context.self);
   }
 
-  private usual(): NodeNaming {
+  private defaultNaming(): NodeNaming {
     if (!this.isTaken) return this.configured;
+
     const { configured } = this;
     const { roomSource } = this.parts;
     const name = distinctName(configured.name, this.context.self);
@@ -103,28 +105,33 @@ export class Naming implements NodeNaming, Service {
 
   private poll(): void {
     if (this.isTaken || this.given?.name !== undefined) return;
+
     const { self, log } = this.context;
     const { name } = this.parts.configured;
-    const others = this.livingWith(name, self);
+    const others = this.findReachableNamesakes(name, self);
     if (others.length === 0) return;
+
     const order = this.parts.arrivals().get(name) ?? [];
     const isBefore = (id: NodeId) =>
       order.includes(id) && (!order.includes(self) || order.indexOf(id) < order.indexOf(self));
     if (!others.some(isBefore)) return;
+
     this.isTaken = true;
     const renamed = `Another Pi is already called ${name}, so this Pi is now called ${this.name}.`;
-    log.write("warn", `${renamed} ${RENAME}`);
+    log.write("warn", `${renamed} ${RENAME_ADVICE}`);
   }
 
   /**
-   * Other nodes with a name to which connections lead. The old card of this Pi has its name too.
+   * Returns the reachable nodes that have this name. Unreachable nodes don't count, because the
+   * node on this Pi's previous SD card has the same name.
    */
-  private livingWith(name: string, except: NodeId): readonly NodeId[] {
+  private findReachableNamesakes(name: string, except: NodeId): readonly NodeId[] {
     const { replica, self, clock } = this.context;
     const named = [...replica.origins()]
       .map(({ origin }) => origin)
       .filter((id) => id !== except && nodeName(replica, id) === name);
     if (named.length === 0) return [];
+
     const unreached = unreachedNodes(replica, self, clock.monotonicMs());
     return named.filter((id) => !unreached.some((node) => node.id === id));
   }

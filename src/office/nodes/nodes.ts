@@ -1,3 +1,6 @@
+// Reads the office's nodes from the replica: their names, rooms and addresses, and whether they are
+// online.
+
 import { groupBy } from "#base/group-by";
 import type { Address } from "#base/id";
 import { type NodeId, parseAddress } from "#base/id";
@@ -19,19 +22,19 @@ export interface NodeView extends Contact {
   readonly room: string;
   readonly version: string;
   readonly addresses: readonly Address[];
-  /** URLs of its API, `http://host:port`. Empty if it is off. */
+  /** The URLs of the node's API, such as `http://host:port`. Empty if the API is turned off. */
   readonly api: readonly string[];
-  /** Its active view, as it last reported it. */
+  /** The node's neighbours in the overlay, as it last reported them. */
   readonly connections: readonly NodeId[];
-  /** It has stopped for an update or a restart, and is expected back. */
+  /** Set if the node has stopped for an update or a restart, and is expected back. */
   readonly isRestarting?: true;
   /** The name and room that an administrator has chosen, until the node has applied them. */
   readonly pending?: { readonly name: string; readonly room: string };
 }
 
 /**
- * The Pis that have a right to a name, as their own or as that of a room, in the order of their
- * joining. A Pi can claim any other name, but then it comes after these.
+ * For each name of a Pi or a room, the Pis that are entitled to it, in the order in which they
+ * joined. Any other Pi that claims the name ranks after them.
  */
 export type Arrivals = ReadonlyMap<string, readonly NodeId[]>;
 
@@ -41,18 +44,18 @@ const NO_ARRIVALS: Arrivals = new Map();
 export interface NamedNode {
   readonly node: OriginState;
   readonly name: string;
-  /** Its readings are stale. See `unprovenNodes`. */
+  /** Whether the node's readings count as stale. See `unprovenNodes`. */
   readonly isUnproven: boolean;
-  /** Other Pis serve its devices in the network. Each silent node is absent too. */
+  /** Whether other Pis take over the node's network devices. See `absentNodes`. */
   readonly isAbsent: boolean;
 }
 
-const named = new WeakMap<
+const namedNodesCache = new WeakMap<
   Replica,
   { readonly basis: readonly unknown[]; readonly nodes: readonly NamedNode[] }
 >();
 
-/** All nodes with their names. The same list as before if none of them changed. */
+/** Returns all nodes with their names. It returns the same array while nothing has changed. */
 export function namedNodes(
   replica: Replica,
   self: NodeId,
@@ -62,28 +65,33 @@ export function namedNodes(
   const silent = new Set(silentNodes(replica, self, nowMs));
   const absent = new Set(absentNodes(replica, self, nowMs));
   const unproven = new Set(unprovenNodes(replica, self, nowMs));
+
   const basis = [
     ...silent,
     arrivals,
     ...absent,
-    statedNames(replica),
+    publishedNames(replica),
     ...unproven,
     ...replica.origins(),
   ];
-  const known = named.get(replica);
-  if (known?.basis.length === basis.length && basis.every((one, at) => one === known.basis[at])) {
-    return known.nodes;
+  const cached = namedNodesCache.get(replica);
+  if (
+    cached?.basis.length === basis.length &&
+    basis.every((item, index) => item === cached.basis[index])
+  ) {
+    return cached.nodes;
   }
+
   const names = nodeNames(replica, silent, arrivals);
   const nodes = [...replica.origins()].map((node) => {
     const name = names.get(node.origin) ?? "";
     return { node, name, isUnproven: unproven.has(node.origin), isAbsent: absent.has(node.origin) };
   });
-  named.set(replica, { basis, nodes });
+  namedNodesCache.set(replica, { basis, nodes });
   return nodes;
 }
 
-/** All known nodes, by name. */
+/** Returns all known nodes, sorted by name. */
 export function nodeViews(
   replica: Replica,
   self: NodeId,
@@ -91,7 +99,7 @@ export function nodeViews(
   arrivals?: Arrivals,
 ): readonly NodeView[] {
   return namedNodes(replica, self, nowMs, arrivals)
-    .map((one) => nodeView(one, contactWith(replica, self, nowMs, one.node)))
+    .map((namedNode) => nodeView(namedNode, contactWith(replica, self, nowMs, namedNode.node)))
     .filter((view) => view !== undefined)
     .sort((left, right) => compareTexts(left.name, right.name));
 }
@@ -108,43 +116,43 @@ export function findNodeView(
   return found && nodeView(found, contactWith(replica, self, nowMs, found.node));
 }
 
-/** The room in which a node is, or "". */
+/** Returns the key of a node's room, or "" if no valid room is known. */
 export function roomOfNode(node: OriginState | undefined): string {
-  const room = statedBy(node)?.room ?? "";
+  const room = nodeRecordOf(node)?.room ?? "";
   return isName(room) ? room : "";
 }
 
-/** Like `roomOfNode`, but "" if the room is only named after a computer that runs a node. */
+/** Like `roomOfNode`, but returns "" for a room that is just named after someone's computer. */
 export function chosenRoomOfNode(node: OriginState): string {
-  return statedBy(node)?.isRoomUnchosen ? "" : roomOfNode(node);
+  return nodeRecordOf(node)?.isRoomUnchosen ? "" : roomOfNode(node);
 }
 
-/** A node's name, or the end of its id while no valid name is known. */
+/** Returns a node's name, or the end of its ID if no valid name is known. */
 export function nodeName(replica: Replica, id: NodeId): string {
-  return statedNames(replica).get(id) ?? id.slice(-8).toLowerCase();
+  return publishedNames(replica).get(id) ?? id.slice(-8).toLowerCase();
 }
 
-const statedNames = ofTables([nodeTable], (replica): ReadonlyMap<NodeId, string> => {
+const publishedNames = ofTables([nodeTable], (replica): ReadonlyMap<NodeId, string> => {
   const names = new Map<NodeId, string>();
   for (const state of replica.origins()) {
-    const name = statedBy(state)?.name;
+    const name = nodeRecordOf(state)?.name;
     if (name !== undefined && isName(name)) names.set(state.origin, name);
   }
   return names;
 });
 
-function statedBy(node: OriginState | undefined) {
+function nodeRecordOf(node: OriginState | undefined) {
   return nodeTable.valueIn(node, ONLY);
 }
 
-/** A node's room. Empty while no valid one is known. */
+/** Like `roomOfNode`, but takes the node's ID. */
 export function nodeRoom(replica: Replica, id: NodeId): string {
   return roomOfNode(replica.state(id));
 }
 
 /**
- * The names of all nodes. If several living nodes have one name, only the first that used it keeps
- * it, so that people can tell them apart, for example when their SD cards come from one image.
+ * Returns the display names of all nodes. If several running nodes have the same name, for example
+ * because their SD cards come from one image, all but the first get a suffix.
  */
 function nodeNames(
   replica: Replica,
@@ -154,16 +162,17 @@ function nodeNames(
   const names = new Map(
     [...replica.origins()].map(({ origin: id }) => [id, nodeName(replica, id)]),
   );
-  const living = [...names.keys()].filter((id) => !silent.has(id));
-  const holders = groupBy(living, (id) => nodeName(replica, id));
+
+  const running = [...names.keys()].filter((id) => !silent.has(id));
+  const holders = groupBy(running, (id) => nodeName(replica, id));
   for (const [name, ids] of holders) {
-    const [, ...later] = ids.length < 2 ? [] : inOrder(ids, arrivals.get(name) ?? []);
+    const [, ...later] = ids.length < 2 ? [] : sortByArrival(ids, arrivals.get(name) ?? []);
     for (const id of later) names.set(id, distinctName(name, id));
   }
   return names;
 }
 
-function inOrder(ids: readonly NodeId[], arrived: readonly NodeId[]): readonly NodeId[] {
+function sortByArrival(ids: readonly NodeId[], arrived: readonly NodeId[]): readonly NodeId[] {
   const known = arrived.filter((id) => ids.includes(id));
   return [...known, ...ids.filter((id) => !known.includes(id)).sort()];
 }
@@ -176,16 +185,17 @@ function nodeView(
   { node: origin, name }: NamedNode,
   { state, ageMs }: Contact,
 ): NodeView | undefined {
-  const stated = statedBy(origin);
-  if (stated === undefined) return undefined;
+  const published = nodeRecordOf(origin);
+  if (published === undefined) return undefined;
+
   const connections = state === "online" ? connectionsTable.valueIn(origin, ONLY) : undefined;
-  const { version, api } = stated;
+  const { version, api } = published;
   return {
     id: origin.origin,
     name,
     room: roomOfNode(origin),
     version,
-    addresses: addressesIn(stated),
+    addresses: addressesIn(published),
     api,
     state,
     ageMs: state === "online" ? 0 : ageMs,

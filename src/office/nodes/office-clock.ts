@@ -1,3 +1,6 @@
+// Computes the office's time, which is the median of the wall clocks of the online Pis, and reports
+// clocks that are wrong. A Pi can't simply trust its own clock, which may have no battery.
+
 import type { NodeId } from "#base/id";
 import { type Fault, fault, isOfType } from "#base/problems/fault";
 import type { Millis } from "#base/time/time";
@@ -10,54 +13,57 @@ import { silentNodes } from "./contact.ts";
 import { nodeName } from "./nodes.ts";
 import { faultsTable } from "./tables.ts";
 
-/** Clocks that differ by more are reported. Above the accuracy of `clocksAhead`. */
+/** A larger difference between clocks is a fault. It exceeds the error of `estimateOffsets`. */
 const DIFFERENCE_MS_MAX = 10 * MINUTE_MS;
-/** Comparing the clocks of all Pis takes a look at all entries, so it is done this seldom. */
+/** How long `OfficeTime` caches its result, because comparing the clocks reads every entry. */
 const COMPARE_MS = 10 * SECOND_MS;
 
-/** Which of two clocks counts if they disagree. */
+/** Selects one of the two middle clocks when the number of clocks is even. */
 type Tie = "earlier" | "later";
 type ClockContext = Pick<NodeContext, "self" | "replica" | "clock">;
 
 /**
- * How far the wall clock of each online node is ahead of this one's, as its newest entry shows.
- * Accurate to a minute or two.
+ * Estimates how far each online node's wall clock is ahead of this node's, from the timestamp of
+ * its newest entry. The result is accurate to a minute or two.
  */
-function clocksAhead({ self, replica, clock }: ClockContext): ReadonlyMap<NodeId, Millis> {
+function estimateOffsets({ self, replica, clock }: ClockContext): ReadonlyMap<NodeId, Millis> {
   const nowMs = clock.monotonicMs();
   const silent = new Set(silentNodes(replica, self, nowMs));
   const ahead = new Map<NodeId, Millis>();
   for (const { origin, held } of replica.origins()) {
     if (origin === self || silent.has(origin)) continue;
+
     let newest: HeldEntry | undefined;
-    for (const one of held.values()) {
-      if (newest === undefined || compareDots(one.entry.dot, newest.entry.dot) > 0) newest = one;
+    for (const candidate of held.values()) {
+      if (newest === undefined || compareDots(candidate.entry.dot, newest.entry.dot) > 0)
+        newest = candidate;
     }
     if (newest === undefined) continue;
-    // The stamps of a Pi without a clock stand still at the last time that it knew.
+
+    // A Pi with an unset clock stamps its entries with the last time it knew, so ignore that.
     const { faults = [] } = faultsTable.get(replica, origin, ONLY) ?? {};
-    const isUnset = faults.some((one) => isOfType(one, "clock-unset"));
+    const isUnset = faults.some((published) => isOfType(published, "clock-unset"));
     const wallMs = isUnset ? 0 : newest.entry.stamp.wallMs + nowMs - newest.heardMs;
     ahead.set(origin, wallMs - clock.wallMs());
   }
   return ahead;
 }
 
-/** The time of the office, by the wall clocks of all online nodes. */
+/** Returns the office's time, in milliseconds since 1970. This reads every entry. */
 export function officeWallMs(context: ClockContext, tie?: Tie): Millis {
-  const own = context.clock.wallMs();
-  const others = [...clocksAhead(context).values()].map((aheadMs) => own + aheadMs);
-  return agreedWallMs(own, others, tie);
+  const ownMs = context.clock.wallMs();
+  const others = [...estimateOffsets(context).values()].map((aheadMs) => ownMs + aheadMs);
+  return agreedWallMs(ownMs, others, tie);
 }
 
-/** The time for schedules, bookings and targets. It is cheap to ask often. */
+/** The office's time for schedules, bookings and targets. It is cached, and so cheap to read. */
 export class OfficeTime {
   /** When the clocks were last compared, and how far the office was ahead of this Pi. */
   private compared = { atMs: -Infinity, aheadMs: 0 };
 
   constructor(private readonly context: ClockContext) {}
 
-  /** The time of the office. Of two clocks the later counts, because a power cut stops a clock. */
+  /** Returns the office's time. In a tie the later clock wins, as a power cut sets clocks back. */
   nowMs(): Millis {
     const { clock } = this.context;
     const wallMs = clock.wallMs();
@@ -69,36 +75,40 @@ export class OfficeTime {
 }
 
 /**
- * The time by which join codes expire: the later of the office's and this Pi's own. So a
- * wrong clock on another Pi, which can set the office's time back, revives none.
+ * Returns the time for checking the expiry of join codes, which is the later of the office's time
+ * and this Pi's. That way, a wrong clock on another Pi can't make an expired code valid again.
  */
-export function wallMsForEnds(context: ClockContext): Millis {
+export function wallMsForExpiry(context: ClockContext): Millis {
   return Math.max(officeWallMs(context), context.clock.wallMs());
 }
 
 /**
- * The median of wall clocks, so that one wrong clock decides nothing. Clocks that were never set,
- * or show an impossible time, are left out.
+ * Returns the median of the wall clocks, so that a single wrong clock is outvoted. Clocks that were
+ * never set, or that show an impossible time, are left out.
  */
-export function agreedWallMs(own: Millis, others: readonly Millis[], tie: Tie = "earlier"): Millis {
-  const set = [own, ...others].filter(
+export function agreedWallMs(
+  ownMs: Millis,
+  others: readonly Millis[],
+  tie: Tie = "earlier",
+): Millis {
+  const plausible = [ownMs, ...others].filter(
     (wallMs) => wallMs >= CLOCK_SET_S * SECOND_MS && wallMs <= WALL_MS_MAX,
   );
-  set.sort((left, right) => left - right);
-  return set[Math.floor((set.length - (tie === "earlier" ? 1 : 0)) / 2)] ?? own;
+  plausible.sort((left, right) => left - right);
+  return plausible[Math.floor((plausible.length - (tie === "earlier" ? 1 : 0)) / 2)] ?? ownMs;
 }
 
-/** Whether this Pi's clock is wrong. Each other Pi says that of its own. */
+/** Returns a fault if this Pi's clock is unset or wrong. Each Pi only checks its own clock. */
 export function clockFaults(context: ClockContext): readonly Fault[] {
   const { clock, replica, self } = context;
   const ownMs = clock.wallMs();
-  if (ownMs < CLOCK_SET_S * SECOND_MS) return [fault("clock-unset", { time: time(ownMs) })];
+  if (ownMs < CLOCK_SET_S * SECOND_MS) return [fault("clock-unset", { time: formatTime(ownMs) })];
 
-  const others = [...clocksAhead(context)].filter(
+  const others = [...estimateOffsets(context)].filter(
     ([, aheadMs]) => ownMs + aheadMs >= CLOCK_SET_S * SECOND_MS,
   );
   const [only] = others;
-  // Of two clocks, nobody can tell which one is right.
+  // With only two clocks, there is no way to tell which is right, so the fault names both Pis.
   if (others.length === 1 && only !== undefined) {
     const [other, aheadMs] = only;
     if (Math.abs(aheadMs) <= DIFFERENCE_MS_MAX) return [];
@@ -108,11 +118,11 @@ export function clockFaults(context: ClockContext): readonly Fault[] {
 
   const officeMs = officeWallMs(context);
   if (Math.abs(ownMs - officeMs) <= DIFFERENCE_MS_MAX) return [];
-  return [fault("clock-wrong", { time: time(ownMs), office_time: time(officeMs) })];
+  return [fault("clock-wrong", { time: formatTime(ownMs), office_time: formatTime(officeMs) })];
 }
 
-function time(wallMs: Millis): string {
-  const at = new Date(wallMs);
-  if (Number.isNaN(at.getTime())) return "an impossible time";
-  return `${at.toISOString().slice(0, 16).replace("T", " ")} UTC`;
+function formatTime(wallMs: Millis): string {
+  const date = new Date(wallMs);
+  if (Number.isNaN(date.getTime())) return "an impossible time";
+  return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

@@ -1,8 +1,11 @@
+// Starts the services of the nodes feature, and gives other features access to the list of Pis,
+// this Pi's name and the office's time.
+
 import type { FeatureContext } from "#feature/feature";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
-import { Agreement, settingsHashOf } from "./agreement.ts";
+import { Agreement, createSettingsHash } from "./agreement.ts";
 import { arrivalsOf } from "./arrivals.ts";
-import { cutOff } from "./contact.ts";
+import { detectIsolation } from "./contact.ts";
 import { FaultPublisher } from "./fault-publisher.ts";
 import { MeshStatus } from "./mesh-status.ts";
 import { Naming } from "./naming.ts";
@@ -13,25 +16,26 @@ import { isRestarting } from "./restarts.ts";
 import { SelfPublisher } from "./self-publisher.ts";
 import { piTable } from "./tables.ts";
 
-/** The running feature `nodes`: the Pis of the office, as this Pi knows them. */
 export class Nodes {
   readonly time: OfficeTime;
   readonly status: MeshStatus;
   readonly naming: Naming;
   readonly publisher: FaultPublisher;
-  /** Cached until an entry changes it. */
-  private order: Arrivals | undefined;
+  /** The result of `arrivals`, until a Pi starts or is given another name or room. */
+  private cachedArrivals: Arrivals | undefined;
 
   constructor(private readonly context: FeatureContext) {
     const { replica, run } = context;
     const starts = { isChangedBy: (key: string) => key === INCARNATION_KEY };
     replica.onKeyChange([starts, piTable], () => {
-      this.order = undefined;
+      this.cachedArrivals = undefined;
     });
+
     this.time = new OfficeTime(context);
-    const settings = settingsHashOf(context);
+    const settings = createSettingsHash(context);
     const agreement = run(new Agreement(context, settings));
     this.status = run(new MeshStatus(context, () => this.arrivals(), agreement));
+
     const { node: configured, roomSource, isAdHoc } = context.config;
     this.naming = run(
       new Naming(context, { configured, roomSource, isAdHoc, arrivals: () => this.arrivals() }),
@@ -40,6 +44,7 @@ export class Nodes {
     this.publisher = run(new FaultPublisher(context));
   }
 
+  /** Returns all Pis that this Pi knows, sorted by name. */
   list(): readonly NodeView[] {
     const { replica, self, clock } = this.context;
     return nodeViews(replica, self, clock.monotonicMs(), this.arrivals())
@@ -56,15 +61,17 @@ export class Nodes {
     return name === pi.name && room === pi.room ? pi : { ...pi, pending: { name, room } };
   }
 
-  /** True if this Pi reaches at most half of the office. The rest may be dead, or cut off. */
+  /** Whether this Pi reaches at most half of the office. The others may be down or cut off. */
   isInSmallerPart(): boolean {
     const { replica, self, clock } = this.context;
-    return cutOff(replica, self, clock.monotonicMs()) !== undefined;
+    return detectIsolation(replica, self, clock.monotonicMs()) !== undefined;
   }
 
-  /** The order in which Pis came into each room. The same object until it may have changed. */
+  /**
+   * Returns which Pis first used each name and room. The object is reused until that may change.
+   */
   arrivals(): Arrivals {
-    this.order ??= arrivalsOf(this.context);
-    return this.order;
+    this.cachedArrivals ??= arrivalsOf(this.context);
+    return this.cachedArrivals;
   }
 }

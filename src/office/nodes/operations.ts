@@ -1,3 +1,6 @@
+// The API operations that list the Pis and describe the mesh. Renaming or moving a Pi can create a
+// room, so that operation is in the `overview` feature.
+
 import * as v from "valibot";
 import { described, list, textParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
@@ -47,11 +50,11 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
   }),
 ];
 
-/** The Pi with an id, or the only Pi with a name. */
+/** Finds a Pi by its ID or name. Returns undefined if none matches, or several share the name. */
 export function findNode(text: string, nodes: Pick<Nodes, "list">): NodeView | undefined {
-  const all = nodes.list();
-  const [named, namesake] = all.filter(({ name }) => name === text);
-  return all.find(({ id }) => id === text) ?? (namesake === undefined ? named : undefined);
+  const pis = nodes.list();
+  const [named, namesake] = pis.filter(({ name }) => name === text);
+  return pis.find(({ id }) => id === text) ?? (namesake === undefined ? named : undefined);
 }
 
 /** Like `findNode`, but throws `Refused` with 404 if there is no such Pi. */
@@ -65,7 +68,7 @@ export function knownNode(text: string, nodes: Pick<Nodes, "list">): NodeView {
   );
 }
 
-/** The ETag of a Pi covers the name and the room that administrators have given it. */
+/** Returns the name and room that administrators gave a Pi, from which its ETag is computed. */
 export function nodeVersion({ params, context }: Call<{ id: string }>, nodes: Nodes): unknown {
   const node = findNode(params.id, nodes);
   return node && (piTable.get(context.replica, node.id) ?? {});
@@ -74,9 +77,9 @@ export function nodeVersion({ params, context }: Call<{ id: string }>, nodes: No
 const LOOPBACK_HOST = /^(?:127\.[\d.]+|\[::1\])$/;
 
 /**
- * One target for each node, so that one URL of any node is enough to configure Prometheus. Each
- * target returns only its own readings. Nodes that only listen on loopback are included for
- * requests from `"here"`, the node's own machine.
+ * Returns one scrape target for each node, so that Prometheus only needs the URL of any one node.
+ * Each target only serves its own readings. Loopback addresses are only used for a request from
+ * `"here"`, which is this node's own machine.
  */
 export function scrapeTargets(
   nodes: readonly NodeView[],
@@ -89,6 +92,7 @@ export function scrapeTargets(
     // HTTP is preferred, because it needs no certificate.
     const url = urls.find(({ protocol }) => protocol === "http:") ?? urls[0];
     if (url === undefined) return [];
+
     const isSecure = url.protocol === "https:";
     const labels: Record<string, string> = {
       node_name: name,

@@ -1,4 +1,5 @@
-// The problems of the Pis: what this Pi sees of the others, and what each says about itself.
+// Lists the problems of the Pis. It combines what this Pi observes, such as another Pi being
+// offline, with the faults that each Pi publishes about itself.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -7,21 +8,24 @@ import { type Problem, problemId, problemOf, THE_OFFICE } from "#base/problems/p
 import { rulesOf } from "#base/problems/problem-types";
 import type { FeatureContext } from "#feature/feature";
 import { ONLY } from "#mesh/tables/keys";
-import { cutOff } from "./contact.ts";
+import { detectIsolation } from "./contact.ts";
 import { faultOfRecord } from "./fault-record.ts";
 import type { NodeView } from "./nodes.ts";
 import { faultsTable } from "./tables.ts";
 
 type ProblemContext = Pick<FeatureContext, "replica" | "self" | "clock">;
 
-/** A Pi that is offline has only that problem. Its others are unknown until it is back. */
+/**
+ * Returns the problems of all Pis. For an offline Pi, that is the only problem listed, because its
+ * published faults may be out of date.
+ */
 export function piProblems(
   context: ProblemContext,
   pis: readonly NodeView[],
   ownFaults: readonly Fault[],
 ): readonly Problem[] {
   const { replica, self, clock } = context;
-  const isolation = cutOff(replica, self, clock.monotonicMs());
+  const isolation = detectIsolation(replica, self, clock.monotonicMs());
 
   const faultsOf = (pi: NodeView): readonly Fault[] => {
     const offline = offlineFault(pi);
@@ -33,20 +37,21 @@ export function piProblems(
     return faults;
   };
 
-  const all = pis.flatMap((pi) => faultsOf(pi).map((one) => problemAt(pi, one)));
-  return [...groupBy(all, ({ id }) => id).values()].flatMap(merged);
+  const problems = pis.flatMap((pi) => faultsOf(pi).map((piFault) => problemAt(pi, piFault)));
+  return [...groupBy(problems, ({ id }) => id).values()].flatMap(mergeReports);
 }
 
-/** A fault that a Pi has found. Some are about the whole office. */
-export function problemAt(pi: Pick<NodeView, "id" | "name" | "room">, found: Fault): Problem {
-  if (rulesOf(found.type).subject === "office") {
-    return { ...problemOf(found, { subject: THE_OFFICE, room: "" }), reported_by: [pi.name] };
+/** Turns a Pi's fault into a problem of that Pi or, depending on its type, of the office. */
+export function problemAt(pi: Pick<NodeView, "id" | "name" | "room">, piFault: Fault): Problem {
+  if (rulesOf(piFault.type).subject === "office") {
+    return { ...problemOf(piFault, { subject: THE_OFFICE, room: "" }), reported_by: [pi.name] };
   }
-  return problemOf(found, { subject: piSubject(pi), room: pi.room });
+  return problemOf(piFault, { subject: piSubject(pi), room: pi.room });
 }
 
 /**
- * The id of the problem that a Pi is offline, as the cause of others. Undefined if it is online.
+ * Returns the ID of the problem that says a Pi is offline, so that other problems can name it as
+ * their cause. Returns undefined if the Pi is online.
  */
 export function offlineProblemId(pi: NodeView): string | undefined {
   const offline = offlineFault(pi);
@@ -67,8 +72,8 @@ function publishedFaults({ replica }: ProblemContext, pi: NodeId): readonly Faul
   return records.flatMap((record) => faultOfRecord(record, ["pi", "office"]) ?? []);
 }
 
-/** Several Pis can report one problem of the office. */
-function merged(reports: readonly Problem[]): readonly Problem[] {
+/** Merges several Pis' reports of the same problem into one, which lists all of those Pis. */
+function mergeReports(reports: readonly Problem[]): readonly Problem[] {
   const [first] = reports;
   if (first?.reported_by === undefined) return reports.slice(0, 1);
   const names = new Set(reports.flatMap(({ reported_by = [] }) => reported_by));

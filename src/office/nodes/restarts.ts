@@ -1,4 +1,5 @@
-// The rows that tell a planned restart of a Pi from a failure. The feature `updates` acts on them.
+// The tables for restart requests and for the state of each Pi's updater. They let the other Pis
+// tell a planned restart from a failure. The `updates` feature acts on them.
 
 import * as v from "valibot";
 import { many, mapped, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
@@ -18,7 +19,8 @@ export const LOG_LINE_BYTES_MAX = 200;
 const BOOT_LENGTH_MAX = 64;
 
 /**
- * The request to restart a machine. It names one start of the service, so no later one obeys it.
+ * Requests to restart a Pi's machine. `boot` identifies one run of the service, so that the Pi
+ * doesn't obey the same request again after it has restarted.
  */
 export const restartTable = lwwMap({
   name: "restart",
@@ -41,7 +43,7 @@ const attemptRecord = record({
   /** One of `UPDATE_REASONS`, or "no_answer" if the updater did not take the request. */
   reason: optional(text(4, 32)),
   log: many(text(5, LOG_LINE_BYTES_MAX), LOG_LINES_MAX),
-  /** The Pi has waited long enough after "not-installed", and takes a turn again. */
+  /** Set when the Pi has waited long enough after "not-installed" to try again. */
   isDueAgain: optional(uint(6, 1)),
 });
 export type UpdateAttempt = Parameters<typeof attemptRecord.encode>[0];
@@ -50,19 +52,19 @@ const updaterRecord = record({
   boot: text(1, BOOT_LENGTH_MAX),
   hasSource: uint(2, 1),
   needsRestart: uint(3, 1),
-  /** The newest release in its source. */
+  /** The newest release that the Pi's update source offers. */
   newest: optional(versionField(4)),
-  /** That release is old enough for the office to take it by itself. */
+  /** Whether that release is old enough to be installed automatically. */
   isRipe: uint(5, 1),
   attempt: optional(nested(6, attemptRecord)),
-  /** The number of the updater's last result that `attempt` took in. */
+  /** The number of the last result from the updater that was applied to `attempt`. */
   resultNumber: optional(uint(7)),
-  /** It should update by itself, but its source has failed several times in a row. */
+  /** Set if the Pi should update automatically, but its source failed several times in a row. */
   isSourceLost: optional(uint(8, 1)),
 });
 export type UpdaterReport = Parameters<typeof updaterRecord.encode>[0];
 
-/** A Pi's updater and its last attempt. The former version reads this row after a rollback. */
+/** A Pi's updater and its last attempt. After a rollback, the older version must read this row. */
 export const updaterTable = singleWriterTable({
   name: "updater",
   key: singleKey,
@@ -70,7 +72,7 @@ export const updaterTable = singleWriterTable({
   durability: "durable",
 });
 
-/** Whether the process that a Pi last spoke with has a request to restart the machine. */
+/** Whether there is a restart request for the last known run of a Pi's service. */
 export function hasRestartRequest(replica: Replica, id: NodeId): boolean {
   const request = restartTable.get(replica, id);
   return request !== undefined && request.boot === updaterTable.get(replica, id, ONLY)?.boot;

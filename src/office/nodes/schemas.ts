@@ -1,3 +1,5 @@
+// The request and response schemas of the API for Pis and for the mesh.
+
 import * as v from "valibot";
 import {
   described,
@@ -12,7 +14,7 @@ import {
 } from "#feature/fields";
 import type { NodeView } from "./nodes.ts";
 
-/** A node of the mesh, as the node that answers knows it. */
+/** A node of the mesh, as seen by the node that answers the request. */
 export const nodeSchema = v.object({
   id: nodeId,
   name: v.string(),
@@ -38,8 +40,8 @@ export const nodeSchema = v.object({
 export type NodeDocument = v.InferOutput<typeof nodeSchema>;
 
 export function nodeDocument(node: NodeView): NodeDocument {
-  const { ageMs, ...same } = node;
-  return Object.assign(same, { age_s: seconds(ageMs) });
+  const { ageMs, ...fields } = node;
+  return Object.assign(fields, { age_s: seconds(ageMs) });
 }
 
 export const nodeBody = v.pipe(

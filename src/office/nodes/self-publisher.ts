@@ -1,3 +1,9 @@
+// Publishes this node's name, addresses, connections and heartbeat, and announces when it stops.
+// `contact.ts` uses these rows to decide which Pis are online.
+//
+// It also notifies open dashboards when another Pi goes offline. That happens through a timeout, so
+// there is no new entry that would update them.
+
 import { equalBytes } from "#base/bytes/bytes";
 import type { Service } from "#base/service";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -14,20 +20,19 @@ import { ALIVE_MS, aliveTable, connectionsTable, nodeTable } from "./tables.ts";
 const CHECK_MS = 2 * SECOND_MS;
 /** Changes of connections within this time are handled together. */
 const GATHER_MS = 250;
-/** All Pis publish a new hash after a change. This pause for each Pi limits that to 20 a second. */
-const HASH_PAUSE_MS = 50;
-/** After a start, the Pis that were heard just before count as in contact for this long. */
-const START_MS = 3 * SECOND_MS;
-/** "Just before" is this long, because after a crash the card lacks the last signs of life. */
-const JUST_BEFORE_MS = 2 * ALIVE_MS + SELDOM_FLUSH_MS;
-
 /**
- * Writes this node's records about itself: name, addresses, connections, and that it stops. Tells
- * open pages when a Pi counts as offline, because no entry arrives at that moment.
+ * After a change of the settings, every Pi publishes a new hash. Pausing this long for each Pi in
+ * the office limits them to 20 hashes per second in total.
  */
+const HASH_PAUSE_MS = 50;
+/** After this node starts, recently heard Pis are assumed to be in contact for this long. */
+const START_GRACE_MS = 3 * SECOND_MS;
+/** This is generous, because after a crash the SD card lacks the last heartbeats. */
+const RECENTLY_HEARD_MS = 2 * ALIVE_MS + SELDOM_FLUSH_MS;
+
 export class SelfPublisher implements Service {
   private writtenNode = "";
-  /** A burst of eight, then one in four seconds: changing connections must not flood the office. */
+  /** Keeps unstable connections from flooding the office: 8 writes, then one in four seconds. */
   private readonly connectionWrites = new TokenBucket(1 / 4, 8);
   /** The wall clock minus the monotonic clock, at the last check. */
   private clockOffsetMs: number | undefined;
@@ -45,8 +50,10 @@ export class SelfPublisher implements Service {
     const { mesh, replica, clock } = this.context;
     const nowMs = clock.monotonicMs();
     for (const node of replica.origins()) {
-      if (nowMs - node.lastHeardMs < JUST_BEFORE_MS) assumeContact(replica, node, nowMs + START_MS);
+      if (nowMs - node.lastHeardMs < RECENTLY_HEARD_MS)
+        assumeContact(replica, node, nowMs + START_GRACE_MS);
     }
+
     this.writeNode();
     mesh.every(CHECK_MS, () => this.check());
     mesh.onOverlay(() => this.pollSoon());
@@ -66,6 +73,8 @@ export class SelfPublisher implements Service {
     if (this.isStopped) return;
     this.writeNode();
     this.poll();
+
+    // Write a heartbeat after a quiet period, or to show the others that the clock was set.
     const { mesh, clock } = this.context;
     const nowMs = clock.monotonicMs();
     const offsetMs = clock.wallMs() - nowMs;
@@ -86,6 +95,7 @@ export class SelfPublisher implements Service {
       api: [...urls()],
       ...(isRoomUnchosen && { isRoomUnchosen: 1 }),
     };
+
     const text = JSON.stringify(about);
     if (text === this.writtenNode) return;
     this.writtenNode = text;
@@ -103,6 +113,7 @@ export class SelfPublisher implements Service {
   private poll(): void {
     const { mesh, replica, self, clock } = this.context;
     this.writeConnections();
+
     const unreached = unreachedNodes(replica, self, clock.monotonicMs());
     if (unreached.some(({ state }) => state === "online")) this.pollSoon();
     const offline = unreached.flatMap(({ id, state }) => (state === "online" ? [] : id)).join();
@@ -110,23 +121,28 @@ export class SelfPublisher implements Service {
     this.offline = offline;
   }
 
-  /** If no neighbour confirms a published connection, the node refutes its loss once a second. */
+  /**
+   * Publishes this node's connections and settings hash when they change. If no neighbour confirms
+   * a published connection, the others would consider this node offline. It then writes the row
+   * once a second to refute that.
+   */
   private writeConnections(): void {
     const { replica, self, clock, overlay } = this.context;
     const nowMs = clock.monotonicMs();
     const active = [...overlay.membership.views.active.keys()].sort();
-    const own = connectionsTable.row(replica, self, ONLY);
-    const published = own?.value.active ?? [];
+    const ownRow = connectionsTable.row(replica, self, ONLY);
+    const published = ownRow?.value.active ?? [];
+
     const isConfirmed = published.some((id) =>
       connectionsTable.get(replica, id, ONLY)?.active.includes(self),
     );
     const isInDoubt = active.length > 0 && !isConfirmed;
     if (isInDoubt) this.pollSoon();
 
-    const ageMs = nowMs - (own?.heardMs ?? -Infinity);
+    const ageMs = nowMs - (ownRow?.heardMs ?? -Infinity);
     const mustRefute = isInDoubt && ageMs >= SECOND_MS;
     const settings = this.settings.now();
-    const isHashOld = !equalBytes(own?.value.settings ?? settings, settings);
+    const isHashOld = !equalBytes(ownRow?.value.settings ?? settings, settings);
     const isHashDue = isHashOld && ageMs >= HASH_PAUSE_MS * [...replica.origins()].length;
     if (isHashOld && !isHashDue) this.pollSoon();
 

@@ -1,3 +1,5 @@
+// The replicated tables in which each Pi describes itself, and in which administrators name Pis.
+
 import * as v from "valibot";
 import { bytes, many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { isName } from "#base/readings/reading";
@@ -23,7 +25,9 @@ export const nodeTable = singleWriterTable({
     addresses: many(text(4, ADDRESS_BYTES_MAX), 16),
     api: many(text(5, ADDRESS_BYTES_MAX), 16),
     // Don't reuse the field number 6: saved rows may still have it.
-    /** Nobody chose `room`, so it only becomes a room of the office with its first device. */
+    /**
+     * Set if nobody chose `room`. It then only becomes a room of the office once it has a device.
+     */
     isRoomUnchosen: optional(uint(7, 1)),
   }),
   lists,
@@ -34,7 +38,7 @@ const name = v.pipe(
   v.check(isName, 'Use up to 63 lower-case letters, digits, "-", "_" and ".".'),
 );
 
-/** The name and the key of the room that an administrator gave a Pi. They override its file. */
+/** The name and room key that an administrator gave a Pi. They override its configuration. */
 export const piTable = lwwMap({
   name: "pi",
   key: nodeKey,
@@ -48,9 +52,9 @@ export const piTable = lwwMap({
 export const SETTINGS_HASH_BYTES = 8;
 
 /**
- * A Pi's active view, or that it has stopped in order. `contact.ts` reads from it who is alive. The
- * hash for `agreement.ts` is in the same entry, so that new connections never come with an old
- * hash.
+ * A Pi's neighbours in the overlay, or a flag that it shut down cleanly. `contact.ts` uses this to
+ * decide which Pis are online. The hash for `agreement.ts` is in the same entry, so that new
+ * connections never appear together with an old hash.
  */
 export const connectionsTable = singleWriterTable({
   name: "connections",
@@ -67,7 +71,7 @@ export const connectionsTable = singleWriterTable({
 /** A Pi writes at least this often, so that others can check its clock and notice a stall. */
 export const ALIVE_MS = 2 * MINUTE_MS;
 
-/** Written if a Pi wrote nothing else for a while. The entry's stamp shows its wall clock. */
+/** The heartbeat of a Pi that has written nothing else. Its timestamp shows the Pi's clock. */
 export const aliveTable = singleWriterTable({
   name: "alive",
   key: singleKey,

@@ -1,3 +1,6 @@
+// Builds the office file, a single document with the office's settings, rooms and devices. Secrets
+// are replaced with placeholders.
+
 import { type Values, withValue } from "#base/settings/values";
 import { officeSchema } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
@@ -11,7 +14,7 @@ import { roomTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsDocument } from "../settings/view.ts";
 
-/** The office file. It has every section, so that an import with `prune` covers all of them. */
+/** Returns the office file. It includes empty sections, so that `prune` applies to those too. */
 export function exportOffice(context: FeatureContext): Values {
   const { replica, use } = context;
   const pis = use(nodesFeature).list();
@@ -30,7 +33,7 @@ export function exportOffice(context: FeatureContext): Values {
 
 function exportRooms({ replica, use }: FeatureContext): Values {
   const existing = roomTable.rows(replica).filter(({ value }) => !value.deleted);
-  // Without their places, rooms of the same name could not be told apart in another office.
+  // Include floors and buildings, so that another office can tell rooms with one name apart.
   const placed = use(roomsFeature)
     .known()
     .filter(({ floor, building, label }) => (floor ?? building ?? label) !== undefined)

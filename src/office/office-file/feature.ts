@@ -1,8 +1,8 @@
-// Office file: exports and imports the settings, rooms and devices as one document, for example to
-// keep them in git or to manage them with Ansible.
+// The office file feature exports and imports the settings, rooms and devices as one document, for
+// example to keep them in Git or to manage them with Ansible.
 //
-// It has no tables. An import only changes those of other features, so nothing is lost when a Pi
-// dies. An import that was interrupted can simply be repeated.
+// It has no tables of its own. An import only changes the tables of other features, so nothing is
+// lost when a Pi fails, and an interrupted import can simply be repeated.
 
 import * as v from "valibot";
 import type { Feature } from "#feature/feature";

@@ -65,19 +65,19 @@ export function importChanges(
   given: Values,
   unlisted: Unlisted,
 ): Change[] {
-  const now = exportOffice(context);
+  const current = exportOffice(context);
   const givenTwice = renameOldKeys(given);
-  const keptDevices = unlisted === "remove" && given.devices !== undefined ? {} : now.devices;
+  const keptDevices = unlisted === "remove" && given.devices !== undefined ? {} : current.devices;
   const inOldSections = convertOldFile(context, given, mappingOf(keptDevices));
 
   const cleared = findClearedKeys(given);
-  const file = unlisted === "keep" ? completeItems(given, findKeptValues(context, now)) : given;
+  const file = unlisted === "keep" ? completeItems(given, findKeptValues(context, current)) : given;
   removeEmptyKeys(officeFileSchema, file);
-  // A connection is checked later, as a whole, because the file can leave out its secrets.
+  // An integration is validated later, as a whole, because the file can leave out its secrets.
   const mistakes = findProblems(officeFileSchema, file).filter(
     ({ keys, isUnknownKey }) => isUnknownKey || !isIntegrationSetting(String(keys[0])),
   );
-  mistakes.push(...givenTwice, ...inOldSections, ...missingSecrets(file, now));
+  mistakes.push(...givenTwice, ...inOldSections, ...findMissingSecrets(file, current));
 
   const { rooms, devices, ...settings } = file;
   const prunesDevices = unlisted === "remove" && devices !== undefined;
@@ -88,17 +88,17 @@ export function importChanges(
   ];
   if (mistakes.length > 0) throw refusal(422, mistakes.map(inputMistake));
 
-  const wanted = resolved(context, written).map(withKeyOfNewRoom);
+  const wanted = resolveRoomKeys(context, written).map(withKeyOfNewRoom);
   const listed = new Set(wanted.map(({ key }) => key));
-  const differing = wanted.filter((change) => !isAsExported(change, now, context));
+  const differing = wanted.filter((change) => !isAsExported(change, current, context));
   const changes = [
     ...changedSettings(context, settings, unlisted, cleared),
-    ...cleared.flatMap((keys) => clearRow(keys, now)),
+    ...cleared.flatMap((keys) => clearRow(keys, current)),
     ...(prunesDevices ? deviceRemovals(context, listed) : []),
     ...(prunesRooms ? roomRemovals(context, listed) : []),
     ...differing,
   ];
-  const needed = resolved(context, changes).filter((change) => !isStored(context, change));
+  const needed = resolveRoomKeys(context, changes).filter((change) => !isStored(context, change));
   return [...needed, ...keepListed(context, needed, wanted, settings)];
 }
 
@@ -138,19 +138,19 @@ function findKeptValues({ use }: FeatureContext, exported: Values): Values {
 }
 
 /** Deletes the row for a key that is null in the file, if that key has a row of its own. */
-function clearRow(keys: readonly string[], now: Values): Change[] {
+function clearRow(keys: readonly string[], current: Values): Change[] {
   const [section, id = "", part, field] = keys;
   if (section === "devices" && part === "password") return [passwordTable.change(id)];
   if (section !== "rooms") return [];
   if (part === "calendar") return [calendarTable.change({ room: id })];
-  if (part !== "thermostat" || valueAt(now, keys) === undefined) return [];
+  if (part !== "thermostat" || valueAt(current, keys) === undefined) return [];
 
   const fields = THERMOSTAT_FIELDS.filter((name) => name === (field ?? name));
   return fields.map((name) => thermostatTable.change({ room: id, field: name }));
 }
 
 /** Replaces the names of rooms by their keys, so that they can be compared with what is stored. */
-function resolved({ use }: FeatureContext, changes: readonly Change[]): readonly Change[] {
+function resolveRoomKeys({ use }: FeatureContext, changes: readonly Change[]): readonly Change[] {
   try {
     return withRoomKeys(changes, use(roomsFeature));
   } catch (error) {
@@ -158,22 +158,26 @@ function resolved({ use }: FeatureContext, changes: readonly Change[]): readonly
   }
 }
 
-/** A device can be the first thing in a room that neither the office nor the file lists. */
+/** Converts a device's room to a key, even if neither the office nor the file has that room. */
 function withKeyOfNewRoom({ key, value }: Change): Change {
   const { room } = mappingOf(value);
   if (!deviceTable.has(key) || typeof room !== "string") return { key, value };
   return { key, value: { ...mappingOf(value), room: roomKey(room) } };
 }
 
-/** The placeholders of secrets that this office does not have, as in the file of another office. */
-function missingSecrets(file: Values, now: Values, path: readonly string[] = []): ConfigMistake[] {
+/** Finds placeholders for secrets that this office lacks, as in another office's export. */
+function findMissingSecrets(
+  file: Values,
+  current: Values,
+  path: readonly string[] = [],
+): ConfigMistake[] {
   return Object.entries(file).flatMap(([name, value]) => {
     const keys = [...path, name];
     // No secret is deeper than `rooms.ROOM.calendar` or `chat.slack.token`.
-    if (isMapping(value)) return keys.length < 3 ? missingSecrets(value, now, keys) : [];
+    if (isMapping(value)) return keys.length < 3 ? findMissingSecrets(value, current, keys) : [];
 
     const isSecret = name === "calendar" || (keys[0] !== "devices" && canBeSecret(keys.join(".")));
-    if (!isSecret || secretHint(value) === undefined || value === valueAt(now, keys)) return [];
+    if (!isSecret || secretHint(value) === undefined || value === valueAt(current, keys)) return [];
 
     const message =
       "Exports don't include secrets, and this office doesn't have this secret yet. Enter it " +
@@ -188,50 +192,54 @@ function changedSettings(
   unlisted: Unlisted,
   cleared: readonly (readonly string[])[],
 ): Change[] {
-  const now = settingsDocument(context.replica, "administrator");
+  const current = settingsDocument(context.replica, "administrator");
 
   // The import removes everything that `before` has and the file lacks.
-  const rules = within(now.values.rules, settings.rules);
-  let before = unlisted === "remove" ? within(now.values, settings) : { rules };
+  const rules = pickSharedKeys(current.values.rules, settings.rules);
+  let before = unlisted === "remove" ? pickSharedKeys(current.values, settings) : { rules };
   for (const name of PROTECTIVE_RULES) {
     if (before.rules && !(name in rules)) before = withValue(before, ["rules", name], undefined);
   }
-  for (const keys of cleared) before = withValue(before, keys, valueAt(now.values, keys));
+  for (const keys of cleared) before = withValue(before, keys, valueAt(current.values, keys));
 
-  return settingChanges(now, patchBetween(before, settings) ?? {}, context.random);
+  return settingChanges(current, patchBetween(before, settings) ?? {}, context.random);
 }
 
-/** The part of a mapping whose keys another mapping has too. */
-function within(all: unknown, other: unknown): Values {
-  const shared = Object.entries(mappingOf(all)).filter(([key]) => key in mappingOf(other));
+/** Returns the entries of a mapping whose keys also occur in another mapping. */
+function pickSharedKeys(mapping: unknown, other: unknown): Values {
+  const shared = Object.entries(mappingOf(mapping)).filter(([key]) => key in mappingOf(other));
   return Object.fromEntries(shared);
 }
 
+/** Returns the changes for the file's devices, and appends any errors to `mistakes`. */
 function deviceChanges(context: FeatureContext, devices: Values, mistakes: ConfigMistake[]) {
   const pis = context.use(nodesFeature).list();
   const idsByName = new Map(pis.map(({ id }) => [piName(pis, id), id]));
 
   return Object.entries(devices).flatMap(([id, entry]) => {
     const { password, ...given } = mappingOf(entry);
-    const add = (keys: readonly unknown[], message: string) =>
+    const addMistake = (keys: readonly unknown[], message: string) =>
       mistakes.push({ keys: ["devices", id, ...keys], message });
     if (entry === null && officeDevices(context.replica).has(id)) {
-      add([], "This device has no settings. To remove it, leave it out and import with --prune.");
+      addMistake(
+        [],
+        "This device has no settings. To remove it, leave it out and import with --prune.",
+      );
       return [];
     }
 
     if (!DEVICE_ID_PATTERN.test(id))
-      add([], 'An ID can have up to 40 lower-case letters, digits, "-" and "_".');
+      addMistake([], 'An ID can have up to 40 lower-case letters, digits, "-" and "_".');
     if (typeof (password ?? "") !== "string")
-      add(["password"], "The password must be a string. Put it in quotes.");
+      addMistake(["password"], "The password must be a string. Put it in quotes.");
 
     const wantedPi = typeof given.pi === "object" ? "" : String(given.pi ?? "");
     const pi = idsByName.get(wantedPi) ?? parseNodeId(wantedPi);
-    if (pi === undefined) add(["pi"], unknownName("Pi", wantedPi, [...idsByName.keys()]));
+    if (pi === undefined) addMistake(["pi"], unknownName("Pi", wantedPi, [...idsByName.keys()]));
 
     const settings: Record<string, unknown> = { name: id, ...given, pi: pi ?? context.self };
     removeEmptyKeys(deviceSchema, settings);
-    for (const { keys, message } of findProblems(deviceSchema, settings)) add(keys, message);
+    for (const { keys, message } of findProblems(deviceSchema, settings)) addMistake(keys, message);
 
     const hasPassword = typeof password === "string" && secretHint(password) === undefined;
     return enteredDeviceChanges(id, settings as DeviceSettings, hasPassword ? password : undefined);
@@ -275,13 +283,13 @@ function roomRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>):
 }
 
 /**
- * Whether an export would show the value of a change. Such a value need not be stored in this form:
- * it can be a placeholder, or the settings of a sensor that a Pi has found.
+ * Whether an export already shows the value of a change. The stored value can be different, because
+ * an export also has placeholders, and the settings of sensors that a Pi detected itself.
  */
-function isAsExported({ key, value }: Change, now: Values, context: FeatureContext): boolean {
+function isAsExported({ key, value }: Change, current: Values, context: FeatureContext): boolean {
   if (isSameJson(value, findDefaults(context, key))) return true;
 
-  const exported = valueAt(now, keysInFile(key.split("/")));
+  const exported = valueAt(current, keysInFile(key.split("/")));
   if (roomTable.has(key) && isMapping(exported)) {
     const { thermostat: _thermostat, calendar: _calendar, ...row } = exported;
     return isSameJson(value, row);
@@ -292,16 +300,19 @@ function isAsExported({ key, value }: Change, now: Values, context: FeatureConte
 
 function isStored({ mesh, replica }: FeatureContext, { key, value }: Change): boolean {
   const winner = mesh.tables.lwwMapOf(key)?.winner(replica, key);
-  // A sensor that a Pi uses by itself has no row, and it takes a stored deletion to remove it.
+  // An automatically detected sensor has no row, so removing it requires a stored deletion.
   if (winner === undefined) return value === undefined && !deviceTable.has(key);
   return isSameJson(winner.value, value);
 }
 
-/** Throws an error from checking the changes again, with the keys of the file as its places. */
+/** Rethrows a validation error, so that it points to keys in the file instead of table rows. */
 export function rethrowWithKeysOfFile(error: unknown): never {
   if (!(error instanceof Refused) || error.errors === undefined) throw error;
 
-  const mistakes = error.errors.map((one) => ({ ...one, place: keysInFile(one.place) }));
+  const mistakes = error.errors.map((mistake) => ({
+    ...mistake,
+    place: keysInFile(mistake.place),
+  }));
   throw refusal(error.status, mistakes);
 }
 
@@ -315,7 +326,7 @@ function inputMistake({ keys, message, isUnknownKey: _, ...why }: ConfigMistake)
   return { place: keys.map(String), detail: message, ...why };
 }
 
-/** The keys in the file for a place in a change, which starts with the parts of its key. */
+/** Converts a path such as `["device", id]`, which starts with a table, to a path in the file. */
 function keysInFile(place: readonly string[]): readonly string[] {
   const [table, id = "", ...rest] = place;
   switch (table) {

@@ -1,3 +1,5 @@
+// The API schemas for an office file, and for the result of importing one.
+
 import * as v from "valibot";
 import { described, list, word } from "#feature/fields";
 

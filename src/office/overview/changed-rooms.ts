@@ -1,3 +1,5 @@
+// Finds the rooms that new entries affect, so that integrations can update just those rooms.
+
 import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { actuatorTable } from "../devices/actuators/tables.ts";
@@ -8,9 +10,9 @@ import { readingsIn } from "../devices/stored-readings.ts";
 import { nodeRoom } from "../nodes/nodes.ts";
 
 /**
- * The keys of the rooms that new entries change urgently, such as by motion or a switched lamp.
- * Slow values don't count. It is "unknown" if an entry is neither a reading nor the state of an
- * actuator, so that anything may have changed.
+ * Returns the keys of the rooms with an urgent change, such as motion or a switched lamp. Slowly
+ * changing values are ignored. Returns "unknown" if an urgent entry is neither a reading nor the
+ * state of an actuator, because any room may then have changed.
  */
 export function urgentlyChangedRooms(
   context: FeatureContext,

@@ -1,4 +1,5 @@
-// Adds, changes and removes devices. A device can name a new room, which is then added too.
+// The API operations that add, change and remove devices. They belong to `overview` because a
+// device can name a new room, which is then added too.
 
 import * as v from "valibot";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
@@ -26,7 +27,7 @@ import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { findNode } from "../nodes/operations.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { existingOrAdded } from "../rooms/room-life.ts";
+import { findOrAddRoom } from "../rooms/room-life.ts";
 
 const tag = "Devices";
 const params = v.object({
@@ -61,7 +62,7 @@ export const deviceWriteOperations: readonly Operation[] = [
     run: (call) => {
       const { replica, random } = call.context;
       const isTaken = (id: string) => isDeviceIdTaken(replica, id);
-      // Some platforms have a setting that is called `id`, so the device's own is `device_id`.
+      // The field is called `device_id`, because some platforms have a setting called `id`.
       const { device_id: id = newId(call.body.name, random, isTaken), ...given } = call.body;
       if (officeDevices(replica).has(id)) {
         throw new Refused(409, `A device with the ID "${id}" already exists. Choose another ID.`);
@@ -127,9 +128,7 @@ async function saveDevice({ caller, context }: Call, id: string, given: Values) 
   const wantedPi = settings.pi ?? officeDevices(replica).get(id)?.pi ?? self;
   const pi = findNode(String(wantedPi), use(nodesFeature))?.id ?? wantedPi;
   const place =
-    typeof settings.room === "string"
-      ? existingOrAdded(settings.room, use(roomsFeature))
-      : undefined;
+    typeof settings.room === "string" ? findOrAddRoom(settings.room, use(roomsFeature)) : undefined;
   const resolved = { ...settings, pi, ...(place && { room: place.room }) } as DeviceSettings;
 
   const changes = enteredDeviceChanges(id, resolved, password as string | null | undefined);

@@ -1,8 +1,9 @@
-// Overview: joins the facts of earlier features into the documents that people see.
+// The overview feature combines the data of several features, such as rooms, calendars and
+// thermostats, into the documents that people see. It also has the operations that need more than
+// one of those features, such as adding a device to a new room.
 //
-// It has no tables. It also has the operations that need several of those features, such as adding
-// a device to a new room. Every Pi builds the documents from its own replica, so nothing is lost
-// when one dies.
+// It has no tables. Every Pi builds the documents from its own replica, so nothing is lost when a
+// Pi fails.
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";
@@ -14,7 +15,7 @@ import { nodeWriteOperations } from "./node-operations.ts";
 import { readingOperations } from "./reading-operations.ts";
 import { activityMetrics, roomActivities } from "./room-activity.ts";
 import { roomDocumentOperations } from "./room-operations.ts";
-import { hasOnlySlowNews, RoomOverview } from "./rooms.ts";
+import { hasOnlySlowChanges, RoomOverview } from "./rooms.ts";
 import { targetOperations } from "./target-operations.ts";
 
 interface Overview {
@@ -31,7 +32,7 @@ export const overviewFeature: Feature<Overview> = {
     ...nodeWriteOperations,
   ],
   live: [
-    // Rooms are compared as views, because an unchanged one stays the same object.
+    // Compare views instead of documents, because an unchanged room keeps the same view object.
     liveList({
       name: "rooms",
       schema: roomSchema,
@@ -39,7 +40,7 @@ export const overviewFeature: Feature<Overview> = {
       keyOf: ({ room }) => room,
       documentOf: roomDocument,
       restless: ["ageMs", "movedMs", "passedMs", "likelihood"],
-      canWait: hasOnlySlowNews,
+      canWait: hasOnlySlowChanges,
     }),
   ],
   create(context) {

@@ -1,3 +1,6 @@
+// The API operation that renames or moves a Pi. It belongs to `overview` because the Pi can move to
+// a new room, which is then added too.
+
 import { mappingOf, mergePatch } from "#base/settings/values";
 import { type Operation, operation } from "#feature/operation";
 import { nodesFeature } from "../nodes/feature.ts";
@@ -5,7 +8,7 @@ import { knownNode, NO_SUCH_NODE, nodeParams, nodeVersion } from "../nodes/opera
 import { nodeBody, nodeDocument, nodeSchema } from "../nodes/schemas.ts";
 import { piTable } from "../nodes/tables.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { existingOrAdded } from "../rooms/room-life.ts";
+import { findOrAddRoom } from "../rooms/room-life.ts";
 
 export const nodeWriteOperations: readonly Operation[] = [
   operation({
@@ -24,7 +27,7 @@ export const nodeWriteOperations: readonly Operation[] = [
     },
     run: async ({ params, body, caller, context: { replica, use } }) => {
       const node = knownNode(params.id, use(nodesFeature));
-      const place = body.room ? existingOrAdded(body.room, use(roomsFeature)) : undefined;
+      const place = body.room ? findOrAddRoom(body.room, use(roomsFeature)) : undefined;
       const patch = { ...body, ...(place && { room: place.room }) };
       const value = mappingOf(mergePatch(piTable.get(replica, node.id), patch));
 

@@ -13,7 +13,7 @@ import { explainIssue } from "#feature/schema-issue";
 import type { Device } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { historyFeature } from "../history/feature.ts";
-import { hasPlaceForDoors } from "../rooms/door-counter.ts";
+import { hasCapacityForDoors } from "../rooms/door-counter.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { addressOfReading } from "../rooms/identity/room-of-reading.ts";
 import { reachesRoom } from "../rooms/permissions.ts";
@@ -85,7 +85,7 @@ export const readingOperations: readonly Operation[] = [
       const saveLate = () => {
         if (late.length > 0) context.use(historyFeature).imports.late.add(late);
       };
-      orRefuse(sensors.push(recent, (doors) => hasPlaceForDoors(context, doors), saveLate));
+      orRefuse(sensors.push(recent, (doors) => hasCapacityForDoors(context, doors), saveLate));
       return {
         accepted: recent.length + late.length,
         ...(late.length > 0 && { late: late.length }),

@@ -1,10 +1,10 @@
-// The use and the heating of rooms as numbers, for Prometheus and InfluxDB.
+// Expresses the occupancy, heating and cooling of rooms as numbers, for Prometheus and InfluxDB.
 
 import { gauge, type Metric } from "#base/service";
 import type { RoomView } from "../rooms/views.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
 
-/** The help text of each figure. Its name is a field in InfluxDB, and ends a metric's name. */
+/** The help text of each figure. The key is its InfluxDB field, and the end of its metric name. */
 const FIGURES = {
   in_use: "Whether the room is in use (1) or empty (0).",
   heating: "Whether the room's thermostat is heating (1) or not (0).",
@@ -15,12 +15,12 @@ const FIGURES = {
 /** A figure is undefined if it is unknown, or if the room has no sensor or device for it. */
 type RoomActivity = Readonly<Record<keyof typeof FIGURES, number | undefined>>;
 
-/** The figures of each of these rooms, by its key. */
+/** Returns the figures of these rooms, by room key. */
 export function roomActivities(
   rooms: readonly RoomView[],
   thermostats: readonly ThermostatDocument[],
 ): ReadonlyMap<string, RoomActivity> {
-  const byRoom = new Map(thermostats.map((one) => [one.room, one]));
+  const byRoom = new Map(thermostats.map((thermostat) => [thermostat.room, thermostat]));
   return new Map(rooms.map((room) => [room.room, activityOf(room, byRoom.get(room.room))]));
 }
 
@@ -36,7 +36,7 @@ function activityOf({ occupancy }: RoomView, thermostat?: ThermostatDocument): R
   };
 }
 
-/** One metric for each figure. They belong to no Pi, so every Pi reports all rooms. */
+/** Returns a metric for each figure. Rooms don't belong to a Pi, so each Pi reports all rooms. */
 export function activityMetrics(activities: ReadonlyMap<string, RoomActivity>): readonly Metric[] {
   const names = Object.keys(FIGURES) as (keyof typeof FIGURES)[];
   return names.map((name) => {

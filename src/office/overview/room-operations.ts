@@ -1,4 +1,5 @@
-// Shows, adds, changes and deletes rooms.
+// The API operations that list, add, change and delete rooms. They belong to `overview` because a
+// room's document includes data from its calendar and its thermostat.
 
 import * as v from "valibot";
 import { mergePatch } from "#base/settings/values";
@@ -8,13 +9,13 @@ import { type Operation, operation } from "#feature/operation";
 import { type RoomFields, roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
-import { additionOf, deletionOf } from "../rooms/room-life.ts";
+import { planRoomAddition, planRoomDeletion } from "../rooms/room-life.ts";
 import { knownView } from "../rooms/room-of-request.ts";
 import { newRoomBody, roomDocument, roomSchema, roomSettingsBody } from "../rooms/schemas.ts";
 import type { RoomOverview } from "./rooms.ts";
 
-/** The examples go on with the room that `POST /v1/rooms` has added. */
-const ofRoom = v.object({
+/** The example is the room that the example for adding a room has created. */
+const roomParams = v.object({
   room: described(textParameter("library", ROOM_NAME_PATTERN.source), "The key or name of a room."),
 });
 const NO_ROOM = "The room doesn't exist.";
@@ -46,7 +47,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     location: ({ room }) => `/v1/rooms/${room}`,
     answers: { 201: "The new room.", 409: NAME_TAKEN },
     run: async ({ body, caller, context }, { rooms }) => {
-      const { room, changes } = additionOf(body, context.use(roomsFeature));
+      const { room, changes } = planRoomAddition(body, context.use(roomsFeature));
       await caller.change(changes);
       return roomDocument(knownView(room, rooms));
     },
@@ -55,7 +56,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     at: "PATCH /v1/rooms/{room}",
     summary: "Update a room with a JSON Merge Patch",
     needs: "admin",
-    params: ofRoom,
+    params: roomParams,
     body: roomSettingsBody,
     returns: roomSchema,
     answers: { 404: NO_ROOM, 409: NAME_TAKEN },
@@ -75,7 +76,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     at: "DELETE /v1/rooms/{room}",
     summary: "Delete a room and its targets, rules, calendar and API tokens, but keep its history",
     needs: "admin",
-    params: ofRoom,
+    params: roomParams,
     query: v.strictObject({
       dry_run: optionalField(
         v.picklist(["yes", "no"]),
@@ -89,14 +90,17 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     },
     versionOf: ({ params }, { rooms }) => settingsOf(params.room, rooms),
     run: async ({ params, query, caller, context }, { rooms }) => {
-      const { changes } = deletionOf(knownView(params.room, rooms), context.use(roomsFeature));
+      const { changes } = planRoomDeletion(
+        knownView(params.room, rooms),
+        context.use(roomsFeature),
+      );
       if (query.dry_run === "yes") await caller.check(changes);
       else await caller.change(changes);
     },
   }),
 ];
 
-/** The fields of a room that people can change. Its readings are not part of its ETag. */
+/** Returns a room's editable fields for its ETag, so that new readings don't change the ETag. */
 function settingsOf(text: string, rooms: RoomOverview): object | undefined {
   const key = findRoom(text, rooms.known());
   const view = rooms.known().find(({ room }) => room === key);

@@ -1,3 +1,7 @@
+// Completes each room with the "facts" that the `rooms` feature can't provide itself, because they
+// come from features that depend on it: the state of its calendar, the targets that are in effect,
+// and the readings outside its comfort range.
+
 import { isSlowKind } from "#base/readings/kind";
 import type { FeatureContext } from "#feature/feature";
 import { calendarsFeature } from "../calendars/feature.ts";
@@ -7,8 +11,8 @@ import { findDiscomforts } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { followedTargets } from "../thermostats/followed-targets.ts";
 
-/** Returns a function that gives the facts of later features. It runs often: keep it cheap. */
-function factsIn({ use, replica }: FeatureContext): (room: RoomView) => LaterRoomFacts {
+/** Returns a function that looks up a room's facts. It runs often, so keep it cheap. */
+function createFactsReader({ use, replica }: FeatureContext): (room: RoomView) => LaterRoomFacts {
   const calendars = use(calendarsFeature);
   const rules = use(roomsFeature).rules();
   const thermostats = use(thermostatsFeature);
@@ -21,7 +25,7 @@ function factsIn({ use, replica }: FeatureContext): (room: RoomView) => LaterRoo
 
 /** The rooms as people see them, with the facts of all features. */
 export class RoomOverview {
-  /** The last result for each room, so that one without changes stays the same object. */
+  /** The last result for each room, so that an unchanged room stays the same object. */
   private readonly completed = new WeakMap<RoomView, FullRoomView>();
 
   constructor(private readonly context: FeatureContext) {}
@@ -36,16 +40,16 @@ export class RoomOverview {
     return this.context.use(roomsFeature).known();
   }
 
-  /** All known rooms, or only those with these keys, sorted by key. */
+  /** Returns all known rooms, or only those with these keys, sorted by key. */
   list(keys?: Iterable<string>): readonly FullRoomView[] {
     const rooms = this.context.use(roomsFeature);
     const views = keys === undefined ? rooms.list() : rooms.only(keys);
 
-    const factsOf = factsIn(this.context);
+    const factsOf = createFactsReader(this.context);
     return views.map((view) => this.complete(view, factsOf(view)));
   }
 
-  /** One room. Undefined if the office doesn't know it. */
+  /** Returns the room with this key, or undefined if there is none. */
   get(room: string): FullRoomView | undefined {
     return this.list([room])[0];
   }
@@ -54,7 +58,7 @@ export class RoomOverview {
     const known = this.completed.get(room);
     if (known && hasFacts(known, facts)) return known;
 
-    // Two spreads would give each room a hidden class of its own on Node 20, which is slow.
+    // On Node.js 20, spreading both objects gives each room its own hidden class, which is slow.
     const view = Object.assign(facts, room);
     this.completed.set(room, view);
     return view;
@@ -70,11 +74,11 @@ function hasFacts(room: FullRoomView, facts: LaterRoomFacts): boolean {
 /** Lists are compared item by item, and objects by identity. */
 function isSameFact(left: unknown, right: unknown): boolean {
   if (!Array.isArray(left) || !Array.isArray(right)) return left === right;
-  return left.length === right.length && left.every((item, at) => item === right[at]);
+  return left.length === right.length && left.every((item, index) => item === right[index]);
 }
 
-/** Whether a room differs only in new values of slow kinds, such as CO2. */
-export function hasOnlySlowNews(
+/** Whether a room only differs in slowly changing readings, such as CO₂, which aren't urgent. */
+export function hasOnlySlowChanges(
   before: FullRoomView,
   after: FullRoomView,
   isSame: (left: unknown, right: unknown) => boolean,
@@ -85,7 +89,7 @@ export function hasOnlySlowNews(
     keys.every((key) => key === "readings" || isSame(before[key], after[key])) &&
     before.readings.length === after.readings.length &&
     after.readings.every(({ kind, stale, value }) => {
-      const old = before.readings.find((one) => one.kind === kind);
+      const old = before.readings.find((reading) => reading.kind === kind);
       return old?.stale === stale && (isSlowKind(kind) || old.value === value);
     })
   );

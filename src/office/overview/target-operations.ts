@@ -1,3 +1,5 @@
+// The API operations that get, set and clear a room's target, such as its temperature.
+
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
@@ -7,34 +9,34 @@ import type { Operation } from "#feature/operation";
 import { operation, orRefuse, Refused } from "#feature/operation";
 import { targetChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { existingOrAdded } from "../rooms/room-life.ts";
+import { findOrAddRoom } from "../rooms/room-life.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { isFollowed } from "../rooms/room-state.ts";
 import type { RoomTargetDocument } from "../rooms/schemas.ts";
 import { roomTargetSchema, targetBody } from "../rooms/schemas.ts";
-import { targetValue } from "../rooms/shared/target-value.ts";
+import { parseTarget } from "../rooms/shared/target-value.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { RoomOverview } from "./rooms.ts";
 
-const ofKind = v.object({ room: roomParameter, kind: roomKindParameter });
+const targetParams = v.object({ room: roomParameter, kind: roomKindParameter });
 const NO_ROOM = "The room doesn't exist.";
 
 export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
   operation({
     at: "GET /v1/targets/{room}/{kind}",
     summary: "Get a room's target",
-    params: ofKind,
+    params: targetParams,
     returns: roomTargetSchema,
     answers: { 404: "The room has no target of this kind." },
     run: ({ params: { room: text, kind }, context }, { rooms }) => {
-      return oneTarget(knownRoom(text, rooms), kind, context, rooms);
+      return describeTarget(knownRoom(text, rooms), kind, context, rooms);
     },
   }),
   operation({
     at: "PUT /v1/targets/{room}/{kind}",
     summary: "Set a room's target",
     needs: "use",
-    params: ofKind,
+    params: targetParams,
     query: v.strictObject({
       create: optionalField(
         v.picklist(["yes", "no"]),
@@ -53,33 +55,37 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
       const { targets } = context.use(roomsFeature);
       const mayCreate = query.create === "yes" && caller.role === "admin";
       const { room, changes } = mayCreate
-        ? existingOrAdded(text, context.use(roomsFeature))
+        ? findOrAddRoom(text, context.use(roomsFeature))
         : { room: knownRoom(text, rooms), changes: [] };
-      const value = orRefuse(targetValue(kind, body.value));
-      // People press the dashboard's buttons several times, but a command is a step of its own.
+      const value = orRefuse(parseTarget(kind, body.value));
+
+      // Passing the author lets several presses of a dashboard button be undone together. Each
+      // command in a terminal is undone separately.
       const author = caller.kind === "root" ? undefined : (await caller.author()).name;
-      const before = targets.before(room, kind, author);
+      const before = targets.valueForUndo(room, kind, author);
       const target = targetChange(room, kind, value, before, targets.get(room, kind)?.value);
+
       await caller.change([...changes, target]);
-      return oneTarget(room, kind, context, rooms);
+      return describeTarget(room, kind, context, rooms);
     },
   }),
   operation({
     at: "DELETE /v1/targets/{room}/{kind}",
     summary: "Clear a room's target",
     needs: "use",
-    params: ofKind,
+    params: targetParams,
     answers: { 204: "The target was cleared, or the room had no target.", 404: NO_ROOM },
     run: async ({ params: { room: text, kind }, caller, context }, { rooms }) => {
       const { targets } = context.use(roomsFeature);
       const room = knownRoom(text, rooms);
-      const before = targets.before(room, kind, undefined);
+      const before = targets.valueForUndo(room, kind, undefined);
       if (before !== null) await caller.change([targetChange(room, kind, null, before)]);
     },
   }),
 ];
 
-function oneTarget(
+/** Describes a target, with a warning if it has no effect. Throws `Refused` if there is none. */
+function describeTarget(
   room: string,
   kind: Kind,
   { use }: FeatureContext,

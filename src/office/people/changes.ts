@@ -1,24 +1,25 @@
-// Builds the changes of registered hosts.
+// Builds the changes that register, rename and remove people. A person has no record of their own,
+// and only exists as the owner of registered hosts.
 
 import type { Change } from "#base/change";
 import { phoneTable } from "../network/tables.ts";
 import type { RegistrationDocument } from "./schemas.ts";
 
 /**
- * Registers a host as a person's. Without a person, it removes the host. Another host that
- * sends the same `code` may take her name too.
+ * Returns the change that registers a host to a person, or unregisters it if `person` is omitted.
+ * Another host that sends the same `code` may register under the same name.
  */
 export function phoneChange(mac: string, person?: string, code?: string): Change {
   const value = person === undefined ? undefined : { person: person.normalize("NFC").trim(), code };
   return phoneTable.change(mac, value);
 }
 
-/** Gives a person's hosts another name. `GET /v1/people/NAME/devices` lists them. */
+/** Returns the changes that rename a person, given all of their registered hosts. */
 export function renameChanges(hosts: readonly RegistrationDocument[], name: string): Change[] {
   return hosts.map(({ mac, code }) => phoneChange(mac, name, code));
 }
 
-/** Removes a person with all her hosts. */
+/** Returns the changes that remove a person, given all of their registered hosts. */
 export function removalChanges(hosts: readonly { readonly mac: string }[]): Change[] {
   return hosts.map(({ mac }) => phoneChange(mac));
 }

@@ -1,6 +1,8 @@
-// A browser remembers its phone's registration in a cookie that the Pi sets. Safari deletes what a
-// script has stored after seven days without a visit, but leaves such a cookie
-// (https://webkit.org/tracking-prevention/).
+// The cookie in which a browser remembers its phone's registration, so that the phone is still
+// recognised after its MAC address changes.
+//
+// The Pi sets the cookie, because Safari deletes anything that a script has stored after seven days
+// without a visit (https://webkit.org/tracking-prevention/).
 
 import * as v from "valibot";
 import { isPrivateMac } from "#base/mac";
@@ -11,9 +13,9 @@ import { personName, phoneCode } from "../network/schemas.ts";
 import { isSamePerson, phonesOf } from "./phones.ts";
 import type { CallerDocument } from "./schemas.ts";
 
-const NAME = "watercooler_phone";
-/** Browsers keep no cookie for longer. Each visit renews it. */
-const KEPT_S = (400 * DAY_MS) / SECOND_MS;
+const COOKIE_NAME = "watercooler_phone";
+/** The longest lifetime that browsers allow. Each visit renews the cookie. */
+const MAX_AGE_S = (400 * DAY_MS) / SECOND_MS;
 
 const cookieSchema = v.object({
   person: personName,
@@ -24,22 +26,22 @@ const cookieSchema = v.object({
 });
 type PhoneCookie = v.InferOutput<typeof cookieSchema>;
 
-/** The value of the header `Set-Cookie`. */
+/** Returns the value for the `Set-Cookie` header. */
 export function cookieFor(registration: PhoneCookie): string {
   const value = new URLSearchParams(registration);
-  return `${NAME}=${value}; Max-Age=${KEPT_S}; Path=/v1; HttpOnly; SameSite=Strict`;
+  return `${COOKIE_NAME}=${value}; Max-Age=${MAX_AGE_S}; Path=/v1; HttpOnly; SameSite=Strict`;
 }
 
 /**
- * The registration that the header `Cookie` remembers, if its person still exists. The code is not
- * checked here: wrong guesses count against a visitor's limit only when she registers.
+ * Returns the registration in a `Cookie` header, if that person is still registered. The code isn't
+ * verified here, because wrong guesses only count against a visitor's limit when they register.
  */
 export function formerRegistration(replica: Replica, header: unknown): CallerDocument["former"] {
   const cookie = parseCookie(header);
   if (cookie === undefined) return undefined;
   const { person, mac, code } = cookie;
 
-  // She may have been renamed since, or another browser may have moved the registration.
+  // The person may have been renamed since, or another browser may have moved the registration.
   const owner = ownersByMac(replica).get(mac);
   const [named] = phonesOf(replica, person);
   if (owner !== undefined && (named === undefined || isSamePerson(owner, person))) {
@@ -49,8 +51,9 @@ export function formerRegistration(replica: Replica, header: unknown): CallerDoc
 }
 
 /**
- * A phone has a different private address on each Wi-Fi network, and only its cookie links them.
- * Returns those that are still registered to the owner of `mac`, the most recently used first.
+ * Returns the phone's other MAC addresses that are still registered to the owner of `mac`, the most
+ * recently used first. A phone has a different private address on each Wi-Fi network, and only its
+ * cookie links them.
  */
 export function findOtherAddresses(replica: Replica, mac: string, header: unknown): string[] {
   const cookie = parseCookie(header);
@@ -59,13 +62,14 @@ export function findOtherAddresses(replica: Replica, mac: string, header: unknow
   const owners = ownersByMac(replica);
   const remembered = new Set([cookie.mac, ...(cookie.others?.split(" ") ?? [])]);
   return [...remembered].filter(
-    (one) => one !== mac && isPrivateMac(one) && isSamePerson(owners.get(one), owners.get(mac)),
+    (other) =>
+      other !== mac && isPrivateMac(other) && isSamePerson(owners.get(other), owners.get(mac)),
   );
 }
 
-/** The registration in the header `Cookie`. Anybody can make one up. */
+/** Reads the registration from a `Cookie` header. Don't trust it, as anyone can forge one. */
 export function parseCookie(header: unknown): PhoneCookie | undefined {
-  const text = new RegExp(`(?:^|;)\\s*${NAME}=([^;]*)`).exec(String(header))?.[1];
+  const text = new RegExp(`(?:^|;)\\s*${COOKIE_NAME}=([^;]*)`).exec(String(header))?.[1];
   const cookie = v.safeParse(cookieSchema, Object.fromEntries(new URLSearchParams(text)));
   return cookie.success ? cookie.output : undefined;
 }

@@ -1,9 +1,11 @@
-// People: who is in, judged by their hosts on the map of `network`.
+// The people feature tells who is in, by looking up their phones and laptops in the MAC-to-IP map
+// of the `network` feature.
 //
-// People register their own hosts through any Pi, and administrators any. Removing one wipes the
-// name from the files of all Pis.
+// People can register their own hosts through any Pi, and administrators can register any host.
+// Removing a registration erases the name from the files of all Pis.
 //
-// When a Pi dies, registrations stay. A person is unknown if no other Pi can look for her hosts.
+// Registrations survive the failure of a Pi. A person's state becomes unknown if no other Pi can
+// look for their hosts.
 
 import { seesPeople } from "#base/problems/audience";
 import type { Feature } from "#feature/feature";

@@ -1,3 +1,6 @@
+// The API operations that list people, and that let them register and remove their phones and
+// laptops. Visitors have no account, so they are identified by the host that sends the request.
+
 import * as v from "valibot";
 import { isPrivateMac } from "#base/mac";
 import { seesPeople } from "#base/problems/audience";
@@ -60,15 +63,16 @@ export const peopleOperations: readonly Operation<People>[] = [
     run: ({ query, caller }, people) => {
       checkSeesPeople(caller);
 
-      const all = people.list().map((one) => personFor(audienceOf(caller), one));
-      if (query.building === undefined) return all;
+      const everyone = people.list().map((listed) => personFor(audienceOf(caller), listed));
+      if (query.building === undefined) return everyone;
 
       const rooms = people.rooms.known();
       const wanted = findBuilding(query.building, rooms);
+      // If the office has only one building, people's documents don't name it.
       if (rooms.every(({ building }) => building === wanted)) {
-        return all.filter((one) => one.in !== false);
+        return everyone.filter((listed) => listed.in !== false);
       }
-      return all.filter(({ building }) => building === wanted);
+      return everyone.filter(({ building }) => building === wanted);
     },
   }),
   operation({
@@ -80,7 +84,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     run: ({ params, caller }, people) => {
       checkSeesPeople(caller);
 
-      const found = people.list().find((one) => isSamePerson(one.person, params.person));
+      const found = people.list().find((listed) => isSamePerson(listed.person, params.person));
       if (found === undefined)
         throw new Refused(
           404,
@@ -182,7 +186,7 @@ export const peopleOperations: readonly Operation<People>[] = [
         throw new Refused(422, NO_PI);
       }
 
-      const { mac, ip, owner } = await ownHost(caller, people);
+      const { mac, ip, owner } = await requireCallingHost(caller, people);
       const host = { mac, ip, private_address: isPrivateMac(mac) };
       if (owner === undefined) {
         const former = formerRegistration(replica, caller.cookie);
@@ -240,8 +244,9 @@ export const peopleOperations: readonly Operation<People>[] = [
       ...OWN_HOST_ANSWERS,
     },
     run: async ({ body, caller, context }, people) => {
-      const { mac } = await ownHost(caller, people);
+      const { mac } = await requireCallingHost(caller, people);
       const isUnknown = phonesOf(context.replica, body.person).length === 0;
+      // Pretend to succeed while people are hidden, so as not to reveal which names exist.
       if (isUnknown && !seesPeople(audienceOf(caller))) return;
 
       people.requests.add(mac, body.person);
@@ -255,7 +260,7 @@ async function checkMayLookUp(caller: Caller, name: string): Promise<void> {
   if (!isSamePerson((await caller.host())?.owner, name)) checkSeesPeople(caller);
 }
 
-/** Throws `Refused` if there is no such person. */
+/** Returns a person's hosts with their codes. Throws `Refused` if there is no such person. */
 function registrationsOf(replica: Replica, name: string): readonly RegistrationDocument[] {
   const phones = phonesOf(replica, name);
   if (phones.length === 0)
@@ -263,8 +268,8 @@ function registrationsOf(replica: Replica, name: string): readonly RegistrationD
   return phones.map(({ key: mac, value: { code } }) => ({ mac, ...(code && { code }) }));
 }
 
-/** The caller's host. Throws `Refused` if it can't show who is in. */
-async function ownHost(caller: Caller, people: People): Promise<CallingHost> {
+/** Returns the caller's host. Throws `Refused` if it is unknown or has a shared MAC address. */
+async function requireCallingHost(caller: Caller, people: People): Promise<CallingHost> {
   const host = await caller.host();
   if (host !== undefined && people.network.isShared(host.mac)) throw new Refused(409, SHARED_MAC);
   if (host !== undefined) return host;
@@ -279,6 +284,7 @@ async function ownHost(caller: Caller, people: People): Promise<CallingHost> {
   if (caller.ip === undefined) {
     throw new Refused(404, "Send this request from your own phone or laptop, not from the Pi.");
   }
+
   const isFar = caller.from === "office" && !(await people.network.isNear(caller.ip));
   if (isFar && people.caller(caller.ip) !== undefined) throw new Refused(403, TOO_FAR);
   throw (await people.isCovered(caller.ip)) ? new Refused(404, NOT_SEEN) : new Refused(422, NO_PI);

@@ -1,3 +1,6 @@
+// The service of the people feature. It lists who is in, checks registrations, and identifies the
+// host that sent a request, together with its owner.
+
 import type { Change } from "#base/change";
 import { isInSubnet, isIpv4 } from "#base/ip";
 import { setNewest } from "#base/set-newest";
@@ -18,7 +21,7 @@ import { personDocuments } from "./presence.ts";
 import type { NameRequests } from "./requests.ts";
 import type { PersonDocument } from "./schemas.ts";
 
-/** Why a MAC address can't be registered. */
+/** The error message for an attempt to register a shared MAC address. */
 export const SHARED_MAC =
   "Several hosts share this MAC address, which can happen behind a Wi-Fi repeater or a " +
   "router. Connect your phone directly to the office Wi-Fi, then register it.";
@@ -27,7 +30,6 @@ export const SHARED_MAC =
 const NEWCOMER_MS = 2 * MINUTE_MS;
 const NEWCOMERS_MAX = 256;
 
-/** Lists who is in, and tells whose host sent a request. */
 export class People {
   /** When each host in another subnet last sent a request while it had no owner, by MAC. */
   private readonly newcomers = new Map<string, Millis>();
@@ -39,6 +41,7 @@ export class People {
     readonly requests: NameRequests,
   ) {}
 
+  /** Returns all registered people, sorted by name. Apply `personFor` before showing them. */
   list(): readonly PersonDocument[] {
     const owners = ownersByMac(this.context.replica);
     if (owners.size === 0) return [];
@@ -54,13 +57,14 @@ export class People {
     const { replica } = this.context;
     checkPhones(replica, changes, requester);
     checkWatches(replica, changes);
+
     for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
       const isNew = value !== undefined && !ownersByMac(replica).has(mac);
       if (isNew && this.network.isShared(mac)) throw new Refused(409, SHARED_MAC);
     }
   }
 
-  /** The host that the map shows at an address now. Undefined if two networks have one there. */
+  /** Looks up an IP address in the MAC-to-IP map. Returns undefined unless one host has it now. */
   caller(ip: string): CallingHost | undefined {
     const found = this.network
       .views()
@@ -75,25 +79,31 @@ export class People {
     const isReported = this.network.sightings
       .reporters()
       .filter(({ state }) => state !== "silent")
-      .some(({ hosts }) => hosts.some(({ ips }) => ips.some((one) => isInSubnet(one, subnet))));
+      .some(({ hosts }) =>
+        hosts.some(({ ips }) => ips.some((hostIp) => isInSubnet(hostIp, subnet))),
+      );
     return isReported || (await this.network.hasPiNear(ip));
   }
 
-  /** The host that sent a request. In another subnet, a Pi or a router there knows it. */
+  /**
+   * Identifies the host that sent a request, if possible. It uses this Pi's neighbour table for its
+   * own subnets, and the MAC-to-IP map for other subnets.
+   */
   async hostOf({ from, ip, cookie }: RequestSender): Promise<CallingHost | undefined> {
     const { simulation } = this.context;
     if (from === "machine") return simulation && this.caller(simulation.machineIp);
     if (from !== "office" || ip === undefined) return undefined;
     return (await this.network.isNear(ip))
       ? this.callerAt(ip, await this.network.scan.macAt(ip))
-      : this.farCaller(ip, cookie);
+      : this.identifyRemoteHost(ip, cookie);
   }
 
   /**
-   * The map can be minutes old, and somebody else may have the address by now. So a registered
-   * host counts only with its code, which it has in its cookie unless it has just registered.
+   * Identifies a host in another subnet. The map can be minutes old, so someone else may have the
+   * IP address by now. A registered host must therefore prove its identity with the code in its
+   * cookie, unless it has only just registered.
    */
-  private farCaller(ip: string, cookie: string | undefined): CallingHost | undefined {
+  private identifyRemoteHost(ip: string, cookie: string | undefined): CallingHost | undefined {
     const { replica, clock } = this.context;
     const host = this.caller(ip);
     if (host === undefined) return undefined;

@@ -1,7 +1,7 @@
-// Tells in which building a person is, from the network in which their phone is.
+// Works out which building a person is in, from the network that their phone is connected to.
 //
-// A network is in a building if all of its Pis are. One network can span several buildings, and
-// then nothing follows from it. A router that reports hosts can name their building itself.
+// A network is in a building if all of its Pis are. If a network spans several buildings, the
+// person's building stays unknown. A router that reports hosts can also name their building itself.
 
 import type { NodeId } from "#base/id";
 import { roomKey } from "#base/text/room-name";
@@ -29,21 +29,21 @@ export function withBuildings(
   const hostsByMac = new Map(hosts.map((host) => [host.mac, host]));
   const buildingsOf = (host: HostView) => {
     if (host.reportedBuilding !== undefined) return [buildingCalled(host.reportedBuilding, rooms)];
-    return pisAround(host, replica).map((pi) => buildings.get(nodeRoom(replica, pi)));
+    return findPisInNetwork(host, replica).map((pi) => buildings.get(nodeRoom(replica, pi)));
   };
 
   return people.map((person) => {
     if (person.in === false) return person;
 
     const state = person.in ? "here" : "unknown";
-    const own = person.devices.flatMap(({ mac }) => hostsByMac.get(mac) ?? []);
-    const telling = own.filter((host) => host.state === state && !host.isShared);
-    const [building, ...others] = new Set(telling.flatMap(buildingsOf));
+    const ownedHosts = person.devices.flatMap(({ mac }) => hostsByMac.get(mac) ?? []);
+    const relevantHosts = ownedHosts.filter((host) => host.state === state && !host.isShared);
+    const [building, ...others] = new Set(relevantHosts.flatMap(buildingsOf));
     return building === undefined || others.length > 0 ? person : { ...person, building };
   });
 }
 
-/** The building with this name, ignoring case and accents. Throws `Refused` with 404. */
+/** Finds a building by name, ignoring case and accents. Throws `Refused` if there is none. */
 export function findBuilding(name: string, rooms: readonly KnownRoom[]): string {
   const found = buildingCalled(name, rooms);
   if (found !== undefined) return found;
@@ -64,8 +64,8 @@ function buildingsIn(rooms: readonly KnownRoom[]): readonly string[] {
   return [...new Set(rooms.flatMap(({ building }) => building ?? []))].sort();
 }
 
-/** The Pis in a host's network. Two sites can use one address range, but not one router. */
-function pisAround({ subnet = "", seenBy }: HostView, replica: Replica): readonly NodeId[] {
+/** Returns the Pis in a host's network. The router tells apart sites that use the same range. */
+function findPisInNetwork({ subnet = "", seenBy }: HostView, replica: Replica): readonly NodeId[] {
   const members = membersBySubnet(replica).get(subnet) ?? [];
   const observers = members.filter(({ pi }) => seenBy.includes(pi));
   const routers = new Set(observers.map(({ routerMac }) => routerMac));

@@ -1,3 +1,6 @@
+// The rules for who may register, rename and remove a personal device. In the code, "phone" stands
+// for any such device, including a laptop.
+
 import type { Change } from "#base/change";
 import { Refused } from "#feature/operation";
 import { permission, type Requester } from "#feature/permission";
@@ -6,55 +9,67 @@ import { ownersByMac } from "../network/owners.ts";
 import { personKey } from "../network/shared/person-name.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";
 
-/** `checkPhones` decides whose phone it is. Removing your own phone needs no role at all. */
+/** Registering needs the role "use", and removing needs none. `checkPhones` checks ownership. */
 export const phonePermission = permission(
   phoneTable,
   ({ value }, { role }) => value === undefined || role === "use",
 );
 
-/** The registrations of a person's hosts. */
+/** Returns the registrations of a person's hosts, however their name is spelled. */
 export function phonesOf(replica: Replica, person: string) {
   return phoneTable.rows(replica).filter(({ value }) => isSamePerson(value.person, person));
 }
 
 /**
- * Refuses changes of other people's hosts, and names that other people have. A registered host
- * stands for its owner: it may rename her, and remove her other hosts.
+ * Throws `Refused` if the requester changes someone else's host, or takes someone else's name. A
+ * registered host acts for its owner, so it may rename them and remove their other hosts. Adding a
+ * host to an existing name requires that person's code, or an administrator.
  */
 export function checkPhones(
   replica: Replica,
   changes: readonly Change[],
   { role, host }: Requester,
 ): void {
-  const own = host?.mac ?? "";
+  const requesterMac = host?.mac ?? "";
   const isAdministrator = role === "admin";
   const owners = ownersByMac(replica);
+
   for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
     const owner = owners.get(mac);
-    if (!isAdministrator && mac !== own && !isSamePerson(owner, owners.get(own))) {
+    if (
+      !isAdministrator &&
+      mac !== requesterMac &&
+      !isSamePerson(owner, owners.get(requesterMac))
+    ) {
       throw new Refused(
         403,
         "This isn't the phone or laptop that you are using. Make the change from that phone " +
           "or laptop, or sign in as an administrator.",
       );
     }
+
     if (value === undefined || isSamePerson(owner, value.person)) continue;
     const { person, code } = value;
     const others = phonesOf(replica, person);
     if (others.length === 0) continue;
+
     if (owner !== undefined) {
       throw new Refused(
         409,
         `Someone else is already registered as "${person}". Choose another name.`,
       );
     }
-    if (isAdministrator || (code && others.some((one) => one.value.code === code))) continue;
+
+    if (isAdministrator || (code && others.some((phone) => phone.value.code === code))) continue;
     const fix = "enter the code shown on your registered phone, or ask an administrator for help.";
     throw new Refused(409, `The name "${person}" is already taken. If it is yours, ${fix}`);
   }
 }
 
-/** Refuses to watch a person's host: its alerts would tell everybody when she comes and goes. */
+/**
+ * Throws `Refused` if a host would both have an owner and be watched. Its alerts would tell
+ * everyone when that person comes and goes.
+ */
 export function checkWatches(replica: Replica, changes: readonly Change[]): void {
   const phones = phoneTable.writtenBy(changes);
   const labels = labelTable.writtenBy(changes);
@@ -68,6 +83,7 @@ export function checkWatches(replica: Replica, changes: readonly Change[]): void
   }
 }
 
-export function isSamePerson(one: string | undefined, other: string | undefined): boolean {
-  return one !== undefined && other !== undefined && personKey(one) === personKey(other);
+/** Whether two names match, ignoring case and accents. False if either is undefined. */
+export function isSamePerson(left: string | undefined, right: string | undefined): boolean {
+  return left !== undefined && right !== undefined && personKey(left) === personKey(right);
 }

@@ -1,10 +1,13 @@
+// Decides who is in, and since when, from the states of their registered phones and laptops. Hosts
+// with a shared MAC address never show that someone is in, because they could belong to anyone.
+
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import { instant } from "#feature/fields";
 import type { HostView } from "../network/host-views.ts";
 import type { PersonDocument } from "./schemas.ts";
 
-/** Everybody with a registered host, by name. `owners` has the person of each MAC address. */
+/** Returns everyone with a registered host, sorted by name. `owners` is keyed by MAC address. */
 export function personDocuments(
   hosts: readonly HostView[],
   owners: ReadonlyMap<string, string>,
@@ -13,10 +16,10 @@ export function personDocuments(
   const owned = hosts.filter(({ mac }) => owners.has(mac));
   return [...groupBy(owned, ({ mac }) => owners.get(mac) ?? "")]
     .sort(([left], [right]) => (left < right ? -1 : 1))
-    .map(([person, own]) => ({
+    .map(([person, personHosts]) => ({
       person,
-      ...presenceOf(own, awayAfterMs),
-      devices: own.map(({ mac, ips, state, stay, isShared, reportedBy }) => ({
+      ...decidePresence(personHosts, awayAfterMs),
+      devices: personHosts.map(({ mac, ips, state, stay, isShared, reportedBy }) => ({
         mac,
         ip: ips[0] ?? null,
         state,
@@ -27,36 +30,41 @@ export function personDocuments(
     }));
 }
 
-/** A person is in if any host is here. Otherwise the host that was seen last decides. */
-function presenceOf(
+/**
+ * A person is in if any of their hosts is here. Otherwise, the host that was seen last decides
+ * whether they are away (`false`) or unknown (`null`).
+ */
+function decidePresence(
   hosts: readonly HostView[],
   awayAfterMs: Millis,
 ): Pick<PersonDocument, "in" | "reason" | "since"> {
-  const seen = hosts
+  const stays = hosts
     .flatMap(({ stay, isShared, state, reason }) =>
       stay === undefined || isShared ? [] : { ...stay, state, reason },
     )
     .sort((left, right) => right.seenWallMs - left.seenWallMs);
 
-  const [last] = seen;
+  const [last] = stays;
   if (last === undefined) {
     const whyUnseen = hosts[0]?.reason ?? "never-seen";
     const reason = hosts.some(({ isShared }) => isShared) ? "shared-address" : whyUnseen;
     return { in: null, reason, since: null };
   }
 
-  const here = seen.filter(({ state }) => state === "here");
+  const here = stays.filter(({ state }) => state === "here");
   if (here.length === 0) {
     const since = instant(last.seenWallMs);
-    // A laptop with cable and Wi-Fi looks like a repeater, so she may be sitting at it.
+    // A laptop that uses both a cable and Wi-Fi can look like a repeater with a shared address. Its
+    // owner may be sitting at it, so don't report them as away.
     const mayBeIn = hosts.some(({ isShared, state }) => isShared && state === "here");
     const reason = last.reason ?? (mayBeIn ? "shared-address" : undefined);
     return reason === undefined ? { in: false, since } : { in: null, reason, since };
   }
 
-  // She has not left if her laptop came before her phone went.
+  // Merge overlapping visits of a person's hosts, so that switching from a phone to a laptop
+  // doesn't reset the arrival time.
   let sinceWallMs = Math.min(...here.map((stay) => stay.sinceWallMs));
-  for (const stay of seen) {
+  for (const stay of stays) {
     if (sinceWallMs - stay.seenWallMs > awayAfterMs) continue;
     sinceWallMs = Math.min(sinceWallMs, stay.sinceWallMs);
   }

@@ -1,7 +1,9 @@
+// Hides when people left the office from everyone except administrators.
+
 import type { Audience } from "#base/problems/audience";
 import type { PersonDocument } from "./schemas.ts";
 
-/** A person as a reader may see her. Only administrators learn when she or her devices left. */
+/** Returns a person and their personal devices without the times that the reader may not see. */
 export function personFor(reader: Audience, person: PersonDocument): PersonDocument {
   if (reader === "administrators") return person;
 

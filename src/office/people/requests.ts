@@ -1,3 +1,6 @@
+// Lets someone who doesn't have their code ask an administrator to register a host under their
+// existing name.
+
 import type { Service } from "#base/service";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -7,12 +10,12 @@ import { requestedNames } from "../network/owners.ts";
 import { requestTable } from "../network/tables.ts";
 import { phonesOf } from "./phones.ts";
 
-/** A stranger can make up MAC addresses, so new requests push the oldest out. */
+/** Anyone can make up MAC addresses, so beyond this limit new requests replace the oldest. */
 const REQUESTS_MAX = 16;
 const REQUESTS_PER_SECOND = 0.1;
 const EXPIRES_MS = DAY_MS;
 
-/** Keeps this Pi's requests for a name, until they are granted or a day old. */
+/** Stores the requests that this Pi receives, until they are granted or a day old. */
 export class NameRequests implements Service {
   private readonly limit = new TokenBucket(REQUESTS_PER_SECOND, REQUESTS_MAX);
 
@@ -22,7 +25,7 @@ export class NameRequests implements Service {
     this.context.mesh.every(MINUTE_MS, () => this.deleteOld());
   }
 
-  /** Asks the administrators to give a host to a person. Throws `Refused`. */
+  /** Records a request. Throws `Refused` for an unknown person, or after too many requests. */
   add(mac: string, person: string): void {
     const { context } = this;
     const [registered] = phonesOf(context.replica, person);
@@ -49,8 +52,8 @@ export class NameRequests implements Service {
     if (rows.length === 0) return;
 
     const open = requestedNames(context.replica);
-    for (const [at, { key: mac, heardMs }] of rows.entries()) {
-      const isKept = open.has(mac) && at < REQUESTS_MAX && nowMs - heardMs < EXPIRES_MS;
+    for (const [index, { key: mac, heardMs }] of rows.entries()) {
+      const isKept = open.has(mac) && index < REQUESTS_MAX && nowMs - heardMs < EXPIRES_MS;
       if (!isKept) requestTable.delete(context, mac);
     }
   }

@@ -1,3 +1,5 @@
+// The request and response schemas of the API for people and their personal devices.
+
 import * as v from "valibot";
 import { described, list, optionalField, time } from "#feature/fields";
 import { hostSchema, personName, phoneCode } from "../network/schemas.ts";

@@ -1,5 +1,6 @@
-// The background of a room's chart: its target and comfort range as they were at the time, and
-// when it was heated, cooled and in use. The minutes count exactly as they do in the report.
+// Computes the background of a room's chart: its target and comfort range as they were at the time,
+// and when it was heated, cooled and in use. It classifies each minute with the same code as the
+// report (see `room-day.ts`), so the two always agree.
 
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -21,11 +22,11 @@ import type { ActivityDocument } from "./schemas.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
 import { OFFICE, type Terms } from "./terms.ts";
 
-/** By default, minutes are stored for this long. Only the report's saved days are older. */
-const MINUTES_MS = 30 * DAY_MS;
+/** By default, minutes are stored for this long. Older days come from the report's summaries. */
+const MINUTES_KEPT_MS = 30 * DAY_MS;
 const READ_KINDS: readonly Kind[] = ["setpoint", "heating", "cooling", "motion", "count"];
 
-/** A value, and the time in which it applied. The end is exclusive. */
+/** A value, and the period in which it applied. The end is exclusive. */
 type Stretch<T> = [fromMs: Millis, toMs: Millis, value: T];
 
 interface Sources {
@@ -34,7 +35,10 @@ interface Sources {
   readonly cache: DayCache;
 }
 
-/** The span must begin and end at full minutes. Throws `Refused` if this Pi is stopping. */
+/**
+ * Returns a room's activity in a span of whole minutes. If the span is longer than
+ * `ACTIVITY_DAYS_MAX`, only the comfort range is included. Throws `Refused` if this Pi is stopping.
+ */
 export async function activityOf(
   sources: Sources,
   room: string,
@@ -42,18 +46,18 @@ export async function activityOf(
 ): Promise<ActivityDocument> {
   const [fromMs, toMs] = span;
   const isShort = toMs - fromMs <= ACTIVITY_DAYS_MAX * DAY_MS;
-  const { flags, targets } = isShort ? await minutesOf(sources, room, span) : NOTHING;
+  const { flags, targets } = isShort ? await readMinutes(sources, room, span) : NO_ACTIVITY;
 
-  const timesOf = (known: number, was: number) => {
+  const findPeriods = (knownFlag: number, activeFlag: number) => {
     const withFlag = (flag: number) => {
       const found: Stretch<true>[] = [];
-      for (const [startMs, endMs, all] of flags) {
-        if ((all & flag) !== 0) append(found, [startMs, endMs, true]);
+      for (const [startMs, endMs, stretchFlags] of flags) {
+        if ((stretchFlags & flag) !== 0) append(found, [startMs, endMs, true]);
       }
       return found.map(periodDocument);
     };
-    const measured = withFlag(known);
-    return measured.length === 0 ? null : { on: withFlag(was), measured };
+    const measured = withFlag(knownFlag);
+    return measured.length === 0 ? null : { on: withFlag(activeFlag), measured };
   };
 
   return {
@@ -63,17 +67,17 @@ export async function activityOf(
     limits: sources.terms
       .during("limits", room, span)
       .map(({ span, value }) => ({ ...periodDocument(span), ...value })),
-    targets: targets.map((one) => ({ ...periodDocument(one), degc: one[2] })),
-    heating: timesOf(KNOWN.heating, WAS.heating),
-    cooling: timesOf(KNOWN.cooling, WAS.cooling),
-    use: timesOf(KNOWN.use, WAS.used),
+    targets: targets.map((stretch) => ({ ...periodDocument(stretch), degc: stretch[2] })),
+    heating: findPeriods(KNOWN.heating, WAS.heating),
+    cooling: findPeriods(KNOWN.cooling, WAS.cooling),
+    use: findPeriods(KNOWN.use, WAS.used),
   };
 }
 
-const NOTHING = { flags: [], targets: [] };
+const NO_ACTIVITY = { flags: [], targets: [] };
 
-/** Reads one UTC day after the other, so that other work can run in between. */
-async function minutesOf({ context, terms, cache }: Sources, room: string, [fromMs, toMs]: Span) {
+/** Reads the flags and targets one UTC day at a time, so that other work can run in between. */
+async function readMinutes({ context, terms, cache }: Sources, room: string, [fromMs, toMs]: Span) {
   const history = context.use(historyFeature);
   const { days, imports } = history;
   const charts: DaySources["charts"] = {
@@ -81,6 +85,7 @@ async function minutesOf({ context, terms, cache }: Sources, room: string, [from
     steps: async (query, rule) =>
       (await days.charts.steps(query, rule)).fillGapsFrom(await imports.charts.steps(query, rule)),
   };
+
   const series = [...days.series(), ...imports.charts.listSeries()].filter(
     (name) => name.room === room,
   );
@@ -97,7 +102,8 @@ async function minutesOf({ context, terms, cache }: Sources, room: string, [from
     const day = { room, series, span, zone, terms: termsOfDay(terms, room, span) };
     const { runs, setpoints } = await roomActivity({ ...day, charts });
 
-    const isSaved = dayMs < context.clock.wallMs() - MINUTES_MS && days.saved(dayMs) !== undefined;
+    const isSaved =
+      dayMs < context.clock.wallMs() - MINUTES_KEPT_MS && days.saved(dayMs) !== undefined;
     const saved = isSaved ? (await cache.read([dayMs, dayMs + DAY_MS])).get(room) : undefined;
     flags.push(
       ...(saved ? stretchesOf(saved.runs, dayMs, span) : stretchesOf(runs, span[0], span)),
@@ -111,21 +117,21 @@ async function minutesOf({ context, terms, cache }: Sources, room: string, [from
   return { flags, targets };
 }
 
-/** The parts of the runs that lie in a span. Their minutes count from `startMs`. */
+/** Converts runs, whose minutes count from `startMs`, to stretches that are clipped to a span. */
 function stretchesOf(runs: RoomDay["runs"], startMs: Millis, [fromMs, toMs]: Span) {
   return runs
-    .map(([end, flags], at): Stretch<number> => {
-      const beginMs = startMs + (runs[at - 1]?.[0] ?? 0) * MINUTE_MS;
+    .map(([end, flags], index): Stretch<number> => {
+      const beginMs = startMs + (runs[index - 1]?.[0] ?? 0) * MINUTE_MS;
       return [Math.max(fromMs, beginMs), Math.min(toMs, startMs + end * MINUTE_MS), flags];
     })
     .filter(([beginMs, endMs]) => beginMs < endMs);
 }
 
-/** Adds a stretch, or lengthens the last one if it continues that with the same value. */
-function append<T>(all: Stretch<T>[], next: Stretch<T>): void {
-  const last = all.at(-1);
+/** Appends a stretch, or extends the previous one if they touch and have the same value. */
+function append<T>(stretches: Stretch<T>[], next: Stretch<T>): void {
+  const last = stretches.at(-1);
   if (last?.[1] === next[0] && last[2] === next[2]) last[1] = next[1];
-  else all.push(next);
+  else stretches.push(next);
 }
 
 function periodDocument([fromMs, toMs]: readonly [Millis, Millis, ...unknown[]]) {

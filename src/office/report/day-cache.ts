@@ -1,3 +1,14 @@
+// Summarises each UTC day once for all rooms (see `room-day.ts`), and saves the summary in the
+// history file. Reports are built from these summaries.
+//
+// A room is computed again if a Pi's history of that day becomes more complete, for example after a
+// network partition, or if the room's past settings or exclusions change.
+//
+// By default, the history only keeps minutes for a month, so older days need special care:
+// - A Pi that lacks the minutes copies the summary from a Pi that has it.
+// - A changed exclusion is applied on each read (see `excluded-day.ts`). The saved summary stays as
+//   it is, so that the exclusion can still be undone.
+
 import * as v from "valibot";
 import { toHex, utf8 } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
@@ -12,7 +23,7 @@ import { ONLY_HOURS } from "../history/days.ts";
 import { historyFeature } from "../history/feature.ts";
 import {
   changedExclusions,
-  correctedDay,
+  correctDay,
   type DayExclusion,
   dayExclusionSchema,
   exclusionsOfDay,
@@ -29,14 +40,12 @@ const savedRoom = v.object({
   runs: v.custom<RoomDay["runs"]>(areRuns),
   wh: v.array(v.pipe(v.number(), v.minValue(0), v.maxValue(1e9))),
   temperatures: v.pipe(v.array(temperaturePartSchema), v.maxLength(2)),
-  /** A hash of the terms that it was computed with. */
+  /** A hash of the past settings that the summary was computed with. */
   terms: v.string(),
-  /** The exclusions that it was computed with. */
+  /** The exclusions that the summary was computed with. */
   excluded: v.optional(v.array(dayExclusionSchema), []),
 });
-/**
- * A room's day together with its imported readings. `terms` is a hash of all that it depends on.
- */
+/** A room's day with its gaps filled from imports. Here, `terms` is a hash of all its inputs. */
 const filledRoom = v.object({
   ...v.pick(savedRoom, ["runs", "wh", "terms"]).entries,
   temperatures: v.pipe(v.array(temperaturePartSchema), v.maxLength(4)),
@@ -46,11 +55,11 @@ const savedDay = v.pipe(
   v.parseJson(),
   v.object({
     untilMs: v.number(),
-    /** The quality of each Pi's history that the rooms were computed from, see `HistoryDays`. */
+    /** How complete each Pi's history was when the rooms were computed. See `HistoryDays`. */
     qualities: v.array(v.tuple([v.string(), count(3)])),
     rooms: v.array(v.tuple([v.pipe(v.string(), v.check(isName)), savedRoom])),
     filled: v.optional(v.array(v.tuple([v.string(), filledRoom])), []),
-    /** False while it rests on hourly means, and no other Pi was there to ask for a better one. */
+    /** False while the day is based on hourly means, and another Pi may still have a better one. */
     isSettled: v.boolean(),
   }),
 );
@@ -58,46 +67,42 @@ type SavedDay = v.InferOutput<typeof savedDay>;
 type FilledRoom = RoomDay & { readonly terms: string };
 type SavedRoom = FilledRoom & { readonly excluded: readonly DayExclusion[] };
 
-/**
- * Computes each UTC day once, and keeps it in the history's file. When a Pi's history of the day
- * gets better, because the Pi is back or can be reached again, its rooms are computed again.
- * Minutes are kept only for a month. A Pi that comes later takes the day from one that has it.
- *
- * A room is also computed again when its exclusions change. If its minutes are gone by then, the
- * saved room stays as it is, so that an undo can restore it, and is corrected at each read.
- */
 export class DayCache {
   isStopped = false;
-  /** Days are read in turn, because the history keeps only one fetched day. */
-  private last: Promise<unknown> = Promise.resolve();
+  /** The end of the queue. Days are read one at a time, as the history keeps one fetched day. */
+  private lastRead: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly context: FeatureContext,
     private readonly terms: Terms,
   ) {}
 
-  /** All rooms from midnight to the end of the span. `onShare` gets the progress from 0 to 1. */
-  read(span: Span, onShare = (_: number) => {}): Promise<ReadonlyMap<string, RoomDay>> {
-    const day = this.last.then(() => this.update(span, onShare));
-    this.last = day.catch(() => {});
+  /**
+   * Returns the summary of each room, by room key. The span starts at midnight UTC, and covers at
+   * most one day. `onProgress` receives a number from 0 to 1.
+   */
+  read(span: Span, onProgress = (_: number) => {}): Promise<ReadonlyMap<string, RoomDay>> {
+    const day = this.lastRead.then(() => this.update(span, onProgress));
+    this.lastRead = day.catch(() => {});
     return day;
   }
 
   private async update(
     span: Span,
-    onShare: (share: number) => void,
+    onProgress: (share: number) => void,
   ): Promise<ReadonlyMap<string, RoomDay>> {
     const [dayMs, untilMs] = span;
     const { days } = this.context.use(historyFeature);
-    let saved = dayIn(days.saved(dayMs), untilMs);
+    let saved = parseSavedDay(days.saved(dayMs), untilMs);
     let qualities = new Map(saved?.qualities) as Map<NodeId, number>;
     const published = days.published(dayMs);
     if (saved === undefined && untilMs < dayMs + DAY_MS) await days.fetchOpenHours();
 
+    // Fetch the history of each Pi that offers a better quality than the saved day is based on.
     const improved = new Set<NodeId>();
     for (const [pi, offered] of published) {
       const known = qualities.get(pi) ?? 0;
-      // Hours are published for ten days at once, also if the Pi was off on this one.
+      // Hours are published for ten days at once, even if the Pi was off on this particular day.
       if (offered <= known || (saved?.isSettled && offered === ONLY_HOURS)) continue;
       await this.giveWay();
       const quality = await days.fetchDay(pi, dayMs);
@@ -105,6 +110,7 @@ export class DayCache {
       qualities.set(pi, Math.max(known, quality));
     }
 
+    // If only hourly means are left, another Pi may have summarised the day from its minutes.
     const hasMinutes = [...published].every(
       ([pi, offered]) => offered === 0 || (qualities.get(pi) ?? 0) > ONLY_HOURS,
     );
@@ -113,8 +119,8 @@ export class DayCache {
     if (!isSettled) {
       const answers = await days.savedByPeers(dayMs);
       const best = answers
-        .flatMap((text) => dayIn(text, untilMs) ?? [])
-        .sort((one, other) => scoreOf(other.qualities) - scoreOf(one.qualities))[0];
+        .flatMap((text) => parseSavedDay(text, untilMs) ?? [])
+        .sort((left, right) => scoreOf(right.qualities) - scoreOf(left.qualities))[0];
       if (best !== undefined && scoreOf(best.qualities) > scoreOf([...qualities])) {
         saved = { ...best, isSettled: true };
         days.save(dayMs, JSON.stringify(saved));
@@ -125,34 +131,39 @@ export class DayCache {
       isSettled = isFromPeer || best?.isSettled === true;
     }
 
+    // Compute all rooms of a new day, or else only those whose inputs have changed.
     const rooms = new Map<string, SavedRoom>(saved?.rooms);
     const corrected = new Map<string, RoomDay>();
     const series = [...groupBy(days.series(), ({ room }) => room)];
     const { zone } = this.terms.before("week", OFFICE, dayMs + DAY_MS);
     let hasChanged = improved.size > 0 || isSettled !== saved?.isSettled;
-    for (const [index, [room, own]] of series.entries()) {
-      const pis = [...new Set(own.map(({ origin }) => origin))];
+    for (const [index, [room, roomSeries]] of series.entries()) {
+      const pis = [...new Set(roomSeries.map(({ origin }) => origin))];
       const terms = termsOfDay(this.terms, room, span);
       const hash = this.hashJson(terms);
-      const excluded = exclusionsOfDay(days.charts, own, span);
-      const sources = { charts: days.charts, room, series: own, terms, span, zone };
+      const excluded = exclusionsOfDay(days.charts, roomSeries, span);
+      const sources = { charts: days.charts, room, series: roomSeries, terms, span, zone };
+
       if (saved !== undefined) {
         const known = rooms.get(room);
         const changed = changedExclusions(known?.excluded ?? excluded, excluded);
-        // Terms can arrive late, from the other half of a split office.
-        const hasOtherTerms = !isFromPeer && (known?.terms ?? hash) !== hash;
-        if (!hasOtherTerms && changed.length === 0 && !pis.some((pi) => improved.has(pi))) continue;
+        // A change of the settings can arrive late, from the other side of a network partition.
+        const hasOtherSettings = !isFromPeer && (known?.terms ?? hash) !== hash;
+        if (!hasOtherSettings && changed.length === 0 && !pis.some((pi) => improved.has(pi)))
+          continue;
+
         if (!(await this.fetchAgain(pis, dayMs, qualities))) {
           if (known === undefined || changed.length === 0) continue;
           await this.giveWay();
-          corrected.set(room, correctedDay(known, await roomDay(sources), changed, dayMs));
+          corrected.set(room, correctDay(known, await roomDay(sources), changed, dayMs));
           continue;
         }
       }
+
       await this.giveWay();
       rooms.set(room, { ...(await roomDay(sources)), terms: hash, excluded });
       hasChanged = true;
-      onShare(index / series.length);
+      onProgress(index / series.length);
     }
 
     const measured = new Map([...rooms, ...corrected]);
@@ -167,7 +178,7 @@ export class DayCache {
     return new Map([...measured, ...filled]);
   }
 
-  /** Returns the rooms that have imported readings. It reuses those of `saved` that are current. */
+  /** Returns the days of rooms with imported readings, reusing those in `saved` if still valid. */
   private async addImports(
     measured: ReadonlyMap<string, RoomDay>,
     saved: ReadonlyMap<string, FilledRoom>,
@@ -183,15 +194,15 @@ export class DayCache {
       if (blocks.length === 0) continue;
 
       await this.giveWay();
-      const own = measured.get(room);
+      const measuredDay = measured.get(room);
       const terms = termsOfDay(this.terms, room, span);
       const excluded = exclusionsOfDay(charts, series, span);
-      const hash = this.hashJson([blocks.sort(), terms, zone, excluded, own]);
+      const hash = this.hashJson([blocks.sort(), terms, zone, excluded, measuredDay]);
 
       let day = saved.get(room);
       if (day?.terms !== hash) {
         const sources = { charts, room, series, terms, span, zone };
-        day = { ...(await fillWithImports(sources, own)), terms: hash };
+        day = { ...(await fillWithImports(sources, measuredDay)), terms: hash };
       }
       filled.push([room, day]);
     }
@@ -202,7 +213,10 @@ export class DayCache {
     return toHex(this.context.hash(utf8(JSON.stringify(value)))).slice(0, 16);
   }
 
-  /** False if minutes were deleted since the day was saved. The saved room is better then. */
+  /**
+   * Fetches these Pis' history of a day again. Returns false if it is less complete than when the
+   * day was saved, because minutes have been deleted. The saved summary is then the better one.
+   */
   private async fetchAgain(
     pis: readonly NodeId[],
     dayMs: Millis,
@@ -216,7 +230,7 @@ export class DayCache {
     return isAsGood;
   }
 
-  /** Lets other work run first. */
+  /** Lets other work run. Throws `Refused` if this Pi is shutting down. */
   async giveWay(): Promise<void> {
     await pause(this.context.timers, 0);
     if (this.isStopped)
@@ -224,7 +238,7 @@ export class DayCache {
   }
 }
 
-/** A month of 300 rooms has a million runs, and a nested schema takes too long for them. */
+/** Validates runs by hand. A schema is too slow for the million runs of 300 rooms in a month. */
 function areRuns(runs: unknown): boolean {
   const isWithin = (number: number, min: number, max: number) =>
     Number.isInteger(number) && number >= min && number <= max;
@@ -239,13 +253,13 @@ function areRuns(runs: unknown): boolean {
   return true;
 }
 
-/** Undefined if the text is no day, or one that ends at another time. */
-function dayIn(text: string | undefined, untilMs: Millis): SavedDay | undefined {
+/** Returns undefined if the text isn't a valid summary, or if it doesn't end at `untilMs`. */
+function parseSavedDay(text: string | undefined, untilMs: Millis): SavedDay | undefined {
   const parsed = v.safeParse(savedDay, text);
   return parsed.success && parsed.output.untilMs === untilMs ? parsed.output : undefined;
 }
 
-/** Higher for a day that rests on the minutes of more Pis. */
+/** Rates a summary. The score is higher if it is based on the minutes of more Pis. */
 function scoreOf(qualities: readonly (readonly [string, number])[]): number {
   return qualities.reduce((sum, [, quality]) => sum + (quality > ONLY_HOURS ? quality : 0), 0);
 }

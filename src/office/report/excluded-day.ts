@@ -1,4 +1,5 @@
-// Applies exclusions of wrong readings to days that were already summed up.
+// Applies exclusions of wrong readings to days that have already been summarised for reports.
+// `room-day.ts` explains the flags and runs.
 
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
@@ -26,7 +27,7 @@ export const FLAGS_BY_KIND: ReadonlyMap<string, number> = new Map<Kind, number>(
 ]);
 const DAY_MINUTES = DAY_MS / MINUTE_MS;
 
-/** The exclusions that can change the day of a room with these series. */
+/** Returns the exclusions that can affect one day of a room with these series. */
 export function exclusionsOfDay(
   charts: Pick<Charts, "excluded">,
   series: readonly SeriesName[],
@@ -42,27 +43,28 @@ export function exclusionsOfDay(
     );
 }
 
-/** The exclusions that only one of the lists has, because they were added or undone. */
+/** Returns the exclusions that are in only one of the lists, because they were added or undone. */
 export function changedExclusions(
   before: readonly DayExclusion[],
   now: readonly DayExclusion[],
 ): readonly DayExclusion[] {
-  const missingIn = (list: readonly DayExclusion[]) => (one: DayExclusion) =>
-    !list.some((other) => other.join() === one.join());
+  const missingIn = (list: readonly DayExclusion[]) => (exclusion: DayExclusion) =>
+    !list.some((other) => other.join() === exclusion.join());
   return [...before.filter(missingIn(now)), ...now.filter(missingIn(before))];
 }
 
 /**
- * Corrects a day whose minutes are no longer stored. `coarse` is the same day from hourly means,
- * with the present exclusions. It tells less, and nothing about the room's use, so it replaces only
- * the kinds and the hours whose exclusions have changed.
+ * Corrects a saved day whose minutes are no longer stored. `coarse` is the same day, computed from
+ * hourly means with the current exclusions. It is less precise, and says nothing about occupancy,
+ * so it only replaces the kinds and hours whose exclusions have changed.
  */
-export function correctedDay(
+export function correctDay(
   saved: RoomDay,
   coarse: RoomDay,
   changed: readonly DayExclusion[],
   dayMs: Millis,
 ): RoomDay {
+  // For each minute, build a mask of the flags that are taken from `coarse`.
   const replaced = new Uint16Array(DAY_MINUTES);
   for (const [, kind, fromMs, toMs] of changed) {
     const first = (Math.floor((fromMs - dayMs) / HOUR_MS) * HOUR_MS) / MINUTE_MS;
@@ -73,9 +75,9 @@ export function correctedDay(
   }
 
   const coarseFlags = flagsOf(coarse);
-  const flags = flagsOf(saved).map((own, minute) => {
+  const flags = flagsOf(saved).map((savedFlags, minute) => {
     const mask = replaced[minute] ?? 0;
-    return (own & ~mask) | ((coarseFlags[minute] ?? 0) & mask);
+    return (savedFlags & ~mask) | ((coarseFlags[minute] ?? 0) & mask);
   });
 
   const wh = (saved.wh.length > 0 ? saved.wh : coarse.wh).map((_, quarter) => {
@@ -88,9 +90,10 @@ export function correctedDay(
   return { runs: runsOf(flags), wh, temperatures };
 }
 
-/** Unpacks the flags of each minute from midnight on. */
+/** Expands a day's runs into the flags of each minute, starting at midnight. */
 export function flagsOf({ runs }: RoomDay): Uint16Array {
   const flags = new Uint16Array(runs.at(-1)?.[0] ?? 0);
-  for (const [at, [end, one]] of runs.entries()) flags.fill(one, runs[at - 1]?.[0] ?? 0, end);
+  for (const [index, [end, runFlags]] of runs.entries())
+    flags.fill(runFlags, runs[index - 1]?.[0] ?? 0, end);
   return flags;
 }

@@ -1,19 +1,20 @@
-// Report: use, air, heating and energy of the rooms in a week or month.
+// The report feature summarises the use, air quality, heating and energy of the rooms over a week
+// or a month.
 //
-// Each Pi computes reports from the history, and keeps each day as a few runs of minutes for each
-// room. One Pi notes the changes of the settings that count, so that a finished day stays as it is.
+// Each Pi computes reports from the history, and saves a compact summary of each room's day. One Pi
+// records when the relevant settings change, so that a later change doesn't alter a finished day.
 //
-// When a Pi dies, its rooms have a gap from then on. Any other Pi gives the same report.
+// When a Pi fails, its rooms have a gap from then on. Any other Pi produces the same report.
 
 import type { Feature } from "#feature/feature";
 import { reportOperations } from "./operations.ts";
 import { Reports } from "./reports.ts";
 import * as schemas from "./schemas.ts";
-import { termsTable } from "./tables.ts";
+import { settingHistoryTable } from "./tables.ts";
 
 export const reportFeature: Feature<Reports> = {
   tag: "History and reports",
-  tables: [termsTable],
+  tables: [settingHistoryTable],
   schemas,
   operations: reportOperations,
   create: (context) => context.run(new Reports(context)),

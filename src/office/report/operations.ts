@@ -1,3 +1,5 @@
+// The API operations that return reports as JSON or CSV, and the past activity of rooms for charts.
+
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { type Degrees, fromCelsius } from "#base/language/degrees";
@@ -53,7 +55,7 @@ export const reportOperations: readonly Operation<Reports>[] = [
     },
     run: ({ query, context }, reports) => {
       const room = knownRoom(query.room, context.use(roomsFeature));
-      return reports.activity(room, minutesOf(query, context.clock.wallMs()));
+      return reports.activity(room, parseMinuteSpan(query, context.clock.wallMs()));
     },
   }),
   operation({
@@ -66,7 +68,7 @@ export const reportOperations: readonly Operation<Reports>[] = [
       200: `The rooms. The list is empty for periods longer than ${ACTIVITY_DAYS_MAX} days.`,
     },
     run: ({ query, context }, reports) =>
-      reports.outOfRange(minutesOf(query, context.clock.wallMs())),
+      reports.outOfRange(parseMinuteSpan(query, context.clock.wallMs())),
   }),
   operation({
     at: "GET /v1/report",
@@ -84,23 +86,27 @@ export const reportOperations: readonly Operation<Reports>[] = [
     query: v.strictObject({ ...query.entries, degrees: degreesParameter }),
     returns: "text/csv",
     answers,
-    run: async ({ query: { degrees, ...asked }, context }, reports) =>
-      csv(await reports.complete(asked), csvFormat(context, degrees).degrees),
+    run: async ({ query: { degrees, ...reportQuery }, context }, reports) =>
+      formatCsv(await reports.complete(reportQuery), csvFormat(context, degrees).degrees),
   }),
 ];
 
-/** The period of a request, extended to whole minutes. */
-function minutesOf(asked: v.InferOutput<typeof spanQuery>, nowMs: Millis): Span {
-  const { fromMs, toMs } = spanOfQuery(asked, nowMs);
+/** Returns the period of a request, extended to whole minutes. */
+function parseMinuteSpan(period: v.InferOutput<typeof spanQuery>, nowMs: Millis): Span {
+  const { fromMs, toMs } = spanOfQuery(period, nowMs);
   return [Math.floor(fromMs / MINUTE_MS) * MINUTE_MS, Math.ceil(toMs / MINUTE_MS) * MINUTE_MS];
 }
 
-/** CSV (RFC 4180) with a row for the office, each floor and each room. Unknown cells are empty. */
-function csv({ period, office, floors, rooms }: ReportDocument, degrees: Degrees): Encoded {
+/**
+ * Formats a report as CSV (RFC 4180), with one row for the office, each floor and each room.
+ * Unknown values are left empty.
+ */
+function formatCsv({ period, office, floors, rooms }: ReportDocument, degrees: Degrees): Encoded {
   const figures = Object.keys(office).filter((key) => key !== "heat_map");
   const columns = ["period", "level", "building", "floor", "room", "name", ...figures];
   const rows = Object.entries({ office: [office], floor: floors, room: rooms }).flatMap(
-    ([level, some]) => some.map((row): Record<string, unknown> => ({ ...row, period, level })),
+    ([level, levelRows]) =>
+      levelRows.map((row): Record<string, unknown> => ({ ...row, period, level })),
   );
 
   const number = (value: number, { column }: { readonly column?: number | string }) =>

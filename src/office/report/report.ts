@@ -1,3 +1,7 @@
+// Computes one report in the background. It reads the summary of each UTC day from `DayCache`,
+// splits it at the office's local midnight, and adds up the minutes in a `Tally` for each room and
+// each date. Every day is judged by the settings that applied at the time.
+
 import { groupBy } from "#base/group-by";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -16,26 +20,29 @@ import { roomTable } from "../rooms/tables.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
 import type { DayCache } from "./day-cache.ts";
-import { findingsOf, type TalliedRow } from "./findings.ts";
+import { selectFindings, type TalliedRow } from "./findings.ts";
 import { KNOWN, type RoomDay } from "./room-day.ts";
 import type { ReportDocument, ReportLimits } from "./schemas.ts";
-import { periodOf } from "./shared/period.ts";
-import { type DaySlice, shareOf, slicesOf, Tally } from "./tally.ts";
+import { parsePeriod } from "./shared/period.ts";
+import { type DaySlice, shareOf, sliceDay, Tally } from "./tally.ts";
 import { OFFICE, type Terms } from "./terms.ts";
 
 export interface ReportQuery {
-  /** The time to report on, in whole minutes. It replaces `period`. */
+  /** An exact span of whole minutes to report on, instead of the whole `period`. */
   readonly span?: Span;
   readonly period?: string;
-  /** Such as `2`, or `Boston/2` if several buildings have that floor. */
+  /** A floor such as `2`, or `Boston/2` if several buildings have that floor. */
   readonly floor?: string;
 }
 
-/** Today is computed anew at most once a minute for each five rooms: hourly for 300. */
+/** Limits how often today is recomputed: every minute with 5 rooms, and hourly with 300. */
 const ROOMS_PER_MINUTE = 5;
-/** Other work runs after this many rooms of a day. */
+/** The job lets other work run each time it has handled this many rooms. */
 const ROOMS_AT_ONCE = 100;
-/** A room with a sensor of such a kind has a gap, even if the sensor never worked in the period. */
+/**
+ * The flag that each kind of sensor should produce. Minutes without it are a gap in the room's
+ * data, even if the sensor never worked during the period.
+ */
 const EXPECTED: Partial<Record<Kind, number>> = {
   motion: KNOWN.use,
   count: KNOWN.use,
@@ -45,7 +52,7 @@ const EXPECTED: Partial<Record<Kind, number>> = {
 
 const EMPTY_DAY: RoomDay = { runs: [], wh: [], temperatures: [] };
 
-/** A room under its present name and floor, with the `KNOWN` flags that it should have had. */
+/** A room with its current name and floor, and the `KNOWN` flags that it should have had. */
 type Room = Pick<KnownRoom, "room" | "name" | "label" | "floor" | "building"> & {
   expected: number;
 };
@@ -56,8 +63,8 @@ interface LocalDay {
   readonly endMs: Millis;
 }
 
-/** The key of the floor that a text means. Throws `Refused` unless there is exactly one. */
-function oneFloor(text: string, rooms: readonly KnownRoom[]): string {
+/** Returns the key of the floor with this name. Throws `Refused` unless there is exactly one. */
+function resolveFloor(text: string, rooms: readonly KnownRoom[]): string {
   const keys = floorsCalled(text, rooms);
   const [key] = keys;
   if (key === undefined) {
@@ -67,7 +74,7 @@ function oneFloor(text: string, rooms: readonly KnownRoom[]): string {
     );
   }
   if (keys.length > 1) {
-    const listed = keys.map((one) => `"${one}"`).join(", ");
+    const listed = keys.map((candidate) => `"${candidate}"`).join(", ");
     throw new Refused(
       409,
       `Several buildings have a floor with this name. Use one of these: ${listed}.`,
@@ -76,12 +83,12 @@ function oneFloor(text: string, rooms: readonly KnownRoom[]): string {
   return key;
 }
 
-/** One report while it is computed. */
+/** The computation of one report. It starts as soon as the job is created. */
 export class ReportJob {
-  /** Has no figures until `done` is settled. */
+  /** The report. Until `done` resolves, it only has the period and the progress. */
   document: ReportDocument;
   readonly done: Promise<void>;
-  /** By the monotonic clock. */
+  /** When the job ended, on the monotonic clock. */
   endedMs: Millis = Infinity;
   private waitingCallers = 0;
   private isCancelled = false;
@@ -94,24 +101,27 @@ export class ReportJob {
     { period: text = "last-week", floor, span }: ReportQuery,
   ) {
     const nowMs = Math.floor(officeWallMs(context));
-    const asked = periodOf(text, officeWeek(context.replica).zone, nowMs);
-    // A finished period keeps its time zone.
-    const { zone } = terms.before("week", OFFICE, asked?.toMs ?? Infinity);
-    const period = asked && periodOf(asked.name, zone, nowMs);
-    // Older days are not kept, so anybody could have them computed and written again and again.
+    const requested = parsePeriod(text, officeWeek(context.replica).zone, nowMs);
+    // A finished period uses the time zone that the office had at its end.
+    const { zone } = terms.before("week", OFFICE, requested?.toMs ?? Infinity);
+    const period = requested && parsePeriod(requested.name, zone, nowMs);
+    // Refuse older periods. Their days aren't kept, so anyone could make this Pi compute and write
+    // them again and again.
     if (!period || period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
       throw new Refused(
         400,
         `Choose a week or month that started within the last ${REPORT_DAYS} days.`,
       );
     }
-    const all = context.use(roomsFeature).known();
-    const key = floor === undefined ? undefined : oneFloor(floor, all);
+
+    const knownRooms = context.use(roomsFeature).known();
+    const key = floor === undefined ? undefined : resolveFloor(floor, knownRooms);
     const { name, previous, next } = period;
     const [fromMs, toMs] = span ?? [period.fromMs, period.toMs];
-    const stepMs = Math.max(1, Math.ceil(all.length / ROOMS_PER_MINUTE)) * MINUTE_MS;
+    const stepMs = Math.max(1, Math.ceil(knownRooms.length / ROOMS_PER_MINUTE)) * MINUTE_MS;
     const knownMs = nowMs - ((nowMs % DAY_MS) % stepMs);
     const untilMs = Math.max(fromMs, Math.min(toMs, knownMs));
+
     this.document = {
       period: name,
       previous,
@@ -128,7 +138,8 @@ export class ReportJob {
       floors: [],
       rooms: [],
     };
-    this.done = this.count(all, key, { fromMs, untilMs, knownMs }).finally(() => {
+
+    this.done = this.compute(knownRooms, key, { fromMs, untilMs, knownMs }).finally(() => {
       this.endedMs = context.clock.monotonicMs();
     });
   }
@@ -147,7 +158,8 @@ export class ReportJob {
     return this.isCancelled;
   }
 
-  private async count(
+  /** Adds up all days of the report. `knownMs` is the time up to which today is summarised. */
+  private async compute(
     present: readonly KnownRoom[],
     floor: string | undefined,
     { fromMs, untilMs, knownMs }: Record<"fromMs" | "untilMs" | "knownMs", Millis>,
@@ -157,24 +169,25 @@ export class ReportJob {
     const rooms = new Map<Room, Tally>();
     const listed = new Set<Room>();
     const dates = new Map<string, Tally>();
+
     const firstMs = Math.floor(fromMs / DAY_MS) * DAY_MS;
     const dayCount = Math.ceil((untilMs - firstMs) / DAY_MS);
-    for (let number = 0; number < dayCount; number++) {
+    for (let dayIndex = 0; dayIndex < dayCount; dayIndex++) {
       if (this.isCancelled) return;
 
-      const dayMs = firstMs + number * DAY_MS;
-      const onShare = (share: number) => {
-        this.document.progress = Math.floor((100 * (number + share)) / dayCount) / 100;
+      const dayMs = firstMs + dayIndex * DAY_MS;
+      const onProgress = (share: number) => {
+        this.document.progress = Math.floor((100 * (dayIndex + share)) / dayCount) / 100;
       };
-      onShare(0);
-      const day = await this.cache.read([dayMs, Math.min(dayMs + DAY_MS, knownMs)], onShare);
+      onProgress(0);
+      const day = await this.cache.read([dayMs, Math.min(dayMs + DAY_MS, knownMs)], onProgress);
       const span = [Math.max(dayMs, fromMs), Math.min(dayMs + DAY_MS, untilMs)] as const;
       const slices = new Map<string, readonly DaySlice[]>();
 
       const names = new Set([...views.keys(), ...this.terms.rooms(), ...day.keys()]);
       for (const [index, room] of [...names].sort().entries()) {
         if (index % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
-        const found = day.get(room) ?? EMPTY_DAY;
+        const summary = day.get(room) ?? EMPTY_DAY;
         const place = views.get(room) ?? roomTable.get(this.context.replica, room);
         if (floor !== undefined && floorKey(place ?? {}) !== floor) continue;
         const view = known.get(room) ?? { ...place, room, expected: 0 };
@@ -182,26 +195,27 @@ export class ReportJob {
 
         for (const part of this.localDays(span)) {
           const kinds = this.kindsOf(room, part);
-          const isThere = kinds !== undefined || hasData(found, dayMs, part.span);
-          // The days before a room's first readings are a gap. Those after its removal are not.
-          if (isThere) listed.add(view);
+          const existsThatDay = kinds !== undefined || hasData(summary, dayMs, part.span);
+          // Days before a room's first readings count as a gap, but days after its removal don't.
+          if (existsThatDay) listed.add(view);
           else if (this.hasExisted(room, part.endMs)) continue;
           for (const kind of kinds ?? []) view.expected |= EXPECTED[kind] ?? 0;
 
           const week = this.weekOf(room, part.endMs);
           const key = JSON.stringify([part.endMs, week.hours]);
-          if (!slices.has(key)) slices.set(key, slicesOf(week, dayMs, part.span));
+          if (!slices.has(key)) slices.set(key, sliceDay(week, dayMs, part.span));
           const thermostat = {
             earlyMinutes: this.terms.before("early-start", OFFICE, part.endMs) / MINUTE_MS,
             usesStandby: this.terms.before("standby", room, part.endMs),
           };
           for (const slice of slices.get(key) ?? []) {
-            if (isThere) tallyIn(dates, slice.date).add(found, slice, thermostat);
-            tallyIn(rooms, view).add(found, slice, thermostat);
+            if (existsThatDay) tallyIn(dates, slice.date).add(summary, slice, thermostat);
+            tallyIn(rooms, view).add(summary, slice, thermostat);
           }
         }
       }
     }
+
     await this.finish(new Map([...rooms].filter(([view]) => listed.has(view))), dates);
   }
 
@@ -218,14 +232,16 @@ export class ReportJob {
     }
   }
 
-  /** The kinds that a room had sensors for. Undefined if there was no such room. */
+  /** Returns the kinds that a room had sensors for on a day, or undefined if it didn't exist. */
   private kindsOf(room: string, { span, endMs }: LocalDay): readonly Kind[] | undefined {
-    const all = this.terms.during("kinds", room, span).map(({ value }) => value);
-    const known = [...all, this.terms.before("kinds", room, endMs)].filter((one) => one !== null);
+    const duringDay = this.terms.during("kinds", room, span).map(({ value }) => value);
+    const known = [...duringDay, this.terms.before("kinds", room, endMs)].filter(
+      (kinds) => kinds !== null,
+    );
     return known.length === 0 ? undefined : known.flat();
   }
 
-  /** The hours that were set at the end of a day count for all of it. */
+  /** Returns a room's working hours. Those that were set at the end of a day apply to all of it. */
   private weekOf(room: string, endMs: Millis): Week {
     const { holidays, hours: usual } = this.terms.before("week", OFFICE, endMs);
     const hours = this.terms.before("hours", room, endMs) ?? usual;
@@ -237,31 +253,33 @@ export class ReportJob {
     const endMs = Date.parse(this.document.to);
     let expected = 0;
     let minutes = 0;
+
     for (const [view, tally] of [...rooms].sort(([a], [b]) => compareTexts(a.room, b.room))) {
       if (rows.length % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
-      rows.push({ ...rowOf(view, tally, this.terms.before("limits", view.room, endMs)), tally });
+      rows.push({ ...buildRow(view, tally, this.terms.before("limits", view.room, endMs)), tally });
       expected += tally.sensors * tally.minutes();
       minutes += tally.minutes();
     }
+
     await this.cache.giveWay();
     const floors = groupBy(rooms, ([{ building = "", floor = "" }]) => `${building}\n${floor}`);
     this.document = {
       ...this.document,
       progress: null,
-      findings: findingsOf(rows),
+      findings: selectFindings(rows),
       office: Tally.figures([...rooms.values()]),
       days: [...dates]
-        .sort(([one], [other]) => compareTexts(one, other))
+        .sort(([left], [right]) => compareTexts(left, right))
         .map(([date, tally]) => {
           tally.sensors = expected / minutes;
           const { data, use } = Tally.figures([tally]);
           return { date, data, use };
         }),
       floors: [...(rows.some(({ floor }) => floor !== null) ? floors : [])]
-        .sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true }))
-        .map(([, some]) => {
-          const { floor = null, building = null } = some[0]?.[0] ?? {};
-          return { floor, building, ...Tally.figures(some.map(([, tally]) => tally)) };
+        .sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }))
+        .map(([, floorRooms]) => {
+          const { floor = null, building = null } = floorRooms[0]?.[0] ?? {};
+          return { floor, building, ...Tally.figures(floorRooms.map(([, tally]) => tally)) };
         }),
       rooms: rows.map(({ tally: _, ...row }) => row),
     };
@@ -271,7 +289,8 @@ export class ReportJob {
 function hasData({ runs }: RoomDay, dayMs: Millis, [fromMs, toMs]: Span): boolean {
   const timeOf = (minute = 0) => dayMs + minute * MINUTE_MS;
   return runs.some(
-    ([end, flags], at) => flags > 0 && timeOf(end) > fromMs && timeOf(runs[at - 1]?.[0]) < toMs,
+    ([end, flags], index) =>
+      flags > 0 && timeOf(end) > fromMs && timeOf(runs[index - 1]?.[0]) < toMs,
   );
 }
 
@@ -281,15 +300,19 @@ function tallyIn<K>(tallies: Map<K, Tally>, key: K): Tally {
   return tally;
 }
 
-/** Also sets the tally's `sensors`. Working ones must not hide a dead one, so the worst counts. */
-function rowOf(view: Room, tally: Tally, limits: ReportLimits): ReportDocument["rooms"][number] {
+/**
+ * Builds a room's row, and sets `tally.sensors` as a side effect. The share of data is that of the
+ * worst kind of sensor, so that working sensors don't hide a failed one.
+ */
+function buildRow(view: Room, tally: Tally, limits: ReportLimits): ReportDocument["rooms"][number] {
   const { room, floor = null, building = null, expected } = view;
   const flags = Object.values(KNOWN).filter(
     (flag) => tally.minutes(flag) > 0 || (expected & flag) !== 0,
   );
   tally.sensors = flags.length;
+
   const row = { room, name: labelOf(view), floor, building, ...Tally.figures([tally]), limits };
-  for (const flag of flags.filter((one) => Object.values(EXPECTED).includes(one)))
+  for (const flag of flags.filter((candidate) => Object.values(EXPECTED).includes(candidate)))
     row.data = Math.min(row.data ?? 0, shareOf(tally.minutes(flag), tally.minutes()) ?? 0);
   return row;
 }

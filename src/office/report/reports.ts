@@ -1,3 +1,6 @@
+// The service of the report feature. It runs a `ReportJob` for each requested report, and
+// summarises past days in the background, while their minutes are still stored.
+
 import { Formats } from "#base/language/formats";
 import type { Service } from "#base/service";
 import { atMost } from "#base/time/deadline";
@@ -17,20 +20,19 @@ import { reportSummary, temperatureLines } from "./shared/findings.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
 import { Terms } from "./terms.ts";
 
-/** How long a caller waits before she is told the progress instead. */
+/** How long a caller waits for a report before they get its progress instead. */
 const WAIT_MS = 2 * SECOND_MS;
-/** A finished report waits this long for its caller to ask again. */
+/** A finished report is kept for this long, so that its caller can ask for it again. */
 const KEPT_MS = MINUTE_MS;
-/** Beyond this many reports, those that nobody is waiting for are given up. */
+/** Beyond this many jobs, those that nobody is waiting for are cancelled. */
 const JOBS_MAX = 8;
-/** A change of a setting is noted within this time. An office with many rooms takes longer. */
+/** How often changes of settings are recorded. An office with many rooms waits longer. */
 const NOTE_MS = 5 * SECOND_MS;
-/** Days are summed up this long after each full hour, when the Pis have published theirs. */
+/** Days are summarised this long after each hour, when the Pis have published their history. */
 const PREPARE_AFTER_MS = 20 * MINUTE_MS;
 /** By default, minutes are kept for this many days. */
 const PREPARED_DAYS = 30;
 
-/** The running feature `report`: computes reports on request, and sums up past days in advance. */
 export class Reports implements Service {
   private readonly terms: Terms;
   private readonly cache: DayCache;
@@ -45,7 +47,7 @@ export class Reports implements Service {
 
   start(): void {
     const { mesh, clock, counters } = this.context;
-    mesh.every(NOTE_MS, () => this.terms.note());
+    mesh.every(NOTE_MS, () => this.terms.recordChanges());
     mesh.every(MINUTE_MS, () => {
       const hour = Math.floor((clock.wallMs() - PREPARE_AFTER_MS) / HOUR_MS);
       if (hour === this.preparedHour || this.isPreparing) return;
@@ -56,17 +58,18 @@ export class Reports implements Service {
     });
   }
 
-  /** Sums up the days on which this Pi ran, while their minutes exist, though nobody asks. */
+  /** Summarises yesterday, and the other recent days on which this Pi was running. */
   private async prepare(nowMs: Millis): Promise<void> {
     const { self, use } = this.context;
     const { days } = use(historyFeature);
     const todayMs = Math.floor(nowMs / DAY_MS) * DAY_MS;
+
     this.isPreparing = true;
     try {
-      for (let back = 1; back <= PREPARED_DAYS; back++) {
-        const dayMs = todayMs - back * DAY_MS;
+      for (let daysAgo = 1; daysAgo <= PREPARED_DAYS; daysAgo++) {
+        const dayMs = todayMs - daysAgo * DAY_MS;
         const hasRun = days.saved(dayMs) !== undefined || days.hasPublished(self, dayMs);
-        if ((!hasRun && back > 1) || days.isDeleted(dayMs)) continue;
+        if ((!hasRun && daysAgo > 1) || days.isDeleted(dayMs)) continue;
         await this.cache.giveWay();
         await this.cache.read([dayMs, dayMs + DAY_MS]);
       }
@@ -79,15 +82,15 @@ export class Reports implements Service {
     this.cache.isStopped = true;
   }
 
-  /** The report, or its progress if it takes longer. Throws `Refused`. */
+  /** Returns the report, or only its progress if it isn't ready soon. Throws `Refused`. */
   async soFar(query: ReportQuery): Promise<schemas.ReportDocument> {
-    const job = this.jobOf(query);
+    const job = this.findOrStartJob(query);
     await job.keepDuring(atMost(this.context.timers, WAIT_MS, job.done));
     if (job.document.progress === null) this.jobs.delete(this.keyOf(query));
     return job.document;
   }
 
-  /** The rooms' figures for any span of the last month. Empty if they are not ready in time. */
+  /** Returns the rooms' figures for a span in the last month, or none if they aren't ready soon. */
   async roomsDuring([fromMs, toMs]: Span): Promise<schemas.ReportDocument["rooms"]> {
     if (fromMs < this.context.clock.wallMs() - (PREPARED_DAYS + 1) * DAY_MS) return [];
 
@@ -101,8 +104,9 @@ export class Reports implements Service {
   }
 
   /**
-   * How long each room was out of range in a span of whole minutes. The result is empty if the span
-   * is too long, or begins on a day for which there is no report. Throws `Refused`.
+   * Returns how long each room was outside its comfort range in a span of whole minutes. The result
+   * is empty if the span is too long, or begins on a day that reports don't cover. Throws
+   * `Refused`.
    */
   async outOfRange(span: Span): Promise<readonly schemas.OutOfRangeDocument[]> {
     const [fromMs, toMs] = span;
@@ -126,17 +130,18 @@ export class Reports implements Service {
     return activityOf({ context, terms, cache }, room, span);
   }
 
-  /** The report, however long it takes. Throws `Refused`. */
+  /** Returns the finished report, however long that takes. Throws `Refused`. */
   async complete(query: ReportQuery): Promise<schemas.ReportDocument> {
-    const job = this.jobOf(query);
+    const job = this.findOrStartJob(query);
     await job.keepDuring(job.done).finally(() => this.jobs.delete(this.keyOf(query)));
     return job.document;
   }
 
-  /** Last week's findings and temperatures as lines of plain text, in the office's language. */
+  /** Returns last week's findings and temperatures as plain text, in the office's language. */
   async summary(): Promise<string> {
     const job = new ReportJob(this.context, this.cache, this.terms, {});
     await job.done;
+
     const {
       language = "en",
       locale,
@@ -148,8 +153,8 @@ export class Reports implements Service {
   }
 
   /**
-   * A job that began before an exclusion or an import was added or undone must not answer later
-   * callers.
+   * Returns the key of a job. It includes the exclusions and imports, so that a job that began
+   * before they changed doesn't answer later callers.
    */
   private keyOf(query: ReportQuery): string {
     const exclusions = exclusionTable.rows(this.context.replica).map(({ key }) => key);
@@ -157,11 +162,12 @@ export class Reports implements Service {
     return JSON.stringify([query, exclusions, imports]);
   }
 
-  /** Callers who ask the same share one job. */
-  private jobOf(query: ReportQuery): ReportJob {
+  /** Callers with the same query share one job. */
+  private findOrStartJob(query: ReportQuery): ReportJob {
     const nowMs = this.context.clock.monotonicMs();
     for (const [key, { endedMs }] of this.jobs)
       if (nowMs - endedMs > KEPT_MS) this.jobs.delete(key);
+
     const key = this.keyOf(query);
     const known = this.jobs.get(key);
     if (known !== undefined) return known;
@@ -172,9 +178,7 @@ export class Reports implements Service {
     return job;
   }
 
-  /**
-   * Little work is lost by giving up a report, because the days that it has summed up are saved.
-   */
+  /** Cancels jobs over the limit. Little work is lost, because their finished days are saved. */
   private makeRoom(): void {
     for (const [key, job] of this.jobs) {
       if (this.jobs.size < JOBS_MAX) return;

@@ -1,5 +1,8 @@
-// Turns the history of one room and one UTC day into flags for each minute. It reads nothing of
-// the present: only series, and the terms of that day.
+// Summarises the history of one room on one UTC day, for reports.
+//
+// Each minute gets a set of bit flags, which say what was measured (`KNOWN`) and what was the case
+// (`WAS`). Consecutive minutes with the same flags are stored as one "run". The result only depends
+// on the readings and on the settings of that day, so later changes of the settings can't alter it.
 
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -13,7 +16,7 @@ import { sideOf } from "../thermostats/comfort.ts";
 import { type TemperaturePart, temperatureParts } from "./temperatures.ts";
 import { OFFICE, ruleFrom, type Terms } from "./terms.ts";
 
-/** Flags of a minute: a sensor could tell this. */
+/** The flags that say which kinds of data were available in a minute. */
 export const KNOWN = {
   use: 1,
   air: 2,
@@ -23,7 +26,7 @@ export const KNOWN = {
   booked: 32,
   energy: 64,
 };
-/** Flags of a minute: this was so. `working` is not stored: it belongs to the local day. */
+/** The flags for the state of a room. `working` isn't stored, as it depends on the local day. */
 export const WAS = {
   used: 1 << 7,
   empty: 1 << 8,
@@ -39,23 +42,23 @@ export const WAS = {
 export interface RoomDay {
   /** Consecutive minutes with the same flags. `end` counts from midnight and is exclusive. */
   readonly runs: readonly (readonly [end: number, flags: number])[];
-  /** Watt-hours in each quarter of an hour. Empty without a meter. */
+  /** The watt-hours in each quarter of an hour. This is empty if the room has no meter. */
   readonly wh: readonly number[];
   readonly temperatures: readonly TemperaturePart[];
 }
 
-/** Days begin at a full quarter of an hour in all time zones. */
+/** Energy is stored per quarter of an hour, because any local midnight falls on a full quarter. */
 export const QUARTER_MINUTES = 15;
-/** People who were counted in before midnight are still there for this long. */
+/** This much of the previous day is read too, as people who came then may still be in the room. */
 export const BEFORE_MS = 4 * HOUR_MS;
-/** The place of the day's first minute in `Minutes`. */
+/** The index of the day's first minute in `Minutes`. */
 const MIDNIGHT = BEFORE_MS / MINUTE_MS;
-/** A meter that rises faster than 30 kW was replaced. */
+/** A total that rises faster than this (30 kW) means that the meter was replaced. */
 const KWH_PER_MINUTE_MAX = 0.5;
-/** A meter that repeats its total may be this far behind. Before that, it stood still. */
+/** A meter that repeats its total may catch up on at most this many minutes in one jump. */
 const LAG_MINUTES_MAX = 60;
 
-/** The terms that decide the flags of a room in a span. */
+/** Returns the past settings that determine a room's flags in a span. */
 export function termsOfDay(terms: Terms, room: string, [dayMs, toMs]: Span) {
   const span = [dayMs - BEFORE_MS, toMs] as const;
   return {
@@ -68,10 +71,10 @@ export function termsOfDay(terms: Terms, room: string, [dayMs, toMs]: Span) {
 export interface DaySources {
   readonly charts: Pick<Charts, "steps" | "excluded">;
   readonly room: string;
-  /** Those of the room. */
+  /** The series that were recorded in the room. */
   readonly series: readonly SeriesName[];
   readonly terms: ReturnType<typeof termsOfDay>;
-  /** Begins at midnight and ends at a full minute. */
+  /** The part of the day to summarise, from midnight to a full minute. */
   readonly span: Span;
   /** The office's time zone on that day. */
   readonly zone: string;
@@ -79,6 +82,7 @@ export interface DaySources {
   skipsTemperature?(minute: number): boolean;
 }
 
+/** Computes the flags, energy use and temperatures of a room's day. */
 export async function roomDay(sources: DaySources): Promise<RoomDay> {
   const day = new DayMinutes(sources);
   await markUse(day);
@@ -89,27 +93,27 @@ export async function roomDay(sources: DaySources): Promise<RoomDay> {
 }
 
 /**
- * Only the use, heating and cooling of a room, and its setpoint in °C for each minute (NaN: none).
- * The span may begin at any full minute, and the minutes count from there.
+ * Computes only the flags for use, heating and cooling, and each minute's setpoint in °C (NaN if
+ * there was none). The span may begin at any full minute, and the minutes count from there.
  */
 export async function roomActivity(sources: DaySources) {
   const day = new DayMinutes(sources);
   await markUse(day);
   await markEquipment(day);
-  // The mean of a minute with a change would be a target that never applied.
-  const setpoints = (await day.ofRoom("setpoint", "max")).subarray(MIDNIGHT);
+  // Use the maximum. If the target changed in a minute, the mean is a value that never applied.
+  const setpoints = (await day.readRoom("setpoint", "max")).subarray(MIDNIGHT);
   return { runs: day.runs(), setpoints };
 }
 
-/** One value for each minute from `DayMinutes.fromMs` on. NaN where none is known. */
+/** One value for each minute from `DayMinutes.fromMs` on, or NaN if the value is unknown. */
 type Minutes = Float64Array;
 
-/** The flags of a day while they are set, and its readings. Minutes count from `fromMs`. */
+/** Reads a day's values by the minute, and collects its flags. Minutes count from `fromMs`. */
 class DayMinutes {
   private readonly fromMs: Millis;
   private readonly toMs: Millis;
   private readonly flags: Uint16Array;
-  /** By kind and first minute, so that several figures need only one read. */
+  /** A cache by kind and first minute, so that the minimum, mean and maximum need only one read. */
   private readonly steps = new Map<string, ChartSteps>();
 
   constructor(readonly sources: DaySources) {
@@ -118,7 +122,7 @@ class DayMinutes {
     this.flags = new Uint16Array(this.minuteFrom(this.toMs));
   }
 
-  /** The first minute that begins at this time or later. */
+  /** Returns the index of the first minute that begins at this time or later. */
   minuteFrom(atMs: Millis): number {
     return Math.ceil((atMs - this.fromMs) / MINUTE_MS);
   }
@@ -140,10 +144,10 @@ class DayMinutes {
     }
   }
 
-  /** The room's values, from the sensors that counted at each time. */
-  async ofRoom(kind: Kind, figure: StepFigure): Promise<Minutes> {
+  /** Returns the room's values, from the sensors that its settings selected at each time. */
+  async readRoom(kind: Kind, figure: StepFigure): Promise<Minutes> {
     const { charts, room, terms } = this.sources;
-    // The mean of an hour does not tell for how long people were there.
+    // Don't use hourly data for occupancy, because it doesn't show how long people were there.
     const isUse = kind === "motion" || kind === "count";
     const tiers = isUse ? (["minute", "raw"] as const) : undefined;
 
@@ -154,6 +158,7 @@ class DayMinutes {
       const fromMs = this.timeOf(first);
       const toMs = this.timeOf(this.minuteFrom(span[1]));
       if (fromMs >= toMs) continue;
+
       const query = { room, kind, fromMs, toMs, stepMs: MINUTE_MS, tiers };
       const key = `${kind} ${first}`;
       const steps = this.steps.get(key) ?? (await charts.steps(query, ruleFrom(value, kind)));
@@ -165,7 +170,7 @@ class DayMinutes {
 
   /**
    * Whether the people in the room were counted during a minute, other than by a door counter. Read
-   * the counts with `ofRoom` first.
+   * the counts with `readRoom` first.
    */
   wasRecounted(minute: number): boolean {
     const term = this.sources.terms.sensors.findLast(({ span }) => span[0] <= this.timeOf(minute));
@@ -175,8 +180,8 @@ class DayMinutes {
     return this.steps.get(`count ${first}`)?.hasReading(minute - first) === true;
   }
 
-  /** The means of one sensor in this room, whichever Pi has reported them. */
-  async ofSensor(sensor: string, kind: Kind): Promise<Minutes> {
+  /** Returns the mean values of one sensor in this room, whichever Pi reported them. */
+  async readSensor(sensor: string, kind: Kind): Promise<Minutes> {
     const { charts, room } = this.sources;
     const subject = {
       room,
@@ -188,7 +193,9 @@ class DayMinutes {
     return (await charts.steps(query)).values("mean");
   }
 
-  /** The first minute of each excluded period of a sensor, and the first minute after it. */
+  /**
+   * Returns the first minute of each excluded period of a sensor, and the first minute after it.
+   */
   excludedEdges(sensor: string, kind: Kind): readonly number[] {
     const { charts, series } = this.sources;
     return series
@@ -207,47 +214,47 @@ class DayMinutes {
   }
 }
 
-/** Packs the flags of each minute from midnight on. */
+/** Run-length encodes the flags of each minute, starting at midnight. */
 export function runsOf(flags: Uint16Array): RoomDay["runs"] {
   const runs: [number, number][] = [];
   for (let end = 1; end <= flags.length; end++) {
-    const one = flags[end - 1] ?? 0;
-    if (end === flags.length || one !== flags[end]) runs.push([end, one]);
+    const runFlags = flags[end - 1] ?? 0;
+    if (end === flags.length || runFlags !== flags[end]) runs.push([end, runFlags]);
   }
   return runs;
 }
 
-function wholeAt(values: Minutes, minute: number): number | undefined {
+function integerAt(values: Minutes, minute: number): number | undefined {
   const value = values[minute] ?? Number.NaN;
   return Number.isNaN(value) ? undefined : Math.floor(value);
 }
 
 async function markUse(day: DayMinutes): Promise<void> {
-  const motion = await day.ofRoom("motion", "max");
-  const count = await day.ofRoom("count", "max");
+  const motion = await day.readRoom("motion", "max");
+  const count = await day.readRoom("count", "max");
 
   for (const { span, value: halfLifeMs } of day.sources.terms.halfLife) {
     const peopleAt = pastOccupancy(halfLifeMs);
     const first = day.minuteFrom(span[0]);
     const end = day.minuteFrom(span[1]);
-    // Motion from before a change of the half-life still counts after it.
+    // Replay from the start, because motion before a change of the half-life still counts after.
     for (let minute = 0; minute < end; minute++) {
       const atMs = day.timeOf(minute);
-      const counted = wholeAt(count, minute);
+      const counted = integerAt(count, minute);
       const recountedAtMs = counted !== undefined && day.wasRecounted(minute) ? atMs : undefined;
-      const people = peopleAt(atMs, wholeAt(motion, minute), counted, recountedAtMs);
+      const people = peopleAt(atMs, integerAt(motion, minute), counted, recountedAtMs);
       if (people === undefined || minute < first) continue;
       day.mark(minute, KNOWN.use | (people === "taken" ? WAS.used : WAS.empty));
     }
   }
 
-  const booked = await day.ofRoom("booked", "mean");
+  const booked = await day.readRoom("booked", "mean");
   day.markAll(booked, day.sources.span, (mean) => KNOWN.booked | (mean >= 0.5 ? WAS.booked : 0));
 }
 
 async function markClimate(day: DayMinutes): Promise<void> {
-  const air = await day.ofRoom("co2", "mean");
-  const temperatures = await day.ofRoom("temperature", "mean");
+  const air = await day.readRoom("co2", "mean");
+  const temperatures = await day.readRoom("temperature", "mean");
 
   for (const { span, value: limits } of day.sources.terms.limits) {
     day.markAll(
@@ -266,7 +273,7 @@ async function markClimate(day: DayMinutes): Promise<void> {
 async function markEquipment(day: DayMinutes): Promise<void> {
   for (const job of ["heating", "cooling"] as const) {
     for (const sensor of day.sensorsOf(job)) {
-      const shares = await day.ofSensor(sensor, job);
+      const shares = await day.readSensor(sensor, job);
       day.markAll(shares, day.sources.span, (mean) => KNOWN[job] | (mean >= 0.5 ? WAS[job] : 0));
     }
   }
@@ -275,7 +282,7 @@ async function markEquipment(day: DayMinutes): Promise<void> {
 async function sumTemperatures(day: DayMinutes): Promise<readonly TemperaturePart[]> {
   const { zone, span, skipsTemperature } = day.sources;
   const read = async (figure: StepFigure) => {
-    const values = (await day.ofRoom("temperature", figure)).subarray(MIDNIGHT);
+    const values = (await day.readRoom("temperature", figure)).subarray(MIDNIGHT);
     if (skipsTemperature === undefined) return values;
     return values.map((value, minute) => (skipsTemperature(minute) ? Number.NaN : value));
   };
@@ -283,51 +290,56 @@ async function sumTemperatures(day: DayMinutes): Promise<readonly TemperaturePar
   return temperatureParts(minutes, day.minuteFrom(endOfDay(zone, span[0])) - MIDNIGHT);
 }
 
-/** Returns `RoomDay.wh`. A meter's total counts, or else its power. */
+/** Returns `RoomDay.wh`, from each meter's energy total or, if it has none, from its power. */
 async function countEnergy(day: DayMinutes): Promise<readonly number[]> {
   const wh = Array<number>(DAY_MS / MINUTE_MS / QUARTER_MINUTES).fill(0);
   let hasMeter = false;
-  const consume = (minute: number, more: number) => {
+  const consume = (minute: number, wattHours: number) => {
     const quarter = Math.floor((minute - MIDNIGHT) / QUARTER_MINUTES);
-    wh[quarter] = (wh[quarter] ?? 0) + Math.max(0, more);
+    wh[quarter] = (wh[quarter] ?? 0) + Math.max(0, wattHours);
     day.mark(minute, KNOWN.energy);
     hasMeter = true;
   };
 
   for (const sensor of day.sensorsOf("energy", "power")) {
-    const totals = await day.ofSensor(sensor, "energy");
-    const watts = totals.every(Number.isNaN) ? await day.ofSensor(sensor, "power") : undefined;
-    const values = watts ?? risesBetween(totals, day.excludedEdges(sensor, "energy"));
+    const totals = await day.readSensor(sensor, "energy");
+    const watts = totals.every(Number.isNaN) ? await day.readSensor(sensor, "power") : undefined;
+    const values = watts ?? computeRisesBetween(totals, day.excludedEdges(sensor, "energy"));
     for (let minute = MIDNIGHT; minute < values.length; minute++) {
       const value = values[minute] ?? Number.NaN;
       if (Number.isNaN(value)) continue;
       consume(minute, watts ? (value * MINUTE_MS) / HOUR_MS : 1_000 * value);
     }
   }
-  return hasMeter ? wh.map((one) => +one.toFixed(1)) : [];
+  return hasMeter ? wh.map((quarterWh) => +quarterWh.toFixed(1)) : [];
 }
 
-/** Counts anew from each edge, because the rise during an excluded period may be wrong too. */
-function risesBetween(totals: Minutes, edges: readonly number[]): Minutes {
+/**
+ * Like `computeRises`, but starts afresh at each edge of an excluded period, because the rise
+ * during that period may be wrong too.
+ */
+function computeRisesBetween(totals: Minutes, edges: readonly number[]): Minutes {
   const inside = edges.filter((minute) => minute > 0 && minute < totals.length);
-  const starts = [0, ...inside].sort((one, other) => one - other);
+  const starts = [0, ...inside].sort((left, right) => left - right);
 
   const values = new Float64Array(totals.length);
-  for (const [at, start] of starts.entries()) {
-    values.set(rises(totals.subarray(start, starts[at + 1])), start);
+  for (const [index, start] of starts.entries()) {
+    values.set(computeRises(totals.subarray(start, starts[index + 1])), start);
   }
   return values;
 }
 
-/** The kilowatt-hours by which a meter's total rose in each minute. */
-function rises(totals: Minutes): Minutes {
+/** Returns the kilowatt-hours by which a meter's total rose in each minute. */
+function computeRises(totals: Minutes): Minutes {
   let knownMinute = totals.findIndex((total) => !Number.isNaN(total));
   let changedMinute = knownMinute;
   let last = totals[knownMinute] ?? 0;
   let peak = last;
+
   return totals.map((total, minute) => {
     if (Number.isNaN(total)) return total;
-    // A total that falls was reset, and counts on from there, unless it comes back to its peak.
+    // A falling total means a reset, so count on from there. If the total returns to its peak, only
+    // count what exceeds the peak.
     const kwh = total - (total >= peak ? peak : last);
     const minutes = minute - Math.max(changedMinute, knownMinute - LAG_MINUTES_MAX);
 

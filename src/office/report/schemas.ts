@@ -1,11 +1,16 @@
+// The API documents of the report, and of the activity that is drawn behind a room's chart.
+
 import * as v from "valibot";
 import { described, list, roomFields, time, wholeNumber, word } from "#feature/fields";
 import { FINDING_TYPES } from "./shared/findings.ts";
 
-/** Null: no sensor could tell. Shares are from 0 to 1. */
-const figure = (says: string) => described(v.nullable(v.number()), says);
+/** A number in the report, which is null if no sensor measured it. Fractions range from 0 to 1. */
+const figure = (description: string) => described(v.nullable(v.number()), description);
 
-/** For a floor and the office, hours are the sums of their rooms, and `use` is their mean. */
+/**
+ * The figures of a room, a floor or the whole office. For a floor or the office, hours are summed
+ * over the rooms, and `use` is the mean of the rooms.
+ */
 const figures = {
   data: figure("The fraction of the period, up to `until`, for which there are readings."),
   working_h: described(v.number(), "The number of working hours in the period, up to `until`."),
@@ -58,10 +63,10 @@ export const reportLimitsSchema = v.object({
 });
 
 const period = { from: time, to: time };
-const times = (says: string) =>
+const times = (description: string) =>
   described(
     v.nullable(v.object({ on: list(v.object(period)), measured: list(v.object(period)) })),
-    `${says} Nothing is known about the times outside \`measured\`. This is null if there is ` +
+    `${description} Nothing is known about the times outside \`measured\`. This is null if there is ` +
       "no data at all for the period.",
   );
 

@@ -1,3 +1,6 @@
+// Stores the history of the settings that reports depend on, so that each day can be evaluated with
+// the settings that applied on that day. Such a setting is called a term (see `terms.ts`).
+
 import { many, nested, record, text, uint } from "#base/bytes/tlv";
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -11,26 +14,32 @@ import { textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import type { ToWrite } from "#mesh/tables/table";
 
-/** A setting as JSON, from a time on. `terms.ts` checks it. */
+/** The value that a setting has had since `fromMs`, as JSON. It is validated in `terms.ts`. */
 export interface TermChange {
   readonly fromMs: Millis;
   readonly json: string;
 }
 
-/** The time and the framing of a change take at most this much. */
+/** The maximum size of a change apart from its JSON, which covers the timestamp and the framing. */
 const CHANGE_BYTES = 20;
 const CHANGES_MAX = Math.floor(VALUE_BYTES_MAX / CHANGE_BYTES);
-/** Terms leave a Pi two thirds of its entries and half of its bytes. Enough for 320 rooms. */
+/**
+ * The table's limits leave two thirds of a Pi's entry quota and half of its byte quota for other
+ * tables. They are enough for 320 rooms.
+ */
 const ROWS_MAX = 1_300;
 const TABLE_BYTES_MAX = 512 * 1_024;
-/** A row may always have this size. */
+/** A row may grow to this size even when the table is full. */
 const ROW_BYTES_MIN = 400;
-/** A change that seems this far in the future shows that the clock is behind now. */
+/**
+ * A recorded change that is up to this far in the future is taken as a sign that the clock is
+ * behind now. A change that is even further ahead was recorded with a wrong clock.
+ */
 const BEHIND_MS_MAX = 30 * DAY_MS;
 const change = record({ fromMs: uint(1, WALL_MS_MAX), json: text(2, VALUE_BYTES_MAX) });
 
 /** The past values of each setting that reports depend on. The key is `TERM` or `TERM/ROOM`. */
-export const termsTable = singleWriterTable({
+export const settingHistoryTable = singleWriterTable({
   name: "report-terms",
   key: textKey((key) => key !== ""),
   record: record({ changes: many(nested(1, change), CHANGES_MAX) }),
@@ -38,44 +47,48 @@ export const termsTable = singleWriterTable({
   kept: keptChanges,
 });
 
-/** The changes that any Pi has noted, by key, the oldest first. */
-export const termChanges = ofTables([termsTable], (replica) => {
-  const byKey = groupBy(termsTable.rows(replica), ({ key }) => key);
+/** Returns the changes that all Pis have recorded, grouped by key, with the oldest first. */
+export const termChanges = ofTables([settingHistoryTable], (replica) => {
+  const byKey = groupBy(settingHistoryTable.rows(replica), ({ key }) => key);
   const changes = new Map<string, readonly TermChange[]>();
-  for (const [key, rows] of byKey) changes.set(key, merged(rows.flatMap((r) => r.value.changes)));
+  for (const [key, rows] of byKey)
+    changes.set(key, mergeChanges(rows.flatMap((r) => r.value.changes)));
   return changes;
 });
 
-/** Sorted, and without those that change nothing. */
-function merged(all: readonly TermChange[]): readonly TermChange[] {
-  return all
-    .toSorted((one, other) => one.fromMs - other.fromMs || compareTexts(one.json, other.json))
-    .filter((one, at, sorted) => one.json !== sorted[at - 1]?.json);
+/** Sorts changes by time, and drops those that repeat the previous value. */
+function mergeChanges(changes: readonly TermChange[]): readonly TermChange[] {
+  return changes
+    .toSorted((left, right) => left.fromMs - right.fromMs || compareTexts(left.json, right.json))
+    .filter((change, index, sorted) => change.json !== sorted[index - 1]?.json);
 }
 
 /**
- * Writes the values that differ from the noted ones. `present` has JSON by key. When the table is
- * full, a row loses its oldest changes, and new keys are left out.
+ * Records a change for each setting whose value differs from the last recorded one. `present` maps
+ * keys to current values as JSON. When the table is full, rows lose their oldest changes, and new
+ * keys are left out.
  */
-export function noteChanges(
+export function recordSettingChanges(
   context: NodeContext,
   present: ReadonlyMap<string, string>,
   fromMs: Millis,
 ): void {
   const { replica, self } = context;
-  // Each write makes the merged changes outdated, so they are read once.
-  const noted = termChanges(replica);
-  const own = termsTable.rowsIn(replica.state(self));
-  const sizes = new Map(own.map(({ key, value }) => [key, sizeOf(value.changes)]));
+  // Each write invalidates the cached result of `termChanges`, so read it once before the loop.
+  const recorded = termChanges(replica);
+  const ownRows = settingHistoryTable.rowsIn(replica.state(self));
+  const sizes = new Map(ownRows.map(({ key, value }) => [key, sizeOf(value.changes)]));
   let tableBytes = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
 
   for (const [key, json] of present) {
-    const all = noted.get(key) ?? [];
-    // A clock that is behind must not move the last change into a finished day.
-    if (all.findLast((one) => one.fromMs <= fromMs + BEHIND_MS_MAX)?.json === json) continue;
+    const history = recorded.get(key) ?? [];
+    // If the clock is behind, the latest change seems to be in the future. Recording it again would
+    // move it into a day that is already over.
+    if (history.findLast((change) => change.fromMs <= fromMs + BEHIND_MS_MAX)?.json === json)
+      continue;
 
-    // Changes from a wrong clock's future must not crowd out this one.
-    const past = all.filter((one) => one.fromMs <= fromMs);
+    // Drop changes that a wrong clock dated in the future, so that they can't displace this one.
+    const past = history.filter((change) => change.fromMs <= fromMs);
     if (past.at(-1)?.json === json) continue;
     if (!sizes.has(key) && sizes.size >= ROWS_MAX) continue;
 
@@ -85,7 +98,7 @@ export function noteChanges(
     const row = rowOfChanges([...past, { fromMs, json }], bytesMax);
     if (row.changes.length === 0) continue;
 
-    termsTable.set(context, key, row);
+    settingHistoryTable.set(context, key, row);
     sizes.set(key, sizeOf(row.changes));
     tableBytes += sizeOf(row.changes) - oldBytes;
   }
@@ -95,28 +108,30 @@ function sizeOf(changes: readonly TermChange[]): number {
   return changes.reduce((sum, { json }) => sum + CHANGE_BYTES + Buffer.byteLength(json), 0);
 }
 
-/** The row with the newest of these changes that fit. */
-function rowOfChanges(all: readonly TermChange[], bytesMax = VALUE_BYTES_MAX) {
+/** Builds a row from the newest changes that fit into `bytesMax`. */
+function rowOfChanges(candidates: readonly TermChange[], bytesMax = VALUE_BYTES_MAX) {
   const changes: TermChange[] = [];
   let bytes = 0;
-  for (const one of merged(all).toReversed()) {
-    bytes += sizeOf([one]);
+  for (const change of mergeChanges(candidates).toReversed()) {
+    bytes += sizeOf([change]);
     if (bytes > bytesMax) break;
-    changes.unshift(one);
+    changes.unshift(change);
   }
   return { changes };
 }
 
-/** Copies the changes that only a removed Pi had. */
+/** Returns the rows to write in order to preserve the changes that only a removed Pi had. */
 function keptChanges(replica: Replica, _self: NodeId, removed: readonly Entry[]): ToWrite[] {
   return removed.flatMap((entry) => {
-    const row = termsTable.read(entry);
+    const row = settingHistoryTable.read(entry);
     if (row === undefined) return [];
 
-    const others = termsTable.rows(replica).filter(({ origin }) => origin !== entry.origin);
+    const others = settingHistoryTable
+      .rows(replica)
+      .filter(({ origin }) => origin !== entry.origin);
     const known = others.flatMap(({ key, value }) => (key === row.key ? value.changes : []));
-    const all = rowOfChanges([...known, ...row.value.changes]);
-    const isKnown = JSON.stringify(all) === JSON.stringify(rowOfChanges(known));
-    return isKnown ? [] : { key: entry.key, value: termsTable.encode(all) };
+    const combined = rowOfChanges([...known, ...row.value.changes]);
+    const isKnown = JSON.stringify(combined) === JSON.stringify(rowOfChanges(known));
+    return isKnown ? [] : { key: entry.key, value: settingHistoryTable.encode(combined) };
   });
 }

@@ -1,4 +1,9 @@
-// Adds up the days of rooms by local hours and working hours.
+// Adds up the recorded days of rooms into the figures of a report.
+//
+// A room's day consists of runs, which are stretches of minutes that have the same flags, such as
+// "in use" or "too warm" (see `room-day.ts`). Days are stored in UTC, so they are first cut into
+// slices at each local hour, and wherever working hours begin or end. A `Tally` then counts the
+// minutes for each combination of flags.
 
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { localTime, type Week, workingPeriod } from "#base/time/week";
@@ -11,12 +16,15 @@ const HOUR_MINUTES = 60;
 const WEEK_DAYS = 7;
 const DAY_HOURS = 24;
 
-/** Minutes of a UTC day that lie in one local hour, and are all working time or none. */
+/**
+ * A range of minutes in a UTC day. It lies within one local hour, and is either entirely inside or
+ * entirely outside working hours.
+ */
 export interface DaySlice {
   readonly from: number;
   readonly to: number;
   readonly date: string;
-  /** The hour of the week, from Monday's midnight. */
+  /** The hour of the week, where 0 is the first hour of Monday. */
   readonly hour: number;
   /** `WAS.working` or 0. */
   readonly working: number;
@@ -32,18 +40,21 @@ export interface ThermostatTerms {
 }
 
 /**
- * Flags that follow from `ThermostatTerms`, and that are not stored. Outside working hours, an
- * empty room is "early" while it may be prepared for work or for a booking, and "closed" otherwise.
- * During working hours, it is "standby" if it has that setting, or else "unused" unless booked.
+ * Flags that classify an empty room. They are derived from `ThermostatTerms`, and aren't stored.
+ *
+ * Outside working hours, the room is `early` while an early start may be preparing it for work or
+ * for a booking, and `closed` otherwise. During working hours, it is `standby` if its thermostat
+ * uses standby. Otherwise, it is `unused` unless it is booked.
  */
 export const EMPTY = { early: 1 << 16, closed: 1 << 17, standby: 1 << 18, unused: 1 << 19 };
 
-/** Cuts a part of the UTC day that begins at `dayMs`. */
-export function slicesOf(week: Week, dayMs: Millis, [fromMs, toMs]: Span): readonly DaySlice[] {
+/** Cuts a span into slices. The span must lie within the UTC day that begins at `dayMs`. */
+export function sliceDay(week: Week, dayMs: Millis, [fromMs, toMs]: Span): readonly DaySlice[] {
   const slices: DaySlice[] = [];
   let period = workingPeriod(week, fromMs);
   for (let atMs = fromMs, endMs = fromMs; atMs < toMs; atMs = endMs) {
     if (atMs >= (period.untilMs ?? toMs)) period = workingPeriod(week, atMs);
+
     const { date, weekday, minute } = localTime(week.zone, atMs);
     const hourEndMs = atMs + (HOUR_MINUTES - (minute % HOUR_MINUTES)) * MINUTE_MS;
     endMs = Math.min(hourEndMs, period.untilMs ?? toMs, toMs);
@@ -59,17 +70,19 @@ export function slicesOf(week: Week, dayMs: Millis, [fromMs, toMs]: Span): reado
   return slices;
 }
 
-/** The minutes of a room, or of several, by their flags. */
+/** Counts the minutes of one or more rooms for each combination of flags. */
 export class Tally {
-  /** How many flags of `KNOWN` a minute has if all sensors work. */
+  /** The number of `KNOWN` flags that a minute has if all sensors work. */
   sensors = 0;
   private readonly byFlags = new Map<number, number>();
-  /** For each hour of the week. */
+  /** The minutes in use, for each hour of the week. */
   private readonly used = new Uint32Array(WEEK_DAYS * DAY_HOURS);
+  /** The minutes with occupancy data, for each hour of the week. */
   private readonly known = new Uint32Array(WEEK_DAYS * DAY_HOURS);
   private wh = 0;
   private readonly temperatures: TemperaturePart[] = [];
 
+  /** Adds the part of a room's day that lies within `slice`. */
   add({ runs, wh, temperatures }: RoomDay, slice: DaySlice, terms: ThermostatTerms): void {
     const { from, to, hour, working } = slice;
     let run = runs.findIndex(([end]) => end > from);
@@ -93,9 +106,11 @@ export class Tally {
       if (flags & KNOWN.use) this.known[hour] = (this.known[hour] ?? 0) + minutes;
       minute += minutes;
     }
-    // A quarter belongs to the slice in which it begins.
-    for (let at = Math.ceil(from / QUARTER_MINUTES); at < to / QUARTER_MINUTES; at++)
-      this.wh += wh[at] ?? 0;
+
+    // Energy is recorded per quarter of an hour. A quarter counts for the slice in which it begins.
+    for (let quarter = Math.ceil(from / QUARTER_MINUTES); quarter < to / QUARTER_MINUTES; quarter++)
+      this.wh += wh[quarter] ?? 0;
+
     for (const part of temperatures)
       if (part.from >= from && part.from < to) this.temperatures.push(part);
   }
@@ -104,30 +119,34 @@ export class Tally {
     this.byFlags.set(flags, (this.byFlags.get(flags) ?? 0) + minutes);
   }
 
-  /** The hours that have all these flags, with two decimals. */
+  /** Returns the number of hours that have all the `wanted` flags, rounded to two decimals. */
   hours(wanted: number): number {
     return +(this.minutes(wanted) / HOUR_MINUTES).toFixed(2);
   }
 
-  /** The minutes that have all these flags. */
+  /** Returns the number of minutes that have all the `wanted` flags. */
   minutes(wanted = 0): number {
     let sum = 0;
     for (const [flags, minutes] of this.byFlags) if ((flags & wanted) === wanted) sum += minutes;
     return sum;
   }
 
+  /** Combines tallies into the figures of a report. A figure is null if it wasn't measured. */
   static figures(tallies: readonly Tally[]): ReportFigures {
-    const sum = (of: (tally: Tally) => number) =>
-      tallies.reduce((total, one) => total + of(one), 0);
-    const minutes = (flags: number) => sum((one) => one.minutes(flags));
+    const sum = (read: (tally: Tally) => number) =>
+      tallies.reduce((total, tally) => total + read(tally), 0);
+    const minutes = (flags: number) => sum((tally) => tally.minutes(flags));
     const hours = (flags: number, known: number) =>
       minutes(known) > 0 ? +(minutes(flags) / HOUR_MINUTES).toFixed(2) : null;
+
     // Each room counts the same, however long its working hours are.
-    const ofWorking = (flag: number) =>
-      sum((one) => one.minutes(flag | WAS.working) / (one.minutes(WAS.working) || 1));
+    const workingShare = (flag: number) =>
+      sum((tally) => tally.minutes(flag | WAS.working) / (tally.minutes(WAS.working) || 1));
     const working = (flags: number, known: number) =>
       hours(flags | WAS.working, known | WAS.working);
-    // The range of comfort applies in working hours except on standby, and while a room is in use.
+
+    // The comfort range applies while a room is in use, and during working hours unless the room is
+    // on standby. Only then is discomfort considered to be felt.
     const feltMinutes = (flag: number) =>
       minutes(flag | WAS.working) +
       minutes(flag | WAS.used) -
@@ -137,19 +156,23 @@ export class Tally {
       feltMinutes(known) + minutes(known | EMPTY.standby) > 0
         ? +(feltMinutes(flag) / HOUR_MINUTES).toFixed(2)
         : null;
+
     const whileEmpty = (job: "heating" | "cooling") => {
       if (minutes(KNOWN[job] | KNOWN.use) === 0) return null;
       const empty = minutes(WAS[job] | WAS.empty) - minutes(WAS[job] | EMPTY.early);
       return +(empty / HOUR_MINUTES).toFixed(2);
     };
-    const inHour = (of: "used" | "known", hour: number) => sum((one) => one[of][hour] ?? 0);
+
+    const inHour = (field: "used" | "known", hour: number) =>
+      sum((tally) => tally[field][hour] ?? 0);
     const inUse = (hour: number) => shareOf(inHour("used", hour), inHour("known", hour));
     const measured = Object.values(KNOWN).reduce((total, flag) => total + minutes(flag), 0);
-    const expected = sum((one) => one.sensors * one.minutes());
+    const expected = sum((tally) => tally.sensors * tally.minutes());
+
     return {
       data: shareOf(measured, expected),
       working_h: working(0, 0) ?? 0,
-      use: shareOf(ofWorking(WAS.used), ofWorking(KNOWN.use)),
+      use: shareOf(workingShare(WAS.used), workingShare(KNOWN.use)),
       used_h: working(WAS.used, KNOWN.use),
       bad_air_h: felt(WAS.badAir, KNOWN.air),
       too_warm_h: felt(WAS.warm, KNOWN.temperature),
@@ -161,7 +184,7 @@ export class Tally {
       energy_kwh: minutes(KNOWN.energy) > 0 ? +(sum(({ wh }) => wh) / 1_000).toFixed(2) : null,
       booked_h: hours(WAS.booked, KNOWN.booked),
       booked_empty_h: hours(WAS.booked | WAS.empty, KNOWN.booked | KNOWN.use),
-      ...temperatureFigures(tallies.flatMap((one) => one.temperatures)),
+      ...temperatureFigures(tallies.flatMap((tally) => tally.temperatures)),
       heat_map: Array.from({ length: WEEK_DAYS }, (_, day) =>
         Array.from({ length: DAY_HOURS }, (_, hour) => inUse(day * DAY_HOURS + hour)),
       ),
@@ -171,10 +194,11 @@ export class Tally {
 
 /** Returns the first booked minute in the runs from `first` on, or Infinity if there is none. */
 function findBooking(runs: RoomDay["runs"], first: number): number {
-  const booked = runs.findIndex(([, flags], at) => at >= first && flags & WAS.booked);
+  const booked = runs.findIndex(([, flags], index) => index >= first && flags & WAS.booked);
   return booked < 0 ? Infinity : (runs[booked - 1]?.[0] ?? 0);
 }
 
+/** Returns `part / whole` rounded to three decimals, or null if `whole` is 0. */
 export function shareOf(part: number, whole: number): number | null {
   return whole > 0 ? Math.round((1_000 * part) / whole) / 1_000 : null;
 }

@@ -1,12 +1,16 @@
-// The lowest, mean and highest temperature of a room. Reports begin and end at a local midnight,
-// so a saved UTC day needs them only twice: before that midnight, and after it.
+// Computes the lowest, mean and highest temperature of a room. Reports begin and end at local
+// midnight, so a saved UTC day only needs these figures for two parts: the time before that
+// midnight, and the time after it.
 
 import * as v from "valibot";
 import type { StepFigure } from "../history/chart-steps.ts";
 
 const finite = v.pipe(v.number(), v.finite());
 
-/** A part of a UTC day, in °C. It begins at the minute `from`, and `minutes` of it have a value. */
+/**
+ * The temperatures during part of a UTC day, in °C. `from` is the minute at which the part begins,
+ * and `minutes` is how many of its minutes have a reading.
+ */
 export const temperaturePartSchema = v.object({
   from: finite,
   minutes: v.pipe(finite, v.minValue(1)),
@@ -16,7 +20,10 @@ export const temperaturePartSchema = v.object({
 });
 export type TemperaturePart = v.InferOutput<typeof temperaturePartSchema>;
 
-/** Sums up the minutes of a UTC day, which are NaN where unknown. `midnight` is a minute too. */
+/**
+ * Summarises a UTC day in up to two parts. The arrays have a value for each minute, which is NaN if
+ * it is unknown. `midnight` is the minute of the UTC day at which local midnight falls.
+ */
 export function temperatureParts(
   { min, mean, max }: Readonly<Record<StepFigure, Float64Array>>,
   midnight: number,
@@ -30,14 +37,14 @@ export function temperatureParts(
     let sum = 0;
     let lowest = Infinity;
     let highest = -Infinity;
-    for (let at = from; at < to; at++) {
-      const value = mean[at] ?? Number.NaN;
+    for (let minute = from; minute < to; minute++) {
+      const value = mean[minute] ?? Number.NaN;
       if (!Number.isFinite(value)) continue;
 
       minutes += 1;
       sum += value;
-      lowest = Math.min(lowest, min[at] ?? value);
-      highest = Math.max(highest, max[at] ?? value);
+      lowest = Math.min(lowest, min[minute] ?? value);
+      highest = Math.max(highest, max[minute] ?? value);
     }
     if (minutes === 0) continue;
 
@@ -52,7 +59,10 @@ export function temperatureParts(
   return parts;
 }
 
-/** The figures of a report. Each minute counts the same. All are null without any part. */
+/**
+ * Combines parts into the temperature figures of a report, giving each minute the same weight. All
+ * figures are null if there are no parts.
+ */
 export function temperatureFigures(parts: readonly TemperaturePart[]) {
   let lowest = Infinity;
   let highest = -Infinity;

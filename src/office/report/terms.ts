@@ -1,5 +1,8 @@
-// The terms of the report: every setting that decides how readings count. One Pi notes each change
-// with its time, so that a day is judged by the terms of that day, whenever it is computed.
+// Keeps the history of the report's terms. A term is a setting that affects how readings are
+// evaluated, such as the working hours or the comfort range.
+//
+// One Pi records each change with its time. A day is therefore always evaluated with the settings
+// that applied on that day, no matter when its report is computed.
 
 import * as v from "valibot";
 import { groupBy } from "#base/group-by";
@@ -25,7 +28,7 @@ import { officeWeek } from "../settings/week.ts";
 import { limitsIn } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { reportLimitsSchema } from "./schemas.ts";
-import { noteChanges, type TermChange, termChanges } from "./tables.ts";
+import { recordSettingChanges, type TermChange, termChanges } from "./tables.ts";
 
 const DAY_MINUTES = 1_440;
 const minute = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(DAY_MINUTES));
@@ -33,7 +36,10 @@ const day = v.nullable(v.object({ fromMinute: minute, toMinute: minute }));
 const hours = v.pipe(v.array(day), v.length(7));
 const texts = v.array(v.string());
 
-/** The kinds whose sensors the report expects to work, and combines to one value of a room. */
+/**
+ * The kinds of reading whose sensors the report expects to work. It combines the sensors of each
+ * kind into one value per room.
+ */
 const SENSED = ["motion", "count", "co2", "temperature"] as const satisfies readonly Kind[];
 
 const SCHEMAS = {
@@ -41,24 +47,27 @@ const SCHEMAS = {
   "half-life": v.pipe(v.number(), v.minValue(1)),
   /** The maximum early start, in milliseconds. */
   "early-start": v.pipe(v.number(), v.minValue(0)),
-  /** Also of each room. */
+  /**
+   * The comfort range, which is recorded for the office and for each room. The terms above only
+   * apply to the office, and those below only to rooms.
+   */
   limits: reportLimitsSchema,
-  /** The others are only of rooms. Null: it has the office's hours. */
+  /** The room's working hours, or null if it uses the office's hours. */
   hours: v.nullable(hours),
   /** Whether the room's thermostat uses standby. */
   standby: v.boolean(),
-  /** The kinds that it measures. Null: there is no such room. */
+  /** The kinds of reading that are measured in the room, or null if the room doesn't exist. */
   kinds: v.nullable(v.array(v.picklist(SENSED))),
-  /** The parts of a `RoomRule`. */
+  /** The data that is needed to rebuild the room's `RoomRule`. */
   sensors: v.object({
     nodes: texts,
-    /** The own Pi of each wireless or push sensor. */
+    /** The Pi that each wireless or push sensor is assigned to. */
     homes: v.record(v.string(), v.string()),
     /** The setting `counts_for_room` of each device that has it. */
     counting: v.optional(v.record(v.string(), countingSchema)),
-    /** Where the count of people comes from. This wasn't noted on the days of 0.5.0. */
+    /** The source of the people count. Version 0.5.0 didn't record this. */
     countedAt: v.optional(v.picklist(["doors", "room"])),
-    /** On the days of 0.5.0, a room could have a single sensor for a kind. */
+    /** The one sensor that was chosen for each kind. Only version 0.5.0 recorded this. */
     chosen: v.optional(v.record(v.string(), v.object({ sensor: v.string() }))),
   }),
 };
@@ -66,44 +75,51 @@ const SCHEMAS = {
 type Term = keyof typeof SCHEMAS;
 export type TermValue<T extends Term> = v.InferOutput<(typeof SCHEMAS)[T]>;
 
-/** A value of a term, and the part of a span in which it counted. */
+/** A value of a term, and the time span during which it applied. */
 export interface TermSpan<T extends Term> {
   readonly span: Span;
   readonly value: TermValue<T>;
 }
 
-/** Stands for the room in the terms of the whole office. */
+/** Used instead of a room's key for the terms that apply to the whole office. */
 export const OFFICE = "";
 
 /**
- * Noting goes through all rooms, so it pauses this long for each. The longest pause is a minute,
- * which is the step of a report.
+ * Checking for changes visits every room, so the pause between checks grows by this much per room.
+ * The pause is at most a minute, which is the resolution of a report.
  */
 const PAUSE_MS_PER_ROOM = 500;
 
 export class Terms {
-  /** The end of the pause after noting, monotonic. */
+  /** The earliest time for the next check, on the monotonic clock. */
   private nextMs = -Infinity;
 
   constructor(private readonly context: FeatureContext) {}
 
-  /** Notes the terms that have changed, if that is this Pi's job. In a split, each half does. */
-  note(): void {
+  /**
+   * Records the terms that have changed. Only the Pi with the lowest ID among the reachable Pis
+   * does this, so each side of a network partition keeps its own record.
+   */
+  recordChanges(): void {
     const { context } = this;
     const { replica, self, clock, use } = context;
     if (clock.monotonicMs() < this.nextMs) return;
+
     const silent = silentNodes(replica, self, clock.monotonicMs());
     const pis = [...replica.origins()].map(({ origin }) => origin);
     if (pis.some((pi) => pi < self && !silent.includes(pi))) return;
+
     const fromMs = Math.floor(use(nodesFeature).time.nowMs());
     if (fromMs < CLOCK_SET_S * SECOND_MS) return;
 
     const known = this.knownRooms();
     this.nextMs = clock.monotonicMs() + Math.min(MINUTE_MS, known.size * PAUSE_MS_PER_ROOM);
+
     const wanted: (readonly [Term, string])[] = [];
     for (const term of ["week", "half-life", "early-start", "limits"] as const)
       wanted.push([term, OFFICE]);
-    // A room without any history has nothing to report, and anybody can make up such rooms.
+
+    // Skip rooms without any history. They have nothing to report, and anyone can make them up.
     const recorded = use(historyFeature)
       .days.series()
       .map(({ room }) => room);
@@ -116,13 +132,13 @@ export class Terms {
     }
 
     const present = wanted.map(([term, room]) => {
-      const json = JSON.stringify(this.present(term, room, known));
+      const json = JSON.stringify(this.currentValue(term, room, known));
       return [keyOf(term, room), json] as const;
     });
-    noteChanges(context, new Map(present), fromMs);
+    recordSettingChanges(context, new Map(present), fromMs);
   }
 
-  /** All rooms that were ever noted. */
+  /** Returns the keys of all rooms for which terms have ever been recorded. */
   rooms(): readonly string[] {
     const prefix = "kinds/";
     const keys = [...termChanges(this.context.replica).keys()];
@@ -130,40 +146,45 @@ export class Terms {
   }
 
   /**
-   * The values of a term during a span, in order and without a gap. The first value that was noted
-   * also counts before its time, except that a room does not exist before it was noted.
+   * Returns the values that a term had during a span, in order and without gaps. The first recorded
+   * value also applies to earlier times, except that a room doesn't exist before it was first
+   * recorded.
    */
   during<T extends Term>(term: T, room: string, [fromMs, toMs]: Span): readonly TermSpan<T>[] {
-    const noted = termChanges(this.context.replica).get(keyOf(term, room)) ?? [];
+    const recorded = termChanges(this.context.replica).get(keyOf(term, room)) ?? [];
 
     // A large report calls this a hundred thousand times, and loops are much faster than `flatMap`.
     const changes: { fromMs: Millis; value: TermValue<T> }[] = [];
-    for (const change of noted) {
-      const value = valueIn(SCHEMAS[term])(change).value as TermValue<T> | undefined;
+    for (const change of recorded) {
+      const value = parserFor(SCHEMAS[term])(change).value as TermValue<T> | undefined;
       if (value !== undefined) changes.push({ fromMs: change.fromMs, value });
     }
     if (term === "kinds") changes.unshift({ fromMs: 0, value: null as TermValue<T> });
     if (changes.length === 0) return [{ span: [fromMs, toMs], value: this.now(term, room) }];
 
     const spans: TermSpan<T>[] = [];
-    for (const [at, change] of changes.entries()) {
-      const startMs = at === 0 ? fromMs : Math.max(fromMs, change.fromMs);
-      const endMs = Math.min(toMs, changes[at + 1]?.fromMs ?? toMs);
+    for (const [index, change] of changes.entries()) {
+      const startMs = index === 0 ? fromMs : Math.max(fromMs, change.fromMs);
+      const endMs = Math.min(toMs, changes[index + 1]?.fromMs ?? toMs);
       if (startMs < endMs) spans.push({ span: [startMs, endMs], value: change.value });
     }
     return spans;
   }
 
-  /** The last value before a time, such as the end of a day. The present one if that is to come. */
+  /**
+   * Returns the value that a term had just before `endMs`, such as the end of a day. Returns the
+   * current value if that time is in the future.
+   */
   before<T extends Term>(term: T, room: string, endMs: Millis): TermValue<T> {
     const isOver = endMs <= this.context.use(nodesFeature).time.nowMs();
     const [last] = isOver ? this.during(term, room, [endMs - 1, endMs]) : [];
     return last === undefined ? this.now(term, room) : last.value;
   }
 
+  /** Returns the current value of a term, whether or not it has been recorded. */
   now<T extends Term>(term: T, room: string): TermValue<T> {
     const known = term === "kinds" ? this.knownRooms() : new Set<string>();
-    return this.present(term, room, known) as TermValue<T>;
+    return this.currentValue(term, room, known) as TermValue<T>;
   }
 
   private knownRooms(): ReadonlySet<string> {
@@ -171,7 +192,7 @@ export class Terms {
     return new Set(rooms.map(({ room }) => room));
   }
 
-  private present(term: Term, room: string, known: ReadonlySet<string>): unknown {
+  private currentValue(term: Term, room: string, known: ReadonlySet<string>): unknown {
     const { replica, use } = this.context;
     switch (term) {
       case "week":
@@ -193,11 +214,11 @@ export class Terms {
         return known.has(room) ? SENSED.filter((kind) => measured.has(kind)) : null;
       }
       case "sensors":
-        return this.presentSensors(room);
+        return this.currentSensors(room);
     }
   }
 
-  private presentSensors(room: string): TermValue<"sensors"> {
+  private currentSensors(room: string): TermValue<"sensors"> {
     const { replica, use } = this.context;
     const rooms = use(roomsFeature);
     const { nodes, homeOf } = rooms.ruleOf(room, "temperature");
@@ -210,7 +231,7 @@ export class Terms {
       if (home !== undefined) homes[id] = home;
     }
 
-    // A script can send readings for other rooms than its own.
+    // A script can send readings for rooms other than its own, so include those devices too.
     const samples = rooms.current.index.layout().byRoom.get(room) ?? [];
     const ids = [...devices.map(({ id }) => id), ...samples.map(({ deviceId }) => deviceId)];
     const counting: TermValue<"sensors">["counting"] = {};
@@ -224,21 +245,24 @@ export class Terms {
   }
 }
 
-/** The rule by which a room combined its sensors of one kind. */
+/** Rebuilds the rule by which a room combined its sensors of one kind, from the recorded term. */
 export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
   const { nodes, counting, chosen } = term;
   const homes = new Map(Object.entries(term.homes as Record<string, NodeId>));
-  const only = chosen?.[kind]?.sensor;
+  const chosenSensor = chosen?.[kind]?.sensor;
   return {
     nodes: nodes as NodeId[],
     counts: (sensor) =>
-      (only ?? sensor) === sensor &&
+      (chosenSensor ?? sensor) === sensor &&
       countsForRoom(counting?.[deviceOfSensor(sensor)], sensor, kind),
     homeOf: (sensor) => homes.get(deviceOfSensor(sensor)),
   };
 }
 
-/** The devices by their room. Those without one are in the room of their Pi, and under its id. */
+/**
+ * Groups devices by their room. A device without a room is in the room of its Pi, and is listed
+ * under that Pi's ID.
+ */
 const devicesByPlace = oncePer((devices: ReturnType<typeof officeDevices>) =>
   groupBy(devices.values(), ({ room, pi }): string => room ?? pi),
 );
@@ -247,8 +271,11 @@ function keyOf(term: Term, room: string): string {
   return room === OFFICE ? term : `${term}/${room}`;
 }
 
-/** For each term, its value in a change. Undefined if another Pi wrote something else. */
-const valueIn = oncePer((schema: v.GenericSchema) =>
+/**
+ * Parses a change with a term's schema, and caches the result. `value` is undefined if another Pi
+ * wrote something that doesn't match the schema.
+ */
+const parserFor = oncePer((schema: v.GenericSchema) =>
   oncePer(({ json }: TermChange) => {
     const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), json);
     return { value: parsed.success ? parsed.output : undefined };

@@ -1,4 +1,5 @@
-// The feature `calendars` writes these rows. They lie here, because bookings alone make a room.
+// The table of room bookings. The `calendars` feature writes it, but it is defined here because
+// having bookings is enough for a room to exist.
 
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { WALL_MS_MAX } from "#base/time/time";
@@ -13,18 +14,19 @@ const booking = record({
 });
 
 const bookingsRecord = record({
-  /** A hash of the address. Rows of another address don't count. */
+  /** A hash of the calendar feed's URL. Rows that came from a different URL are ignored. */
   feed: text(1, 16),
   bookings: many(nested(2, booking), BOOKINGS_MAX),
-  /** When they were read, and until when they are complete. Both are 0 before the first success. */
+  /** The time at which the bookings were fetched, or 0 before the first successful fetch. */
   updatedMs: uint(3, WALL_MS_MAX),
+  /** The time up to which the bookings are complete, or 0 before the first successful fetch. */
   untilMs: uint(4, WALL_MS_MAX),
   /** Why the last attempt failed. */
   problem: optional(text(5, 200)),
 });
 export type BookingsRecord = Parameters<typeof bookingsRecord.encode>[0];
 
-/** The last good bookings of the rooms whose feeds a Pi fetches. */
+/** The bookings from a Pi's last successful fetch of each room's calendar feed. */
 export const bookingsTable = singleWriterTable({
   name: "bookings",
   key: nameKey,

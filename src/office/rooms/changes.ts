@@ -1,4 +1,4 @@
-// Builds the changes of rooms, their targets and the floor plans.
+// Builds the changes that edit rooms, their targets and the floor plans.
 
 import { base64urlnopad } from "@scure/base";
 import type { Change } from "#base/change";
@@ -10,21 +10,22 @@ import { PART_BYTES_MAX, PICTURES_MAX } from "./shared/plan-limits.ts";
 import { picturePartTable, pictureTable, roomTable, targetTable } from "./tables.ts";
 import type { KnownRoom } from "./views.ts";
 
-/** In the unit of its kind. Null: no target. */
-type Wanted = number | boolean | null;
+/** A target in the standard unit for its kind, or null for no target. */
+type TargetValue = number | boolean | null;
 
 /**
- * Sets or clears a target. `before` is the target that undoing this change restores. `shown` is the
- * one that the room has now, which differs if it is the comfort temperature or one step of several.
+ * Returns a change that sets or clears a target. `before` is the target that an undo restores, and
+ * `shown` is the target that the room has now. They differ if the room is at its comfort
+ * temperature, or if this change is one of several that are undone together.
  */
 export function targetChange(
   room: string,
   kind: Kind,
-  value: Wanted,
-  before: Wanted,
-  shown?: Wanted,
+  value: TargetValue,
+  before: TargetValue,
+  shown?: TargetValue,
 ): Change {
-  const stored = (wanted: Wanted) => (wanted === null ? null : Number(wanted));
+  const stored = (wanted: TargetValue) => (wanted === null ? null : Number(wanted));
   const from = typeof shown === "number" && shown !== before && { from: shown };
   return targetTable.change(
     { room, kind },
@@ -38,18 +39,20 @@ export type RoomFields = { readonly [F in "name" | "floor" | "building"]?: strin
   readonly comfort_range?: Partial<ComfortSettings> | undefined;
 };
 
-/** Changes the settings of a room. A missing field stays, and "" deletes one. */
+/** Returns a change to a room's settings. An omitted field keeps its value, and "" clears it. */
 export function roomChange(room: KnownRoom | RoomDocument, changed: RoomFields): Change {
-  const given = room.name === nameOfRoomKey(room.room) ? "" : room.name;
-  const { name = given, floor = room.floor, building = room.building } = changed;
+  const customName = room.name === nameOfRoomKey(room.room) ? "" : room.name;
+  const { name = customName, floor = room.floor, building = room.building } = changed;
   const fields = Object.entries({ name, floor, building }).filter(([, text]) => text);
+
   const shared = (changed.bookable ?? room.bookable) === false && { bookable: false };
   const limits = changed.comfort_range ?? room.comfort_range ?? {};
   const range = Object.keys(limits).length > 0 && { comfort_range: limits };
+
   return roomTable.change(room.room, { ...Object.fromEntries(fields), ...shared, ...range });
 }
 
-/** Sets the picture of a floor's plan. It replaces the picture in the same slot. */
+/** Returns the changes that store a floor plan picture, replacing any picture in the same slot. */
 export function pictureChanges(picture: PlanPicture, bytes: Uint8Array): Change[] {
   const { slot, id, floor, type } = picture;
   const parts = Array.from({ length: Math.ceil(bytes.length / PART_BYTES_MAX) }, (_, at) => {
@@ -63,18 +66,19 @@ export function pictureChanges(picture: PlanPicture, bytes: Uint8Array): Change[
 }
 
 /**
- * The slot for a new picture of a floor: its own, a free one, or that of a floor which is not among
- * `floors` any more. Undefined if other floors use all slots.
+ * Chooses the slot for a floor's new picture. It prefers the floor's current slot, then a free
+ * slot, and then the slot of a floor that is no longer in `floors`. Returns undefined if other
+ * floors use all slots.
  */
-export function pictureSlot(
+export function choosePictureSlot(
   pictures: readonly PlanPicture[],
   floor: string,
   floors: readonly string[],
 ): number | undefined {
   const slots = Array.from({ length: PICTURES_MAX }, (_, slot) => slot);
   return (
-    pictures.find((one) => one.floor === floor)?.slot ??
-    slots.find((slot) => !pictures.some((one) => one.slot === slot)) ??
-    pictures.find((one) => !floors.includes(one.floor))?.slot
+    pictures.find((picture) => picture.floor === floor)?.slot ??
+    slots.find((slot) => !pictures.some((picture) => picture.slot === slot)) ??
+    pictures.find((picture) => !floors.includes(picture.floor))?.slot
   );
 }

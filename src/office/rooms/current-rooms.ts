@@ -1,5 +1,10 @@
-// Computes rooms on demand. Nothing here runs until somebody asks for a room, and a room is
-// computed again only if one of its own inputs has changed since then.
+// Computes the current state of rooms on demand, and caches it. Nothing here runs until someone
+// asks for a room, and a room is only computed again if one of its own inputs has changed. If only
+// time has passed, the ages in the cached view are updated in place.
+//
+// A sample holds the latest readings that one Pi has published for one sensor. Decoded samples are
+// cached in the same way.
+
 import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import type { Kind } from "#base/readings/kind";
@@ -26,13 +31,13 @@ import { likelihoodOf, lostNodes, occupancyIn, stateOf } from "./occupancy.ts";
 import type { RoomRules } from "./office-rules.ts";
 import { goneRooms, recordedRooms } from "./room-life.ts";
 import {
-  counted,
   newestFirst,
   type ReadingsContext,
   roomView,
   type SampleView,
   sampleView,
   startOfClock,
+  withRoomCount,
 } from "./rooms.ts";
 import type { AnyTargetView, KnownRoom, ReadingView, RoomDetails, RoomView } from "./views.ts";
 
@@ -73,13 +78,16 @@ interface CachedRoom {
   atMs: Millis;
 }
 
-/** A new object whenever a row changes that helps to decide whose readings count. */
+/**
+ * Returns a new object whenever a table changes that affects which Pi's readings are used. Only the
+ * object's identity matters.
+ */
 const reportingState = ofTables(
   [deviceProblemTable, heardTable, pushedTable, unreachedTable],
   () => ({}),
 );
 
-/** The rooms that Pis are in, or for which they have bookings. */
+/** Returns the rooms that Pis are in, and the rooms for which they have fetched bookings. */
 const statedRooms = ofTables([nodeTable, bookingsTable], (replica) =>
   [...replica.origins()]
     .flatMap((node) => [
@@ -89,10 +97,12 @@ const statedRooms = ofTables([nodeTable, bookingsTable], (replica) =>
     .filter(isName),
 );
 
-const targetsByRoom = oncePer((all: readonly AnyTargetView[]) => groupBy(all, ({ room }) => room));
+const targetsByRoom = oncePer((targets: readonly AnyTargetView[]) =>
+  groupBy(targets, ({ room }) => room),
+);
 
 const nodesByState = oncePer(
-  (all: readonly NamedNode[]) => new Map(all.map((named) => [named.node, named])),
+  (nodes: readonly NamedNode[]) => new Map(nodes.map((named) => [named.node, named])),
 );
 
 export class CurrentRooms {
@@ -108,7 +118,7 @@ export class CurrentRooms {
     this.index = new SampleIndex(replica);
   }
 
-  /** The keys, names and places of all rooms, sorted by key. This computes no room. */
+  /** Returns the keys, names and places of all rooms, sorted by key, without computing any room. */
   known({ targets, details }: Pick<OfficeNow, "targets" | "details">): readonly KnownRoom[] {
     const { replica } = this;
     const layout = this.index.layout();
@@ -121,14 +131,14 @@ export class CurrentRooms {
 
     const plain = [...keys].sort().map((room) => ({ room, ...details.get(room) }));
     const labels = namesakeLabels(plain);
-    const rooms = plain.map((one) =>
-      labels.has(one.room) ? { ...one, label: labels.get(one.room) } : one,
+    const rooms = plain.map((known) =>
+      labels.has(known.room) ? { ...known, label: labels.get(known.room) } : known,
     );
     this.directory = { inputs, rooms };
     return rooms;
   }
 
-  /** The kinds of which a room has readings that count, whether or not they are stale. */
+  /** Returns the kinds of the readings that count for a room, including stale readings. */
   kindsIn(room: string): ReadonlySet<Kind> {
     const { byRoom, devices } = this.index.layout();
     const samples = (byRoom.get(room) ?? []).filter((sample) => this.isReported(sample));
@@ -142,23 +152,28 @@ export class CurrentRooms {
   }
 
   /**
-   * The rooms with these keys, in the same order. A key that the office doesn't know gives a room
-   * without values. A room is the same object as before if only its ages and likelihood changed.
+   * Returns the rooms with these keys, in the same order. An unknown key produces a room without
+   * values. A room is the same object as before if only its ages and its likelihood of being
+   * occupied have changed.
    */
   views(keys: readonly string[], now: OfficeNow): readonly RoomView[] {
     if (keys.length === 0) return [];
 
-    const request = this.begin(now);
+    const request = this.beginRequest(now);
     return keys.map((room) => this.viewOf(room, request));
   }
 
-  /** The newest value of every sensor that `isWanted`, newest first. This computes no room. */
+  /**
+   * Returns the latest readings of the wanted sensors, newest first, without computing any room.
+   */
   readings(
     now: OfficeNow,
     isWanted: (sample: IndexedSample) => boolean = () => true,
   ): readonly ReadingView[] {
-    const request = this.begin(now);
-    const samples = request.layout.all.filter(isWanted).map((one) => this.sampleOf(one, request));
+    const request = this.beginRequest(now);
+    const samples = request.layout.all
+      .filter(isWanted)
+      .map((sample) => this.sampleOf(sample, request));
 
     const gone = goneRooms(this.replica);
     return this.readingsOf(samples, request, (room) => !gone.has(room));
@@ -184,7 +199,7 @@ export class CurrentRooms {
     return mayReport(this.replica, node.origin, sensor);
   }
 
-  private begin(now: OfficeNow): Request {
+  private beginRequest(now: OfficeNow): Request {
     const { replica } = this;
     const layout = this.index.layout();
     const nodes = namedNodes(replica, now.self, now.nowMs, now.arrivals);
@@ -198,7 +213,7 @@ export class CurrentRooms {
   private viewOf(room: string, request: Request): RoomView {
     const { now, layout, folds } = request;
     const { self, nowMs, rules, halfLifeMs } = now;
-    const samples = (layout.byRoom.get(room) ?? []).map((one) => this.sampleOf(one, request));
+    const samples = (layout.byRoom.get(room) ?? []).map((sample) => this.sampleOf(sample, request));
     const targets = targetsByRoom(now.targets).get(room) ?? [];
     const details = now.details.get(room);
     const label = now.labels?.get(room);
@@ -208,7 +223,7 @@ export class CurrentRooms {
     const inputs = [rules, details, label, halfLifeMs, doors, ...targets, ...samples];
     const cached = this.rooms.get(room);
     const isUnchanged = cached !== undefined && isSame(inputs, cached.inputs);
-    if (isUnchanged && growOlder(cached, nowMs, halfLifeMs)) return cached.view;
+    if (isUnchanged && updateAges(cached, nowMs, halfLifeMs)) return cached.view;
 
     const readings = this.readingsOf(samples, request, (other) => other === room);
     const occupancy = occupancyIn(this.replica, self, readings, { ...now, room, fold });
@@ -218,16 +233,17 @@ export class CurrentRooms {
     return view;
   }
 
-  /** A value that changes when somebody passes a door of the room. */
+  /** Returns a cache input that changes whenever someone passes through a door of the room. */
   private doorInput({ net, origins, quietMs }: DoorFold, { self, nowMs }: OfficeNow): unknown {
-    // The count of a room with an offline door is not evidence, which `growOlder` can't tell.
+    // While a door's Pi is offline, the count is no evidence of occupancy. `updateAges` doesn't
+    // know that, so return a new object, which forces the room to be computed again.
     const lost = lostNodes(this.replica, self, nowMs);
     if (origins.some((origin) => lost.has(origin))) return {};
 
     return [net, Math.round(nowMs - quietMs), ...origins].join();
   }
 
-  /** The view of a sample with its present ages. It is decoded only if it may have changed. */
+  /** Returns the view of a sample with up-to-date ages. Only decodes it if it may have changed. */
   private sampleOf(sample: IndexedSample, { now, nodes }: Request): SampleView {
     const { nowMs } = now;
     const { version, held } = sample;
@@ -254,7 +270,7 @@ export class CurrentRooms {
     const found: ReadingView[] = [];
     for (const { readings } of samples) {
       for (const reading of readings) {
-        if (isWanted(reading.room)) found.push(counted(reading, this.replica, folds));
+        if (isWanted(reading.room)) found.push(withRoomCount(reading, this.replica, folds));
       }
     }
     return newestFirst(found);
@@ -262,19 +278,22 @@ export class CurrentRooms {
 }
 
 function isSame(inputs: Inputs, others: Inputs): boolean {
-  return inputs.length === others.length && inputs.every((input, at) => input === others[at]);
+  return inputs.length === others.length && inputs.every((input, index) => input === others[index]);
 }
 
-/** Updates the ages of a room. Returns false if that changes its occupancy, so it is outdated. */
-function growOlder(cached: CachedRoom, nowMs: Millis, halfLifeMs: Millis): boolean {
-  const laterMs = nowMs - cached.atMs;
+/**
+ * Updates the ages in a cached room. Returns false if the time that has passed changes whether the
+ * room is occupied, in which case the room must be computed again.
+ */
+function updateAges(cached: CachedRoom, nowMs: Millis, halfLifeMs: Millis): boolean {
+  const elapsedMs = nowMs - cached.atMs;
   const { readings, occupancy } = cached.view;
 
   if (occupancy?.likelihood !== undefined) {
     const { count, movedMs, passedMs, isMoving } = occupancy;
     const aged = {
-      movedMs: movedMs === undefined || isMoving ? movedMs : movedMs + laterMs,
-      passedMs: passedMs === undefined ? undefined : passedMs + laterMs,
+      movedMs: movedMs === undefined || isMoving ? movedMs : movedMs + elapsedMs,
+      passedMs: passedMs === undefined ? undefined : passedMs + elapsedMs,
     };
     const evidence = { count, movedMs: aged.movedMs, passedMs: aged.passedMs ?? Infinity };
     const likelihood = likelihoodOf(evidence, halfLifeMs);
@@ -283,7 +302,7 @@ function growOlder(cached: CachedRoom, nowMs: Millis, halfLifeMs: Millis): boole
     Object.assign(occupancy, aged, { likelihood });
   }
 
-  addAge(readings, laterMs);
+  addAge(readings, elapsedMs);
   cached.atMs = nowMs;
   return true;
 }

@@ -1,3 +1,6 @@
+// Counts the people who pass through this node's doors, and resets counts that have become wrong.
+// See `doors.ts` for how the totals of several nodes are combined into a room's count.
+
 import { fault } from "#base/problems/fault";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
@@ -12,31 +15,31 @@ import type { NodeNaming } from "../nodes/naming.ts";
 import { officeWeek } from "../settings/week.ts";
 import {
   type DoorFold,
+  decideReset,
   doorFolds,
-  dueReset,
   isInUse,
-  type ResetQuestion,
+  type ResetFacts,
   resetOf,
   writeReset,
 } from "./doors.ts";
-import { lastMoved, lostNodes } from "./occupancy.ts";
+import { lostNodes, timeSinceMotion } from "./occupancy.ts";
 import { DOORS_MAX, passagesTable } from "./tables.ts";
 import type { ReadingView } from "./views.ts";
 
 /** How often to check whether a count needs a reset. */
 const POLL_MS = 15 * SECOND_MS;
 /**
- * Door counters of one node. Limits the entries that a client can create with made-up rooms. A
- * guess.
+ * The maximum number of door counters on one node. It limits the entries that a client can create
+ * by making up rooms. The value is a guess.
  */
 const OWN_DOORS_MAX = 64;
 const DAY_MINUTES = 24 * 60;
 
 export interface DoorCounterParts {
   readonly naming: NodeNaming;
-  /** A random name for this start of the process. */
+  /** A random ID for this run of the process. */
   readonly run: string;
-  /** The minute of the day after which counts are reset. Undefined: never. */
+  /** The minute of the day at which the nightly reset begins, or undefined if there is none. */
   readonly resetMinute: number | undefined;
   readingsIn(room: string): readonly ReadingView[];
 }
@@ -53,7 +56,7 @@ interface Totals {
 
 const NOBODY: Totals = { ins: 0, outs: 0 };
 
-/** Totals of one sensor: from earlier processes, and from this one. */
+/** The totals of one sensor. `former` comes from earlier runs, and `counted` from this run. */
 interface Tally {
   former: Totals;
   counted: Totals;
@@ -61,7 +64,6 @@ interface Tally {
   state: "carried" | "written";
 }
 
-/** Counts people at this node's doors, and resets counts that have become wrong. */
 export class DoorCounter implements Service {
   private readonly tallies = new Map<string, Tally>();
 
@@ -77,18 +79,18 @@ export class DoorCounter implements Service {
   }
 
   /**
-   * The value to report for a reading. For a door counter, that is the count over all doors of the
-   * room.
+   * Returns the value to report for a reading. For a door counter, that is the count over all doors
+   * of the room.
    */
-  shown(reading: Reading): number {
+  valueToReport(reading: Reading): number {
     const { replica, self, clock } = this.context;
     const { naming } = this.parts;
-    const at = reading.room ?? naming.room;
+    const room = reading.room ?? naming.room;
     if (reading.kind !== "count") return reading.value;
     if (!sensorCounts(replica, reading.sensor, "count")) return reading.value;
-    if (!passagesTable.get(replica, self, { room: at, sensor: reading.sensor }))
-      return reading.value;
-    const fold = doorFolds(replica, clock.monotonicMs()).get(at);
+    if (!passagesTable.get(replica, self, { room, sensor: reading.sensor })) return reading.value;
+
+    const fold = doorFolds(replica, clock.monotonicMs()).get(room);
     return Math.max(0, fold?.net ?? reading.value);
   }
 
@@ -99,20 +101,26 @@ export class DoorCounter implements Service {
     const key = { room, sensor };
     const isNobody = ins + outs === 0;
     if (isNobody && passagesTable.get(this.context.replica, this.context.self, key)) return;
+
     this.context.mesh.mergeFormerIncarnation();
-    if (!hasPlaceForDoors(this.context, [key])) return;
+    if (!hasCapacityForDoors(this.context, [key])) return;
+
     const tally = this.tallyOf(key);
     tally.counted = sum(tally.counted, { ins, outs });
     this.write(key, tally, isNobody ? undefined : 0);
-    // Nothing repeats a passage, so a crash must not lose it.
+    // A passage is only reported once, so save it right away in case of a crash.
     if (!isNobody) this.context.mesh.save();
   }
 
-  /** Other nodes may know higher totals of an earlier process than this node's disk does. */
+  /**
+   * Takes over the totals of an earlier run when they arrive from other nodes, which may know
+   * higher totals than those that were saved on this node's disk.
+   */
   private mergeEarlierTotals(entries: readonly Entry[]): void {
     for (const entry of entries) {
       const row = entry.origin === this.context.self ? passagesTable.read(entry) : undefined;
       if (row === undefined || row.value.run === this.parts.run) continue;
+
       const { key } = row;
       const { ins, outs, quietMs } = row.value;
       const tally = this.tallyOf(key);
@@ -120,10 +128,11 @@ export class DoorCounter implements Service {
         ins: Math.max(ins, tally.former.ins),
         outs: Math.max(outs, tally.former.outs),
       };
-      const isNews = former.ins > tally.former.ins || former.outs > tally.former.outs;
+      const hasIncreased = former.ins > tally.former.ins || former.outs > tally.former.outs;
       tally.former = former;
+
       // If this process has not counted yet, it uses these totals without writing them again.
-      if (isNews && tally.state === "written") this.write(key, tally, quietMs);
+      if (hasIncreased && tally.state === "written") this.write(key, tally, quietMs);
     }
   }
 
@@ -137,6 +146,7 @@ export class DoorCounter implements Service {
     const key = passagesTable.entryKey(door);
     const known = this.tallies.get(key);
     if (known !== undefined) return known;
+
     const former = passagesTable.get(this.context.replica, this.context.self, door) ?? NOBODY;
     const tally: Tally = { former, counted: NOBODY, state: "carried" };
     this.tallies.set(key, tally);
@@ -148,16 +158,18 @@ export class DoorCounter implements Service {
     const nowMs = clock.monotonicMs();
     for (const fold of doorFolds(replica, nowMs).values()) {
       if (!fold.origins.includes(self)) continue;
+
       if (fold.origins.length > DOORS_MAX) {
         const figures = { most: DOORS_MAX, room: fold.room };
         this.context.counters.reached(fault("too-many-door-counters", figures));
       }
-      const from = dueReset(this.questionOf(fold, nowMs));
+
+      const from = decideReset(this.gatherResetFacts(fold, nowMs));
       if (from !== undefined) writeReset(this.context, fold.room, from);
     }
   }
 
-  private questionOf(fold: DoorFold, nowMs: Millis): ResetQuestion {
+  private gatherResetFacts(fold: DoorFold, nowMs: Millis): ResetFacts {
     const { self, replica } = this.context;
     const motions = this.parts
       .readingsIn(fold.room)
@@ -168,12 +180,16 @@ export class DoorCounter implements Service {
       ownReset: resetOf(replica, self, fold.room),
       silent: new Set(silentNodes(replica, self, nowMs)),
       lost: lostNodes(replica, self, nowMs),
-      movedMs: lastMoved(motions),
+      movedMs: timeSinceMotion(motions),
       sinceResetHourMs: this.sinceResetHourMs(),
     };
   }
 
-  /** The wall clock only shortens how long a room has to be quiet: see `dueReset`. */
+  /**
+   * Returns the time since the configured reset time, or undefined if there is none. Relying on the
+   * wall clock is safe here, because it only shortens how long a room has to be quiet (see
+   * `decideReset`).
+   */
   private sinceResetHourMs(): Millis | undefined {
     const { clock, replica } = this.context;
     const { resetMinute } = this.parts;
@@ -183,15 +199,19 @@ export class DoorCounter implements Service {
   }
 }
 
-/** Whether a node can count at all these doors, beside those that it has. */
-export function hasPlaceForDoors(
+/**
+ * Checks whether the node can count at these doors in addition to its existing ones. If it can't,
+ * this also reports that the limit was reached.
+ */
+export function hasCapacityForDoors(
   { replica, self, counters }: NodeContext,
   doors: readonly Pick<Passage, "room" | "sensor">[],
 ): boolean {
-  const known = passagesTable.rowsIn(replica.state(self)).filter((one) => isInUse(replica, one));
-  const all = [...known.map(({ key }) => key), ...doors];
-  const count = new Set(all.map(({ room, sensor }) => `${room} ${sensor}`)).size;
+  const known = passagesTable.rowsIn(replica.state(self)).filter((door) => isInUse(replica, door));
+  const allDoors = [...known.map(({ key }) => key), ...doors];
+  const count = new Set(allDoors.map(({ room, sensor }) => `${room} ${sensor}`)).size;
   if (count <= Math.max(OWN_DOORS_MAX, known.length)) return true;
+
   const device = doors.at(-1)?.sensor ?? "";
   counters.reached(fault("too-many-doors", { most: OWN_DOORS_MAX, device }));
   return false;

@@ -1,3 +1,13 @@
+// Works out how many people are in a room from the counters at its doors. The count is a
+// PN-counter, with a share for each node that counts there (Shapiro and others, INRIA RR-7506,
+// 2011).
+//
+// Each node writes `passages/ROOM/SENSOR`, with the totals of people who went in and out past that
+// sensor. These totals only grow, so a reset doesn't change them. Instead, `reset/ROOM` holds the
+// totals from which the count starts again. It lists the totals that its writer knew for each node,
+// so a passage that the writer hadn't heard of yet still counts. If there are several resets, the
+// highest totals for each node apply, regardless of timestamps.
+
 import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import {
@@ -13,21 +23,14 @@ import { mayReport, sensorCounts } from "../devices/devices.ts";
 import { sampleTable } from "../devices/tables.ts";
 import { DOORS_MAX, passagesTable, resetTable } from "./tables.ts";
 
-/**
- * Counts the people in a room at its doors: a PN-counter with a share for each node that counts
- * there (Shapiro and others, INRIA RR-7506, 2011).
- *
- * A node writes `passages/ROOM/SENSOR`: the totals of people who went in and out past that sensor,
- * which only grow. `reset/ROOM` holds the totals at which the count starts again. It lists the
- * totals that its writer knew of each node, so a passage that the writer did not know yet still
- * counts. With several resets, the greater total of each node applies, whatever the clocks say.
- */
+/** The passages through all doors of a room, combined (folded) into one count. */
 export interface DoorFold {
   readonly room: string;
   /** Nodes with a counter at a door of the room. */
   readonly origins: readonly NodeId[];
-  /** All passages ever, and the totals at which the count starts. */
+  /** The totals of all passages so far. */
   readonly passed: PnCounter;
+  /** The totals at the last reset, from which the count starts. */
   readonly from: PnCounter;
   /** People in minus people out since the reset. Negative if the counter missed somebody. */
   readonly net: number;
@@ -52,37 +55,41 @@ export function hasDoorCounter(replica: Replica, room: string): boolean {
   return passagesIn(replica).some((door) => door.key.room === room && isCounting(replica, door));
 }
 
-/** The counts of all rooms with door counters. */
+/** Returns the counts of all rooms that have door counters, by room. `nowMs` is monotonic. */
 export function doorFolds(replica: Replica, nowMs: Millis): ReadonlyMap<string, DoorFold> {
   const passed = new Map<string, PnCounter>();
   const quiet = new Map<string, Millis>();
-  // The totals of a door that was removed or moved still count, while the room has another one.
+
+  // The totals of a removed or moved door still count as long as the room has another door counter.
   const rows = passagesIn(replica);
   const counting = rows.filter((row) => isCounting(replica, row));
   const rooms = new Set(counting.map(({ key }) => key.room));
   for (const { origin, key, value, heardMs } of rows) {
     const { room } = key;
     if (!rooms.has(room)) continue;
+
     const { ins, outs, quietMs } = value;
     const before = addToCounter(passed.get(room) ?? pnCounter.empty, origin, ins);
     passed.set(room, addToCounter(before, origin, -outs));
+
     if (quietMs === undefined) continue;
     const agoMs = Math.max(0, nowMs - heardMs) + quietMs;
     quiet.set(room, Math.min(agoMs, quiet.get(room) ?? Infinity));
   }
+
   const folds = new Map<string, DoorFold>();
-  for (const [room, all] of passed) {
+  for (const [room, totals] of passed) {
     // Only nodes that count in a room may reset its count.
-    const origins = [...all.keys()];
+    const origins = [...totals.keys()];
     const from = origins.map((id) => resetOf(replica, id, room)).reduce(pnCounter.join);
-    const net = counterValue(all) - counterValue(both(from, all));
+    const net = counterValue(totals) - counterValue(lowerTotals(from, totals));
     const quietMs = quiet.get(room) ?? Infinity;
-    folds.set(room, { room, origins, passed: all, from, net, quietMs });
+    folds.set(room, { room, origins, passed: totals, from, net, quietMs });
   }
   return folds;
 }
 
-/** The totals at which a room's count starts, according to one origin. */
+/** Returns the totals from which a room's count starts, according to one node's reset. */
 export function resetOf(replica: Replica, origin: NodeId, room: string): PnCounter {
   const from = resetTable.get(replica, origin, room)?.from ?? [];
   return new Map(from.map(({ origin: id, plus, minus }) => [id, { plus, minus }]));
@@ -94,8 +101,11 @@ export function writeReset(context: WriteContext, room: string, totals: PnCounte
   resetTable.set(context, room, { from });
 }
 
-/** The smaller totals of both, so that a reset can't subtract passages that are not known here. */
-function both(left: PnCounter, right: PnCounter): PnCounter {
+/**
+ * Returns the lower of the two totals for each node, so that a reset can't subtract passages that
+ * this node hasn't heard of yet.
+ */
+function lowerTotals(left: PnCounter, right: PnCounter): PnCounter {
   const shared = [...left].flatMap(([id, { plus, minus }]) => {
     const other = right.get(id);
     if (other === undefined) return [];
@@ -107,51 +117,59 @@ function both(left: PnCounter, right: PnCounter): PnCounter {
 }
 
 /** The facts by which a node decides whether to reset a count. */
-export interface ResetQuestion {
+export interface ResetFacts {
   readonly self: NodeId;
   readonly fold: DoorFold;
   /** The reset that this node itself has written. */
   readonly ownReset: PnCounter;
-  /** Nodes from which nothing came for a while, and those of them that nobody replaced. */
+  /** The nodes that haven't been heard from for a while. */
   readonly silent: ReadonlySet<NodeId>;
+  /** The silent nodes that haven't been replaced by another Pi. */
   readonly lost: ReadonlySet<NodeId>;
   /** Time since the last motion in the room, if known. */
   readonly movedMs: Millis | undefined;
-  /** By this node's wall clock: time since the configured reset time. */
+  /** The time since the configured reset time, according to this node's wall clock. */
   readonly sinceResetHourMs: Millis | undefined;
 }
 
-/** A room without motion for this long is empty at any hour. */
+/** A room without motion for this long is considered empty at any time of day. */
 const DESERTED_MS = 6 * HOUR_MS;
-/** In the hours after the configured reset time, a shorter pause is enough. */
+/** For `NIGHT_MS` after the configured reset time, this much time without motion is enough. */
 const STILL_MS = 30 * MINUTE_MS;
 const NIGHT_MS = 3 * HOUR_MS;
-/** Longer than it takes until a dead node counts as silent. */
+/**
+ * The wait before a negative count is reset. It is longer than it takes for a node that has gone
+ * offline to count as silent.
+ */
 const SETTLED_MS = 2 * MINUTE_MS;
 
 /**
- * The reset that this node has to write. Undefined if it already has.
+ * Returns the reset that this node has to write, or undefined if there is nothing new to write.
  *
- * A count is reset to 0 if the room had no motion for a long time (less in the hours after the
- * configured reset time), or if it is negative, because the counter missed somebody. A wrong wall
- * clock can at worst reset a room that was quiet for half an hour. Only one node resets: the first
- * by id of the living nodes that count there. The others repeat its reset, so that it stays valid
- * if that node is removed.
+ * A count is reset to 0 if the room has had no motion for a long time, or for a shorter time in the
+ * hours after the configured reset time. At worst, a wrong wall clock therefore resets a room that
+ * has been quiet for half an hour. A negative count is reset too, because it means that the counter
+ * missed someone.
+ *
+ * Among the reachable nodes that count in the room, only the one with the lowest ID starts a reset.
+ * The others copy it, so that it stays valid if that node is removed.
  */
-export function dueReset(question: ResetQuestion): PnCounter | undefined {
-  const { fold, ownReset } = question;
-  if (!fold.origins.includes(question.self)) return undefined;
-  const wanted = isDue(question) ? pnCounter.join(fold.from, fold.passed) : fold.from;
+export function decideReset(facts: ResetFacts): PnCounter | undefined {
+  const { fold, ownReset } = facts;
+  if (!fold.origins.includes(facts.self)) return undefined;
+  const wanted = isDue(facts) ? pnCounter.join(fold.from, fold.passed) : fold.from;
   return pnCounter.equals(wanted, ownReset) ? undefined : wanted;
 }
 
-function isDue(question: ResetQuestion): boolean {
-  const { self, fold, silent, lost, movedMs, sinceResetHourMs } = question;
+function isDue(facts: ResetFacts): boolean {
+  const { self, fold, silent, lost, movedMs, sinceResetHourMs } = facts;
   const { net, origins, quietMs } = fold;
   const [first] = origins.filter((id) => !silent.has(id)).sort();
   if (net === 0 || first !== self) return false;
-  const isHeard = origins.every((id) => !lost.has(id));
-  if (net < 0 && isHeard && quietMs >= SETTLED_MS) return true;
+
+  const areDoorsOnline = origins.every((id) => !lost.has(id));
+  if (net < 0 && areDoorsOnline && quietMs >= SETTLED_MS) return true;
+
   const stillMs = Math.min(quietMs, movedMs ?? Infinity);
   const isNight = sinceResetHourMs !== undefined && sinceResetHourMs < NIGHT_MS;
   return stillMs >= DESERTED_MS || (isNight && stillMs >= STILL_MS);

@@ -1,16 +1,16 @@
-// Rooms: the values of each room, computed on every Pi from the readings of all.
+// The `rooms` feature. Every Pi computes the values of each room from the readings of all Pis.
 //
-// Administrators add, name and delete rooms, and set the floor plans. Targets are also set with API
-// tokens, and by visitors within bounds. Each Pi writes the rooms of its configuration, and what
-// its door counters have counted.
+// Administrators add, name and delete rooms, and set up the floor plans. Targets can also be set
+// with API tokens, and by visitors within limits. Each Pi publishes the rooms in its configuration
+// file, and the totals of its door counters.
 //
-// When a Pi dies, the values of its sensors are marked as old, and other sensors of the room take
-// over. Everything that people set through it stays.
+// When a Pi goes offline, the readings of its sensors become stale, and the room's other sensors
+// take over. Everything that people have set through that Pi is kept.
 
 import type { Feature } from "#feature/feature";
 import { roomChange } from "./changes.ts";
 import { confirmationChanges } from "./identity/room-details.ts";
-import { waitingRules, withRoomKeys } from "./identity/stored-names.ts";
+import { resolveWaitingRules, withRoomKeys } from "./identity/stored-names.ts";
 import { Rooms } from "./office-rooms.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { roomPermissions } from "./permissions.ts";
@@ -30,7 +30,7 @@ export const roomsFeature: Feature<Rooms> = {
   permissions: roomPermissions,
   checkChanges: checkRoomChanges,
   resolveChanges(changes, rooms, { kind }) {
-    const resolved = withRoomKeys([...changes, ...waitingRules(changes, rooms)], rooms);
+    const resolved = withRoomKeys([...changes, ...resolveWaitingRules(changes, rooms)], rooms);
     return kind === "visitor" ? endAtMidnight(resolved, rooms.context.replica) : resolved;
   },
   impliedChanges: (changes, { context }) => [

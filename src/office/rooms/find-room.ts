@@ -1,3 +1,7 @@
+// Finds rooms by the names that people and scripts use for them. `findRoom` and `roomsCalled` need
+// a key or a complete name. `RoomFinder` can also handle abbreviations, typos, and names in the
+// middle of a question. A room's place is its building and floor.
+
 import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
 import { editDistance } from "#base/text/edits";
@@ -7,27 +11,27 @@ import { namesakeLabels, plainName } from "./identity/namesakes.ts";
 import type { KnownRoom } from "./views.ts";
 
 /**
- * Longer texts can't be the name of a room: names have up to 63 letters (`reading.ts`), plus some
- * typos.
+ * A longer text can't be a room's name. Names have up to 63 letters (see `reading.ts`), and the
+ * rest allows for typos.
  */
 const TEXT_LENGTH_MAX = 72;
 /** Names with more words are only found by their first words. */
 const NAME_WORDS_MAX = 12;
-/** One typo per this many letters is accepted. A guess: "metting rom". */
+/** One typo is accepted per this many letters, as in "metting rom". The value is a guess. */
 const LETTERS_PER_TYPO = 4;
 /** Shorter words must match exactly: "hub" is not a typo of "lab". */
 const TYPO_LENGTH_MIN = 4;
 /** Minimum length of an abbreviation. */
 const PREFIX_LENGTH_MIN = 2;
 
-/** Words between a room's name and its place, which say nothing themselves. */
+/** English and Portuguese filler words that can come between a room's name and its place. */
 const CONNECTORS = new Set("in on at the of no na do da em".split(" "));
 /** Words that only say what kind of place follows, and the endings of "1st" and "2nd". */
 const PLACE_WORDS = new Set("floor level piso andar building edificio st nd rd th".split(" "));
 
 /**
- * Finds the room that a person or a script named. Undefined if no room has this name, or several
- * have. See `roomsCalled`.
+ * Returns the key of the room that a person or a script named, or undefined unless exactly one room
+ * matches. See `roomsCalled` for the rules.
  */
 export function findRoom(text: string, rooms: readonly KnownRoom[]): string | undefined {
   const [found, ...others] = roomsCalled(text, rooms);
@@ -35,20 +39,22 @@ export function findRoom(text: string, rooms: readonly KnownRoom[]): string | un
 }
 
 /**
- * The keys of all rooms that a text means.
+ * Returns the keys of all rooms that a text can refer to.
  *
  * A key that is spelled exactly, such as `kitchen`, always means its own room, because scripts and
- * the dashboard rely on that. Any other text is a present name, perhaps with a place: "Kitchen,
- * Boston" or "2nd floor kitchen". Names ignore case, accents, spaces and punctuation.
+ * the dashboard rely on that. Any other text is read as a current name, optionally with a place, as
+ * in "Kitchen, Boston" or "2nd floor kitchen". Case, accents, spaces and punctuation are ignored in
+ * names.
  */
 export function roomsCalled(text: string, rooms: readonly KnownRoom[]): readonly string[] {
   if (rooms.some(({ room }) => room === text)) return [text];
 
   const plain = roomKey(text);
-  const same = rooms.filter((one) => plainName(one) === plain).map(({ room }) => room);
-  if (same.length > 0) return same;
+  const sameName = rooms.filter((room) => plainName(room) === plain).map(({ room }) => room);
+  if (sameName.length > 0) return sameName;
 
-  // "Kitchen (floor 2)" is the label of one room, although another building has a floor 2 as well.
+  // A label such as "Kitchen (floor 2)" identifies one room, even if another building also has a
+  // floor 2.
   const labelled = [...namesakeLabels(rooms)].filter(([, label]) => roomKey(label) === plain);
   if (labelled.length > 0) return labelled.map(([room]) => room);
 
@@ -65,19 +71,20 @@ interface RoomName {
   readonly room: string;
   readonly words: Words;
   readonly text: string;
-  /** The first word, the first two words and so on, to allow a typo with a missing word. */
+  /** The first word, the first two words and so on, for matching an incomplete name with a typo. */
   readonly heads: readonly string[];
 }
 
-/** A room's name in a text. */
+/** A room's name that was found in a longer text. */
 export interface FoundRoom {
   readonly rooms: readonly string[];
-  /** The position and the number of its words. */
+  /** The index of the name's first word in the text. */
   readonly at: number;
+  /** The number of words in the name. */
   readonly length: number;
 }
 
-/** Finds rooms by their names. Ignores spaces and plurals. A present name comes before a key. */
+/** Finds rooms by name, ignoring spaces and plurals. A current name takes precedence over a key. */
 export class RoomFinder {
   private readonly names: readonly RoomName[];
   private readonly byName: ReadonlyMap<string, readonly KnownRoom[]>;
@@ -87,25 +94,26 @@ export class RoomFinder {
   constructor(rooms: readonly KnownRoom[]) {
     this.names = rooms.flatMap(namesOf);
     this.byName = groupBy(rooms, presentName);
-    this.byKey = groupBy(rooms, (one) => namesOf(one)[0]?.text ?? "");
+    this.byKey = groupBy(rooms, (room) => namesOf(room)[0]?.text ?? "");
     this.hasNamesakes = this.byName.size < rooms.length;
   }
 
-  /** The rooms that have this name now, with or without their place. */
+  /** Returns the rooms that currently have this name. The words may include the room's place. */
   called(words: Words): readonly string[] {
-    return roomsOf(this.byName.get(joined(words)) ?? this.placed(words, 1));
+    return roomsOf(this.byName.get(joined(words)) ?? this.findWithPlace(words, 1));
   }
 
   /**
-   * The rooms with exactly this name, or else with this key. A place only counts as part of a name
-   * that several rooms have. Elsewhere in a question, it has a meaning of its own.
+   * Returns the rooms with exactly this name, or otherwise with this key. A place is only treated
+   * as part of the name if several rooms share that name, because in a question it otherwise has a
+   * meaning of its own.
    */
   named(words: Words): readonly string[] {
     const text = joined(words);
     const present = this.byName.get(text);
     if (present !== undefined) return roomsOf(present);
 
-    const placed = this.hasNamesakes ? this.placed(words, 2) : [];
+    const placed = this.hasNamesakes ? this.findWithPlace(words, 2) : [];
     return roomsOf(placed.length > 0 ? placed : (this.byKey.get(text) ?? []));
   }
 
@@ -127,19 +135,24 @@ export class RoomFinder {
   match(words: Words): readonly string[] {
     const text = joined(words);
     if (text === "" || text.length > TEXT_LENGTH_MAX) return [];
+
     const exact = this.named(words);
     if (exact.length > 0) return exact;
-    const short = this.names.filter((name) => abbreviates(words, name.words));
-    return roomsOf(short.length > 0 ? short : this.closest(text, words.length));
+
+    const abbreviated = this.names.filter((name) => abbreviates(words, name.words));
+    return roomsOf(abbreviated.length > 0 ? abbreviated : this.closest(text, words.length));
   }
 
-  /** The rooms that have all these words in their name. */
+  /** Returns the rooms that have all these words in their name. */
   containing(words: Words): readonly string[] {
     return roomsOf(this.names.filter((name) => words.every((word) => name.words.includes(word))));
   }
 
-  /** The rooms for a name with a place before or after it, if at least so many have that name. */
-  private placed(words: Words, namesakesMin: number): readonly KnownRoom[] {
+  /**
+   * Tries every way of splitting the words into a name and a place, in either order, and returns
+   * the matching rooms. Only considers names that at least `namesakesMin` rooms have.
+   */
+  private findWithPlace(words: Words, namesakesMin: number): readonly KnownRoom[] {
     const isOpenEnded = CONNECTORS.has(words[0] ?? "") || CONNECTORS.has(words.at(-1) ?? "");
     if (isOpenEnded || words.length > NAME_WORDS_MAX) return [];
 
@@ -147,31 +160,38 @@ export class RoomFinder {
       const rooms = this.byName.get(joined(name)) ?? [];
       return rooms.length < namesakesMin ? [] : rooms.filter((room) => isPlaceOf(place, room));
     };
-    return words.slice(1).flatMap((_, at) => {
-      const start = words.slice(0, at + 1);
-      const end = words.slice(at + 1);
+    return words.slice(1).flatMap((_, index) => {
+      const start = words.slice(0, index + 1);
+      const end = words.slice(index + 1);
       return [...find(start, end), ...find(end, start)];
     });
   }
 
+  /**
+   * Returns the names with the smallest edit distance to `text`, within the allowance for typos.
+   */
   private closest(text: string, wordCount: number): readonly RoomName[] {
     if (text.length < TYPO_LENGTH_MIN) return [];
+
     let best: RoomName[] = [];
     let fewest = Math.max(1, Math.floor(text.length / LETTERS_PER_TYPO));
-    // Many names begin with the same words.
-    const known = new Map<string, number>();
+
+    // Cache the distances, because many names begin with the same words.
+    const distances = new Map<string, number>();
     const editsTo = (head: string) => {
-      const edits = known.get(head) ?? editDistance(text, head);
-      known.set(head, edits);
+      const edits = distances.get(head) ?? editDistance(text, head);
+      distances.set(head, edits);
       return edits;
     };
+
     for (const name of this.names) {
       const near = name.heads.filter(
-        (head, at) => at + 1 >= wordCount && Math.abs(head.length - text.length) <= fewest,
+        (head, index) => index + 1 >= wordCount && Math.abs(head.length - text.length) <= fewest,
       );
       const edits = Math.min(...near.map(editsTo), Infinity);
       if (edits < fewest) best = [];
       if (edits > fewest) continue;
+
       fewest = edits;
       best.push(name);
     }
@@ -179,9 +199,9 @@ export class RoomFinder {
   }
 }
 
-// Taking names apart is slow, so it happens once for each room, and not for each request.
+// Splitting names into words is slow, so do it once per room instead of once per request.
 const namesOf = oncePer(({ room, name }: KnownRoom) =>
-  [room, ...(name === undefined ? [] : [name])].map((one) => nameOf(room, wordsOf(one))),
+  [room, ...(name === undefined ? [] : [name])].map((text) => nameOf(room, wordsOf(text))),
 );
 
 function presentName(room: KnownRoom): string {
@@ -190,18 +210,26 @@ function presentName(room: KnownRoom): string {
 
 /** Whether some words name the building of a room, its floor, both, or its key. */
 function isPlaceOf(words: Words, { room, building = "", floor = "" }: KnownRoom): boolean {
-  const essence = (some: Words) =>
-    some.filter((word) => !CONNECTORS.has(word) && !PLACE_WORDS.has(word)).join("");
-  const text = essence(words);
+  const significantText = (phrase: Words) =>
+    phrase.filter((word) => !CONNECTORS.has(word) && !PLACE_WORDS.has(word)).join("");
+  const text = significantText(words);
   // A number alone can be anything, as in "set the kitchen 2 degrees warmer".
   if (text === "" || (words.length === 1 && !/\p{L}/u.test(text))) return false;
 
-  const [house, level, key] = [building, floor, room].map((part) => essence(wordsOf(part)));
-  return [house, level, `${house}${level}`, `${level}${house}`, key].includes(text);
+  const [buildingText, floorText, key] = [building, floor, room].map((part) =>
+    significantText(wordsOf(part)),
+  );
+  return [
+    buildingText,
+    floorText,
+    `${buildingText}${floorText}`,
+    `${floorText}${buildingText}`,
+    key,
+  ].includes(text);
 }
 
 function nameOf(room: string, words: Words): RoomName {
-  const heads = words.map((_, at) => joined(words.slice(0, at + 1)));
+  const heads = words.map((_, index) => joined(words.slice(0, index + 1)));
   return {
     room,
     words: words.map(singular),
@@ -220,11 +248,11 @@ function abbreviates(words: Words, name: Words): boolean {
   for (const word of words) {
     const short = singular(word);
     const isLong = word.length >= PREFIX_LENGTH_MIN;
-    const at = name.findIndex(
-      (part, place) => place >= from && (part === short || (isLong && part.startsWith(short))),
+    const matchIndex = name.findIndex(
+      (part, index) => index >= from && (part === short || (isLong && part.startsWith(short))),
     );
-    if (at < 0) return false;
-    from = at + 1;
+    if (matchIndex < 0) return false;
+    from = matchIndex + 1;
   }
   return words.length > 0;
 }

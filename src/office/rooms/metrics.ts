@@ -1,3 +1,5 @@
+// The Prometheus metrics for readings, rooms and targets.
+
 import { oncePer } from "#base/once-per";
 import { counter, gauge, type Metric } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
@@ -5,14 +7,19 @@ import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import { currentRoomValue, currentValue } from "./shared/current-value.ts";
 import type { ReadingView, RoomView, TargetView } from "./views.ts";
 
-/** All readings as metrics: value, age, and whether it is simulated. A stale one has no value. */
-export function readingMetrics(all: readonly ReadingView[]): readonly Metric[] {
-  // Two Pis can write one key if no device has it. Prometheus refuses a series that comes twice.
-  // The last one of a series stays, so the stale ones come first.
-  const sorted = all.toSorted((left, right) => Number(right.stale) - Number(left.stale));
-  const readings = [...new Map(sorted.map((one) => [seriesOf(one), one])).values()];
-  const samples = (some: readonly ReadingView[], of: (one: ReadingView) => number | undefined) =>
-    some.flatMap((reading) => sampleOf(labelsOf(reading), of(reading)));
+/**
+ * Returns gauges for each reading's value and age, and for whether it is simulated. The value of a
+ * stale reading is left out.
+ */
+export function readingMetrics(reported: readonly ReadingView[]): readonly Metric[] {
+  // Two Pis can publish the same sensor key if it belongs to no device, but Prometheus rejects
+  // duplicate series. The map keeps the last reading of each series, so put stale readings first.
+  const sorted = reported.toSorted((left, right) => Number(right.stale) - Number(left.stale));
+  const readings = [...new Map(sorted.map((reading) => [seriesOf(reading), reading])).values()];
+  const samples = (
+    views: readonly ReadingView[],
+    read: (view: ReadingView) => number | undefined,
+  ) => views.flatMap((reading) => sampleOf(labelsOf(reading), read(reading)));
 
   const values = samples(readings, currentValue);
   const ages = samples(readings, ({ ageMs }) => Math.round(ageMs) / SECOND_MS);
@@ -36,7 +43,7 @@ export function readingMetrics(all: readonly ReadingView[]): readonly Metric[] {
   ];
 }
 
-/** The value of each room, which can come from several sensors. */
+/** Returns a gauge with each room's values, which may be combined from several sensors. */
 export function roomMetric(
   rooms: readonly RoomView[],
   isShown: (reading: ReadingView) => boolean,
@@ -54,7 +61,7 @@ function sampleOf(labels: Record<string, string>, value: number | undefined): Me
   return value === undefined ? [] : [{ labels, value }];
 }
 
-/** The targets that apply now. They belong to no Pi, so every Pi reports all of them. */
+/** Returns a gauge with the current targets. They belong to no Pi, so every Pi reports them all. */
 export function targetMetric(targets: readonly TargetView[]): Metric {
   const samples = targets.map(({ room, kind, value }) => ({
     labels: { room, kind },
@@ -67,7 +74,6 @@ export function targetMetric(targets: readonly TargetView[]): Metric {
   );
 }
 
-/** The work that readers of rooms have caused on this Pi. */
 export function computationsMetric(count: number): Metric {
   const help =
     "Number of times that this Pi has computed a room's state for a client, an actuator or a " +
@@ -75,11 +81,11 @@ export function computationsMetric(count: number): Metric {
   return counter("watercooler_room_computations_total", help, count);
 }
 
-/** Prometheus asks again and again for the same readings. */
+/** The labels are cached, because Prometheus scrapes the same readings again and again. */
 const labelsOf = oncePer(({ room, kind, sensorKey }: ReadingView) => ({
   room,
   kind,
-  // Without names and Pis, so that a series goes on after a rename or a failover.
+  // Names and Pis are left out, so that a series continues after a rename or a failover.
   device: deviceOfSensor(sensorKey),
   channel: channelOf(sensorKey, kind),
 }));

@@ -1,3 +1,9 @@
+// Estimates whether a room is occupied, from its motion sensors and people counters.
+//
+// Neither source is certain, because people sit still and counters miss them leaving. So each piece
+// of evidence fades over time, and together they give a likelihood. The same rule is used for the
+// current state and for the history.
+
 import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -16,8 +22,8 @@ const COUNTED_HALF_LIFE_MS = 4 * HOUR_MS;
  * for up to a minute.
  */
 const AFTERGLOW_MS = 2 * MINUTE_MS;
-/** A room counts as occupied from this likelihood. */
-const TAKEN_MIN = 0.5;
+/** A room counts as occupied if the likelihood is at least this high. */
+const OCCUPIED_LIKELIHOOD_MIN = 0.5;
 
 const NO_NODES: ReadonlySet<NodeId> = new Set();
 
@@ -25,29 +31,32 @@ const NO_NODES: ReadonlySet<NodeId> = new Set();
 export interface Evidence {
   /** Time since the last motion. Undefined if none was ever seen. */
   readonly movedMs: Millis | undefined;
-  /** People counted in, if all door counters can be reached. */
+  /**
+   * The number of people in the room. Undefined without a counter, or if a door's Pi is offline.
+   */
   readonly count: number | undefined;
   /** Time since somebody last went through a door, or since the people were last counted. */
   readonly passedMs: Millis;
 }
 
 /**
- * The probability that somebody is in a room, from 0 to 1.
+ * Returns the probability that someone is in a room, from 0 to 1.
  *
- * Motion counts half after each half-life. So do, more slowly, people who were counted in. One of
- * the two is enough. If the count is 0, motion around the last passage was the person who left, and
- * only later motion counts.
+ * The weight of the last motion halves with each half-life. The weight of a positive count fades
+ * too, but more slowly. Either is enough to make the room occupied. If the count is 0, motion
+ * around the last passage is attributed to the person who left, so only later motion counts.
  */
 export function likelihoodOf({ movedMs, count, passedMs }: Evidence, halfLifeMs: Millis): number {
-  const isExplained = count === 0 && (movedMs ?? Infinity) + AFTERGLOW_MS >= passedMs;
-  const moved = movedMs === undefined || isExplained ? 0 : faded(movedMs, halfLifeMs);
+  const isFromLeaving = count === 0 && (movedMs ?? Infinity) + AFTERGLOW_MS >= passedMs;
+  const moved = movedMs === undefined || isFromLeaving ? 0 : faded(movedMs, halfLifeMs);
+
   const seenMs = Math.min(passedMs, movedMs ?? Infinity);
   const counted = count === undefined || count <= 0 ? 0 : faded(seenMs, COUNTED_HALF_LIFE_MS);
   return 1 - (1 - moved) * (1 - counted);
 }
 
 export function stateOf(likelihood: number): "taken" | "empty" {
-  return likelihood >= TAKEN_MIN ? "taken" : "empty";
+  return likelihood >= OCCUPIED_LIKELIHOOD_MIN ? "taken" : "empty";
 }
 
 /**
@@ -63,13 +72,13 @@ export function pastOccupancy(halfLifeMs: Millis) {
   let lastCount = 0;
   return (atMs: Millis, motion: number | undefined, count?: number, recountedAtMs = -Infinity) => {
     if (motion === undefined && count === undefined) return undefined;
-    // A fraction only repeats the mean of an earlier step.
+    // Only 1 means new motion. A fraction merely repeats the mean of an earlier step.
     if (motion === 1) movedAtMs = atMs;
     if (count !== undefined && count !== lastCount) passedAtMs = atMs;
     lastCount = count ?? lastCount;
     if (lastCount > 0) passedAtMs = Math.max(passedAtMs, recountedAtMs);
 
-    // A step that begins just as the room becomes free is not a step of use.
+    // Add 1 ms, so that a step that begins just as the room becomes free doesn't count as use.
     const evidence = { movedMs: atMs + 1 - movedAtMs, count, passedMs: atMs + 1 - passedAtMs };
     return stateOf(likelihoodOf(evidence, halfLifeMs));
   };
@@ -85,8 +94,8 @@ interface OccupancyOptions {
 }
 
 /**
- * The number of people in a room and the likelihood that it is occupied, from its `readings`.
- * Undefined if it has neither a motion sensor nor a counter.
+ * Returns the number of people in a room and the likelihood that it is occupied, based on its
+ * `readings`. Returns undefined if the room has neither a motion sensor nor a counter.
  */
 export function occupancyIn(
   replica: Replica,
@@ -97,39 +106,41 @@ export function occupancyIn(
   const reported = readings.filter(detectsPeople);
   if (reported.length === 0 && fold === undefined) return undefined;
 
-  // A counter of the people in the room that is not at a door, such as a camera.
-  const levels = reported.filter(({ kind, stale }) => kind === "count" && !stale);
-  const level = roomReading(levels, rules(room, "count"));
+  // A head count comes from a sensor that sees the whole room, such as a camera.
+  const headCounts = reported.filter(({ kind, stale }) => kind === "count" && !stale);
+  const headCount = roomReading(headCounts, rules(room, "count"));
   const lost = fold === undefined ? NO_NODES : lostNodes(replica, self, nowMs);
-  return occupancyOf(reported, fold, level, lost, halfLifeMs);
+  return estimateOccupancy(reported, fold, headCount, lost, halfLifeMs);
 }
 
-function occupancyOf(
+function estimateOccupancy(
   reported: readonly ReadingView[],
   fold: DoorFold | undefined,
-  level: ReadingView | undefined,
+  headCount: ReadingView | undefined,
   lost: ReadonlySet<NodeId>,
   halfLifeMs: Millis,
 ): OccupancyView {
   const motions = reported.filter(({ kind, stale }) => kind === "motion" && !stale);
-  const counted = fold === undefined ? level && Number(level.value) : fold.net;
+  const counted = fold === undefined ? headCount && Number(headCount.value) : fold.net;
   const count = counted === undefined ? undefined : Math.max(0, Math.round(counted));
-  const isHeard = fold === undefined || fold.origins.every((id) => !lost.has(id));
+  const areDoorsOnline = fold === undefined || fold.origins.every((id) => !lost.has(id));
+
   const sources = [...motions.map(({ node }) => node), ...(fold?.origins ?? [])];
-  if (fold === undefined && level !== undefined) sources.push(level.node);
+  if (fold === undefined && headCount !== undefined) sources.push(headCount.node);
   const basis = { count, sources: [...new Set(sources)] };
-  if (motions.length === 0 && (count === undefined || !isHeard)) return basis;
-  const passedMs = fold?.quietMs ?? level?.ageMs ?? Infinity;
-  const movedMs = lastMoved(motions);
-  const evidence = { movedMs, passedMs, count: isHeard ? count : undefined };
+  if (motions.length === 0 && (count === undefined || !areDoorsOnline)) return basis;
+
+  const passedMs = fold?.quietMs ?? headCount?.ageMs ?? Infinity;
+  const movedMs = timeSinceMotion(motions);
+  const evidence = { movedMs, passedMs, count: areDoorsOnline ? count : undefined };
   const likelihood = likelihoodOf(evidence, halfLifeMs);
   const state = stateOf(likelihood);
   const moving = motions.some(({ value }) => value === true) && { isMoving: true as const };
   return { ...basis, ...moving, state, likelihood, movedMs, passedMs: finite(passedMs) };
 }
 
-/** Time since the last motion, from the motion sensors of one room. */
-export function lastMoved(motions: readonly ReadingView[]): Millis | undefined {
+/** Returns the time since any of these sensors last detected motion, or undefined if unknown. */
+export function timeSinceMotion(motions: readonly ReadingView[]): Millis | undefined {
   const ages = motions.flatMap(({ value, ageMs, stillMs, heldMs = 0 }) => {
     // A radar reports once, and then stays on while somebody sits still.
     if (value === true) return [0];
@@ -138,10 +149,14 @@ export function lastMoved(motions: readonly ReadingView[]): Millis | undefined {
   return ages.length === 0 ? undefined : Math.min(...ages);
 }
 
-/** Silent nodes, without those whose name another living node has, because that Pi was replaced. */
+/**
+ * Returns the silent nodes that haven't been replaced. A Pi counts as replaced if a node that isn't
+ * silent has the same name.
+ */
 export function lostNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySet<NodeId> {
   const silent = new Set(silentNodes(replica, self, nowMs));
   if (silent.size === 0) return NO_NODES;
+
   const names = [...replica.origins()]
     .filter(({ origin }) => !silent.has(origin))
     .map(({ origin }) => nodeName(replica, origin))

@@ -1,3 +1,6 @@
+// The service behind the `rooms` feature. Other features use it to look up the office's rooms, with
+// their readings and targets. The computation and its caches are in `current-rooms.ts`.
+
 import { oncePer } from "#base/once-per";
 import type { Kind } from "#base/readings/kind";
 import type { Metric, MetricScope, Service } from "#base/service";
@@ -24,39 +27,43 @@ import { configuredRoomsTable, roomTable } from "./tables.ts";
 import { Targets } from "./targets/targets.ts";
 import type { KnownRoom, ReadingView, RoomView } from "./views.ts";
 
-/** These decide what rooms are called. */
-const ORDER_TABLES = [roomTable, configuredRoomsTable];
+/** The tables that determine the names and places of rooms. */
+const DETAIL_TABLES = [roomTable, configuredRoomsTable];
 
 const labelsIn = oncePer(
   (rooms: readonly KnownRoom[]) =>
     new Map(rooms.flatMap(({ room, label }) => (label === undefined ? [] : [[room, label]]))),
 );
 
-/** The running feature `rooms`: the rooms of the office, with their readings and targets. */
 export class Rooms implements Service {
   readonly targets: Targets;
   readonly directory: RoomDirectory;
   readonly current: CurrentRooms;
   private readonly nodes: Nodes;
   private readonly ruleRooms = new RuleRooms(this);
-  /** Cached until an entry changes it. */
-  private order: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
+  /**
+   * The order of each room's Pis, its rules and its details. Cached until an entry changes them.
+   */
+  private setup: Pick<OfficeNow, "arrivals" | "rules" | "details"> | undefined;
 
   constructor(readonly context: FeatureContext) {
     const { mesh, replica, use, run } = context;
     this.nodes = use(nodesFeature);
     this.current = new CurrentRooms(replica);
+
     mesh.onEntries((entries) => {
       for (const { origin, key } of entries) {
-        if (ORDER_TABLES.some((table) => table.isChangedBy(key))) this.order = undefined;
+        if (DETAIL_TABLES.some((table) => table.isChangedBy(key))) this.setup = undefined;
 
         const node = hasReadings(key) ? replica.state(origin) : undefined;
         if (node !== undefined) this.current.index.update(node);
       }
     });
+
     const { naming } = this.nodes;
     this.targets = new Targets(context, this.nodes.time);
     this.directory = run(new RoomDirectory(context));
+
     const doors = new DoorCounter(context, {
       naming,
       run: context.boot,
@@ -69,9 +76,14 @@ export class Rooms implements Service {
     run(new ReadingPublisher(context, use(devicesFeature), use(sensorsFeature).sensors, doors));
   }
 
-  /** The keys, names and places of all rooms, sorted by key. Prefer this to `list`: it is cheap. */
+  /**
+   * Returns the keys, names and places of all rooms, sorted by key. This is cheaper than `list`.
+   */
   known(): readonly KnownRoom[] {
-    return this.current.known({ targets: this.targets.all(), details: this.orderNow().details });
+    return this.current.known({
+      targets: this.targets.all(),
+      details: this.currentSetup().details,
+    });
   }
 
   /** Whether a text is the exact key of a deleted room. */
@@ -80,25 +92,26 @@ export class Rooms implements Service {
     return !this.known().some(({ room }) => room === key);
   }
 
-  /** The name that people see for a room (`labelOf`), also if the office doesn't know the room. */
+  /** Returns the name to show for a room (see `labelOf`), even if the room is unknown. */
   nameOf(room: string): string {
     const label = labelsIn(this.known()).get(room);
-    return label ?? this.orderNow().details.get(room)?.name ?? nameOfRoomKey(room);
+    return label ?? this.currentSetup().details.get(room)?.name ?? nameOfRoomKey(room);
   }
 
-  /** The office's rules, each with the key of its room. */
+  /** Returns the office's rules, each with the key of its room. */
   rules(): readonly Rule[] {
     return this.ruleRooms.resolve(this.context.use(settingsFeature).now.rules);
   }
 
-  /** The kinds of which a room has readings. This computes no room. */
+  /** Returns the kinds of reading that a room has, without computing the room. */
   kindsIn(room: string): ReadonlySet<Kind> {
     return this.current.kindsIn(room);
   }
 
   /**
-   * Computes all rooms, sorted by key. Call it only for a reader who wants all of them, and never
-   * from a timer that runs on every Pi. The feature `overview` adds the facts of later features.
+   * Computes all rooms, sorted by key. Only call this for a client that needs all of them, and
+   * never from a timer that runs on every Pi. The `overview` feature adds the data from the
+   * features that build on this one.
    */
   list(): readonly RoomView[] {
     return this.viewsOf(this.known());
@@ -117,12 +130,12 @@ export class Rooms implements Service {
     return this.only([room])[0];
   }
 
-  /** The newest value of every sensor in the mesh, newest first. */
+  /** Returns the latest readings of every sensor in the mesh, newest first. */
   readings(): readonly ReadingView[] {
     return this.current.readings(this.now());
   }
 
-  /** The same for the sensors of some rooms. */
+  /** Returns the latest readings in these rooms, newest first. */
   readingsIn(...rooms: readonly string[]): readonly ReadingView[] {
     const { byRoom } = this.current.index.layout();
     const samples = new Set(rooms.flatMap((room) => byRoom.get(room) ?? []));
@@ -130,14 +143,14 @@ export class Rooms implements Service {
     return readings.filter(({ room }) => rooms.includes(room));
   }
 
-  /** The same for the device with this id. */
+  /** Returns the latest readings of the device with this ID, newest first. */
   readingsOf(device: string): readonly ReadingView[] {
     return this.current.readings(this.now(), ({ deviceId }) => deviceId === device);
   }
 
-  /** The rule for combining the sensors of a room. */
+  /** Returns the rule for combining a room's sensors of one kind. */
   ruleOf(room: string, kind: Kind): RoomRule {
-    return this.orderNow().rules(room, kind);
+    return this.currentSetup().rules(room, kind);
   }
 
   metrics(scope: MetricScope): readonly Metric[] {
@@ -164,17 +177,17 @@ export class Rooms implements Service {
       wallMs: clock.wallMs(),
       halfLifeMs: use(settingsFeature).now.occupancy.halfLifeMs,
       targets: this.targets.all(),
-      ...this.orderNow(),
+      ...this.currentSetup(),
     };
   }
 
-  private orderNow() {
+  private currentSetup() {
     const { replica } = this.context;
     const arrivals = this.nodes.arrivals();
-    if (this.order?.arrivals !== arrivals) {
+    if (this.setup?.arrivals !== arrivals) {
       const rules = roomRules(replica, arrivals);
-      this.order = { arrivals, rules, details: roomDetails(this.context) };
+      this.setup = { arrivals, rules, details: roomDetails(this.context) };
     }
-    return this.order;
+    return this.setup;
   }
 }

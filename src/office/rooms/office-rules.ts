@@ -1,3 +1,6 @@
+// Builds the rules by which each room combines its sensors into one value (see `room-rule.ts`).
+// They are unrelated to the rules that raise alerts and switch actuators.
+
 import type { Kind } from "#base/readings/kind";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { isPushed, isWirelessSensor, officeDevices, sensorCounts } from "../devices/devices.ts";
@@ -8,9 +11,9 @@ import type { RoomRule } from "./room-rule.ts";
 /** Finds the rule for one kind of reading in a room. */
 export type RoomRules = (room: string, kind: Kind) => RoomRule;
 
-/** The rules of all rooms, from replicated data alone, so that all nodes decide the same. */
+/** Builds the rules from replicated data alone, so that all nodes reach the same result. */
 export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
-  const adopted = (sensor: string) => {
+  const findAdoptedSensor = (sensor: string) => {
     const device = officeDevices(replica).get(deviceOfSensor(sensor));
     return device?.isAdopted && device.role === "sensor" ? device : undefined;
   };
@@ -20,7 +23,7 @@ export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
       nodes,
       counts: (sensor) => sensorCounts(replica, sensor, kind),
       homeOf: (sensor) => {
-        const device = adopted(sensor);
+        const device = findAdoptedSensor(sensor);
         return isWirelessSensor(device) || isPushed(device) ? device?.pi : undefined;
       },
     };

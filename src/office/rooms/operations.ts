@@ -1,3 +1,6 @@
+// The API operation that lists readings, and the checks for changes to rooms and targets. The
+// operations that return whole rooms are in the `overview` feature.
+
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import { kindParameter, list, optionalField, textParameter } from "#feature/fields";
@@ -39,11 +42,12 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       const room = text === undefined ? undefined : knownRoom(text, rooms);
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
       const ids = new Set([node, ...nodes.filter(({ name }) => name === node).map(({ id }) => id)]);
-      const fitting = (room === undefined ? rooms.readings() : rooms.readingsIn(room))
+
+      const matching = (room === undefined ? rooms.readings() : rooms.readingsIn(room))
         .filter((reading) => kind === undefined || reading.kind === kind)
         .filter((reading) => device === undefined || deviceOfSensor(reading.sensorKey) === device)
         .filter((reading) => node === undefined || ids.has(reading.node));
-      return encodedJson(readingsJson(fitting));
+      return encodedJson(readingsJson(matching));
     },
   }),
 ];
@@ -53,7 +57,7 @@ function checkRooms(changes: readonly Change[], rooms: Rooms): void {
   const written = roomTable.writtenBy(changes);
   if (written.length === 0) return;
 
-  const before = new Map(rooms.known().map((one) => [one.room, one]));
+  const before = new Map(rooms.known().map((known) => [known.room, known]));
   const after = roomsAfter(changes, rooms.known());
   for (const { key: room, value } of written) {
     if (value?.deleted) checkEmpty(room, rooms);
@@ -61,15 +65,18 @@ function checkRooms(changes: readonly Change[], rooms: Rooms): void {
 
     const old = before.get(room);
     const wanted = { room, ...value };
-    const isAsBefore =
+    const isUnchanged =
       old !== undefined &&
       plainName(old) === plainName(wanted) &&
       PLACE_FIELDS.every((field) => old[field] === wanted[field]);
-    if (!isAsBefore) checkNameIsFree(wanted, after);
+    if (!isUnchanged) checkNameIsFree(wanted, after);
   }
 }
 
-/** Refuses a taken name, the deletion of a room in use, and a visitor's extreme target. */
+/**
+ * Throws `Refused` if a room's name is taken, or if a deleted room is still in use. A visitor's
+ * target is also refused if it is outside the limits for visitors, or if this Pi's clock is wrong.
+ */
 export function checkRoomChanges(
   changes: readonly Change[],
   rooms: Rooms,

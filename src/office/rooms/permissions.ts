@@ -13,7 +13,7 @@ export function mayUseRoom(requester: Requester, room: string, replica: Replica)
   return requester.role === "use" && reachesRoom(requester, room, replica);
 }
 
-/** Looks up a room's floor and building, and checks that the caller isn't limited to elsewhere. */
+/** Whether the caller's rights cover a room, either directly or through its floor or building. */
 export function reachesRoom(rights: Rights, room: string, replica: Replica): boolean {
   if (reachesPlace(rights, { room })) return true;
   return placesOf(replica, room).some((place) => reachesPlace(rights, { ...place, room }));
@@ -33,11 +33,11 @@ export const roomPermissions = [
   }),
 ];
 
-/** The place that an administrator set, or else those in the configuration of the Pis. */
+/** Returns the place that an administrator gave a room, or else the places in the Pis' files. */
 function placesOf(replica: Replica, room: string) {
-  const set = roomTable.get(replica, room);
-  if (set !== undefined) return [set];
+  const stored = roomTable.get(replica, room);
+  if (stored !== undefined) return [stored];
 
   const configured = configuredRoomsTable.rows(replica).flatMap(({ value }) => value.rooms);
-  return configured.filter((one) => one.room === room);
+  return configured.filter((details) => details.room === room);
 }

@@ -1,6 +1,9 @@
-// How rooms come and go. A room is there from its first mention until an administrator deletes it.
-// A Pi or a device in a room counts more than that deletion. So if one half of a partitioned office
-// deletes a room while the other adds a device to it, the room stays, and no device is hidden.
+// Adds and deletes rooms. A room exists from the first time it is mentioned until an administrator
+// deletes it.
+//
+// A deletion has no effect while a Pi or a device is in the room. So if one side of a network
+// partition deletes a room while the other side adds a device to it, the room stays, and no device
+// is hidden.
 
 import type { Change } from "#base/change";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
@@ -17,7 +20,7 @@ import { settingRemoval } from "../settings/changes.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { roomChange } from "./changes.ts";
 import { findRoom, haveSameName } from "./find-room.ts";
-import { checkNameIsClear } from "./identity/ambiguity.ts";
+import { checkNameIsUnambiguous } from "./identity/ambiguity.ts";
 import {
   contradicts,
   freeKey,
@@ -25,7 +28,7 @@ import {
   labelOf,
   type RoomPlace,
 } from "./identity/namesakes.ts";
-import { nameAndPlace } from "./identity/new-room.ts";
+import { parseNameAndPlace } from "./identity/new-room.ts";
 import type { NewRoom } from "./schemas.ts";
 import { roomDocument } from "./schemas.ts";
 import { keptRoomTable, placeTable, roomTable } from "./tables.ts";
@@ -45,10 +48,13 @@ export interface RoomChanges {
   readonly changes: readonly Change[];
 }
 
-/** How many Pis and devices a refusal names. */
+/** The maximum number of Pis and devices that an error lists. */
 const NAMED_MAX = 20;
 
-/** The rooms that need nothing in them, and the deleted ones. Also new when a Pi is moved. */
+/**
+ * Returns the rooms that are kept even when they contain nothing, and the deleted rooms. The result
+ * is also a new object when a Pi is moved, which invalidates the caches that depend on it.
+ */
 export const recordedRooms = ofTables([roomTable, keptRoomTable, piTable], (replica) => {
   const rows = roomTable.rows(replica);
   return {
@@ -57,15 +63,18 @@ export const recordedRooms = ofTables([roomTable, keptRoomTable, piTable], (repl
   };
 });
 
-/** The deleted rooms that have no Pi and no device in them. */
+/** Returns the deleted rooms that contain no Pi and no device, and so are really gone. */
 export function goneRooms(replica: Replica): ReadonlySet<string> {
   const gone = new Set(recordedRooms(replica).deleted);
-  if (gone.size > 0) for (const { room } of occupants(replica)) gone.delete(room);
+  if (gone.size > 0) for (const { room } of listPisAndDevices(replica)) gone.delete(room);
   return gone;
 }
 
-/** All Pis and devices with their rooms. A Pi that is off is where an administrator has put it. */
-function occupants(replica: Replica) {
+/**
+ * Returns all Pis and devices with their rooms. The room that an administrator has chosen for a Pi
+ * applies even while that Pi is switched off.
+ */
+function listPisAndDevices(replica: Replica) {
   const pis = [...replica.origins()].map((pi) => ({
     table: piTable.name,
     id: pi.origin,
@@ -82,9 +91,9 @@ function occupants(replica: Replica) {
   return [...pis, ...devices];
 }
 
-/** Refuses with 409 while Pis or devices are in a room. `errors` has the name of each. */
+/** Throws `Refused` with 409 if a room still contains Pis or devices. Its `errors` name them. */
 export function checkEmpty(room: string, rooms: KnownRooms): void {
-  const inside = occupants(rooms.context.replica).filter((one) => one.room === room);
+  const inside = listPisAndDevices(rooms.context.replica).filter((item) => item.room === room);
   if (inside.length === 0) return;
 
   const named = inside.slice(0, NAMED_MAX);
@@ -98,10 +107,11 @@ export function checkEmpty(room: string, rooms: KnownRooms): void {
   );
 }
 
-/** Refuses with 409 if another of `all` has the name of a room, and may be in the same place. */
-export function checkNameIsFree(wanted: KnownRoom, all: readonly KnownRoom[]): void {
-  const holder = all.find(
-    (one) => one.room !== wanted.room && haveSameName(one, wanted) && isSamePlace(one, wanted),
+/** Throws `Refused` with 409 if another room has the same name and may be in the same place. */
+export function checkNameIsFree(wanted: KnownRoom, rooms: readonly KnownRoom[]): void {
+  const holder = rooms.find(
+    (other) =>
+      other.room !== wanted.room && haveSameName(other, wanted) && isSamePlace(other, wanted),
   );
   if (holder === undefined) return;
 
@@ -113,7 +123,10 @@ export function checkNameIsFree(wanted: KnownRoom, all: readonly KnownRoom[]): v
   throw new Refused(409, detail, [{ place: ["room", wanted.room, "name"], detail }]);
 }
 
-/** The key for a new room. A deleted room in the same place passes on its key and its history. */
+/**
+ * Chooses the key for a new room. If a room with this name was deleted from the same place, the new
+ * room inherits its key, and therefore its history.
+ */
 export function newRoomKey(name: string, place: RoomPlace, rooms: KnownRooms): string {
   const { replica, self, clock } = rooms.context;
   const taken = new Set(rooms.known().map(({ room }) => room));
@@ -121,7 +134,8 @@ export function newRoomKey(name: string, place: RoomPlace, rooms: KnownRooms): s
   const isFree = (key: string) => !taken.has(key) && !contradicts(former(key) ?? {}, place);
   const key = freeKey(name, place, isFree);
 
-  // Pis that are out of reach may be giving the same key to a room on another floor.
+  // Unreachable Pis may be giving the same key to a room on another floor. In that case, skip the
+  // plain key in favour of one that includes the floor.
   const isPartitioned = unreachedNodes(replica, self, clock.monotonicMs()).length > 0;
   const lacksFloor = key === freeKey(name, place, () => true);
   if (!place.floor || !isPartitioned || !lacksFloor || former(key) !== undefined) return key;
@@ -129,31 +143,37 @@ export function newRoomKey(name: string, place: RoomPlace, rooms: KnownRooms): s
   return freeKey(name, place, (other) => other !== key && isFree(other));
 }
 
-/** The changes that add a room. It inherits nothing but the history from an earlier one. */
-export function additionOf(wanted: NewRoom, rooms: KnownRooms): RoomChanges {
+/**
+ * Returns the changes that add a room. It only inherits the history of an earlier room with the
+ * same key, and none of its settings.
+ */
+export function planRoomAddition(wanted: NewRoom, rooms: KnownRooms): RoomChanges {
   const room = newRoomKey(wanted.name, wanted, rooms);
   return { room, changes: [...clearingChanges(room, rooms), roomChange({ room }, wanted)] };
 }
 
 /**
- * The room that somebody has named for a device, a Pi or a target. An unknown room is added. Throws
- * `Refused` if several rooms have the name.
+ * Finds the room that someone has named for a device, a Pi or a target. If the room is unknown, the
+ * result includes the changes that add it. Throws `Refused` if several rooms have the name.
  */
-export function existingOrAdded(text: string, rooms: KnownRooms): RoomChanges {
+export function findOrAddRoom(text: string, rooms: KnownRooms): RoomChanges {
   const found = findRoom(text, rooms.known());
   if (found !== undefined) {
     checkNotDeleted(text, rooms);
     return { room: found, changes: [] };
   }
 
-  checkNameIsClear(text, rooms.known());
-  const { name, ...place } = nameAndPlace(text, rooms.known());
+  checkNameIsUnambiguous(text, rooms.known());
+  const { name, ...place } = parseNameAndPlace(text, rooms.known());
   const room = newRoomKey(name, place, rooms);
   const added = roomChange({ room }, room === name ? place : { name, ...place });
   return { room, changes: [...clearingChanges(room, rooms), added] };
 }
 
-/** Refuses with 404 the exact key of a deleted room, so that it never reaches a namesake. */
+/**
+ * Throws `Refused` with 404 if the text is the exact key of a deleted room, so that the request
+ * can't affect another room with the same name.
+ */
 export function checkNotDeleted(text: string, rooms: Pick<KnownRooms, "isDeleted">): void {
   if (!rooms.isDeleted(text)) return;
 
@@ -163,8 +183,8 @@ export function checkNotDeleted(text: string, rooms: Pick<KnownRooms, "isDeleted
   );
 }
 
-/** The changes that delete a room. Its name and floor stay, for the reports of the past. */
-export function deletionOf(view: FullRoomView, rooms: KnownRooms): RoomChanges {
+/** Returns the changes that delete a room. Its name and floor are kept for past reports. */
+export function planRoomDeletion(view: FullRoomView, rooms: KnownRooms): RoomChanges {
   const { room } = view;
   checkEmpty(room, rooms);
 
@@ -176,7 +196,7 @@ export function deletionOf(view: FullRoomView, rooms: KnownRooms): RoomChanges {
   };
 }
 
-/** Removes the rules that are only for a room. */
+/** Returns the changes that remove the rules that only apply to this room. */
 function ruleRemovals(room: string, { context }: KnownRooms): Change[] {
   return settingsTable.rows(context.replica).flatMap(({ key, value }) => {
     const named: unknown = Object(value.value).room;
@@ -186,7 +206,10 @@ function ruleRemovals(room: string, { context }: KnownRooms): Change[] {
   });
 }
 
-/** Deletes a room's place, and each row whose key names it as `room`. */
+/**
+ * Returns the changes that delete a room's position on the floor plan, and every row of an LWW map
+ * whose key has this room as its `room`.
+ */
 function clearingChanges(room: string, { context }: KnownRooms): Change[] {
   const { replica, mesh } = context;
   const keys = mesh.tables.lwwMaps.flatMap((table) =>
@@ -198,7 +221,10 @@ function clearingChanges(room: string, { context }: KnownRooms): Change[] {
   return keys.map((key) => ({ key }));
 }
 
-/** The changes that keep the rooms which devices leave, alone or with their Pi. */
+/**
+ * Returns the changes that keep a room in existence when a device leaves it, whether the device
+ * leaves on its own or together with its Pi.
+ */
 export function leftRoomChanges(changes: readonly Change[], replica: Replica): Change[] {
   const written = [...deviceTable.writtenBy(changes), ...piTable.writtenBy(changes)];
   if (written.length === 0) return [];
@@ -207,9 +233,10 @@ export function leftRoomChanges(changes: readonly Change[], replica: Replica): C
   const leftBy = ({ id, pi, room }: Device) => {
     const before = room ?? roomOfNode(replica.state(pi));
     const movers = room === undefined ? [id, pi] : [id];
-    const leaves = movers.some((one) => newRooms.has(one) && newRooms.get(one) !== before);
+    const leaves = movers.some((mover) => newRooms.has(mover) && newRooms.get(mover) !== before);
     return leaves && before !== "" ? before : [];
   };
+
   const left = new Set([...officeDevices(replica).values()].flatMap(leftBy));
   for (const room of recordedRooms(replica).kept) left.delete(room);
   return [...left].map((room) => keptRoomTable.change(room, true));

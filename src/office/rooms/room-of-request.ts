@@ -1,12 +1,13 @@
-// Finds the room that a caller means. These functions are for operations: they throw `Refused`.
+// Finds the room that an API request refers to. These functions are meant for operations, so they
+// report failures by throwing `Refused`.
 
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { wordsOf } from "#base/text/words";
 import { Refused } from "#feature/operation";
 import { findRoom, RoomFinder } from "./find-room.ts";
-import { checkNameIsClear } from "./identity/ambiguity.ts";
+import { checkNameIsUnambiguous } from "./identity/ambiguity.ts";
 import { labelOf, plainName } from "./identity/namesakes.ts";
-import { nameAndPlace } from "./identity/new-room.ts";
+import { parseNameAndPlace } from "./identity/new-room.ts";
 import type { Rooms } from "./office-rooms.ts";
 import { checkNameIsFree, checkNotDeleted, goneRooms, newRoomKey } from "./room-life.ts";
 import type { KnownRoom, RoomView } from "./views.ts";
@@ -14,22 +15,24 @@ import type { KnownRoom, RoomView } from "./views.ts";
 /** How many rooms an error lists. */
 const LISTED_MAX = 20;
 
-/** The key of a room from what a person wrote. The error lists the rooms that may be meant. */
+/** Returns the key of the room that a person named. If there is none, the error suggests rooms. */
 export function knownRoom(text: string, rooms: Pick<Rooms, "known" | "isDeleted">): string {
   checkNotDeleted(text, rooms);
 
-  const all = rooms.known();
-  const found = findRoom(text, all);
+  const allRooms = rooms.known();
+  const found = findRoom(text, allRooms);
   if (found !== undefined) return found;
 
-  checkNameIsClear(text, all);
-  const matches = new RoomFinder(all).match(wordsOf(text)).slice(0, LISTED_MAX);
-  const similar = all
+  checkNameIsUnambiguous(text, allRooms);
+
+  const matches = new RoomFinder(allRooms).match(wordsOf(text)).slice(0, LISTED_MAX);
+  const similar = allRooms
     .filter(({ room }) => matches.includes(room))
-    .map(typedAs)
+    .map(suggestionFor)
     .join(" or ");
-  const listed = all.slice(0, LISTED_MAX).map(typedAs);
-  const more = all.length > LISTED_MAX ? " and more" : "";
+
+  const listed = allRooms.slice(0, LISTED_MAX).map(suggestionFor);
+  const more = allRooms.length > LISTED_MAX ? " and more" : "";
   const known =
     listed.length === 0
       ? "The office has no rooms yet."
@@ -38,12 +41,12 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "known" | "isDeleted"
   throw new Refused(404, `There is no room called "${text}". ${guess}`);
 }
 
-/** The key of a room, which is easy to type, unless the room is called something else by now. */
-function typedAs(one: KnownRoom): string {
-  return plainName(one) === one.room ? one.room : `"${labelOf(one)}"`;
+/** Returns a room's key, which is easy to type, or its label if the name differs from the key. */
+function suggestionFor(known: KnownRoom): string {
+  return plainName(known) === known.room ? known.room : `"${labelOf(known)}"`;
 }
 
-/** Like `knownRoom`, but the room itself. */
+/** Works like `knownRoom`, but returns the room's view instead of its key. */
 export function knownView<View extends RoomView>(
   text: string,
   rooms: Pick<Rooms, "known" | "isDeleted"> & { get(room: string): View | undefined },
@@ -51,24 +54,24 @@ export function knownView<View extends RoomView>(
   return rooms.get(knownRoom(text, rooms)) as View;
 }
 
-/** The key of a known room. Any other text is kept, because it can be a deleted room's key. */
+/** Returns a known room's key. Other text is returned as is, as it may be a deleted room's key. */
 export function presentOrFormerRoom(text: string, rooms: Rooms): string {
   if (rooms.isDeleted(text)) return text;
 
-  const all = rooms.known();
-  checkNameIsClear(text, all);
-  return findRoom(text, all) ?? text;
+  const known = rooms.known();
+  checkNameIsUnambiguous(text, known);
+  return findRoom(text, known) ?? text;
 }
 
-/** The key of a known or new room. The name of a new one is saved. */
+/** Returns the key of an existing room, or chooses a key for a new room and saves its name. */
 export function knownOrNewRoom(text: string, rooms: Rooms): string {
   checkNotDeleted(text, rooms);
 
-  const all = rooms.known();
-  const found = findRoom(text, all);
+  const known = rooms.known();
+  const found = findRoom(text, known);
   if (found !== undefined) return found;
 
-  checkNameIsClear(text, all);
+  checkNameIsUnambiguous(text, known);
   if (!isRoomName(text)) {
     const rule =
       `a single line of up to ${ROOM_NAME_LENGTH_MAX} characters, with at least one letter ` +
@@ -76,7 +79,7 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
     throw new Refused(400, `A room name must be ${rule}.`);
   }
 
-  const { name, ...place } = nameAndPlace(text, all);
+  const { name, ...place } = parseNameAndPlace(text, known);
   const key = newRoomKey(name, place, rooms);
   if (goneRooms(rooms.context.replica).has(key)) {
     throw new Refused(
@@ -84,7 +87,7 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
       `The room "${text}" has been deleted. Add it again, or choose another room.`,
     );
   }
-  if (name !== text) checkNameIsFree({ room: key, name, ...place }, all);
+  if (name !== text) checkNameIsFree({ room: key, name, ...place }, known);
   if (key !== text) rooms.directory.name(key, { name, ...place });
   return key;
 }

@@ -1,3 +1,7 @@
+// Combines the sensors in a room into one value for each kind of reading. Depending on the kind,
+// that is the median, the highest, the lowest or the first value. Sensors are ranked by the order
+// in which their Pis arrived in the room.
+
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { KINDS, type Kind } from "#base/readings/kind";
@@ -14,11 +18,14 @@ export interface SensorValue {
 
 /** The rule for combining the sensors of a room. */
 export interface RoomRule {
-  /** Its nodes in the order in which they came (`arrivals.ts`). */
+  /** The room's nodes, in the order in which they arrived (see `arrivals.ts`). */
   readonly nodes: readonly NodeId[];
   /** Whether a sensor counts for the room. Charts use this to select their series. */
   counts?(sensor: string): boolean;
-  /** The own Pi of a wireless or push sensor. It stands for the Pi that reported the value. */
+  /**
+   * Returns the Pi that a wireless or push sensor is assigned to. That Pi is used instead of the Pi
+   * that happened to report the value.
+   */
   homeOf?(sensor: string): NodeId | undefined;
 }
 
@@ -28,18 +35,19 @@ export interface RoomValue<T> {
   readonly from: readonly [T, ...T[]];
 }
 
-/** A mean of two values gets no more digits than this. */
+/** The mean of the two middle values is rounded to this many decimals. */
 const DIGITS = 3;
 /** Above this number of values, sorting by insertion is slow. */
-const FEW_MAX = 16;
+const INSERTION_SORT_MAX = 16;
 
 /**
- * The value of one kind in a room. Everything that shows or uses it calls this function, or its two
- * parts `countingGroups` and `combinedValue`.
+ * Returns a room's value for one kind of reading, or undefined without sensors. Everything that
+ * shows or uses such a value calls this function, or its parts `countingGroups` and
+ * `combinedValue`.
  *
- * `reported` must only have sensors that count for the room. The room has the median of their
- * devices. A device with several channels counts once, with their median, so that a board with many
- * probes or a script with many channels does not outweigh the other thermometers.
+ * `reported` must only contain sensors that count for the room. A median is taken over devices. A
+ * device with several channels counts once, with the median of its channels, so that a board with
+ * many probes or a script with many channels doesn't outweigh the other thermometers.
  */
 export function roomValue<T extends SensorValue>(
   kind: Kind,
@@ -50,35 +58,37 @@ export function roomValue<T extends SensorValue>(
   const [first, ...others] = groups.flat();
   if (first === undefined) return undefined;
 
-  const value = combinedValue(kind, groups, (one) => one.value);
+  const value = combinedValue(kind, groups, (sensor) => sensor.value);
   if (KINDS[kind].combine === "median") return { value, from: [first, ...others] };
-  const [source = first, ...equal] = [first, ...others].filter((one) => one.value === value);
+
+  const [source = first, ...equal] = [first, ...others].filter((sensor) => sensor.value === value);
   return { value, from: [source, ...equal] };
 }
 
 /**
- * The sensors that count, in the order of their rank. The sensors of one group count as one value.
- * No value is read, so a chart can use the result for many points in time.
+ * Returns the sensors that contribute to the room's value, ordered by rank, in groups that each
+ * count as one value. The result doesn't depend on the values, so a chart can reuse it for many
+ * points in time.
  */
 export function countingGroups<T extends SensorValue>(
   kind: Kind,
   reported: readonly T[],
   rule: RoomRule,
 ): readonly (readonly T[])[] {
-  const all = reported.map((one) => {
-    const node = rule.homeOf?.(one.sensor) ?? one.node;
-    return node === one.node ? one : { ...one, node };
+  const sensors = reported.map((reading) => {
+    const node = rule.homeOf?.(reading.sensor) ?? reading.node;
+    return node === reading.node ? reading : { ...reading, node };
   });
-  if (all.length < 2) return all.map((one) => [one]);
+  if (sensors.length < 2) return sensors.map((sensor) => [sensor]);
 
-  const sorted = [...all].sort(byRank(rule, all));
+  const sorted = [...sensors].sort(byRank(rule, sensors));
   const { combine } = KINDS[kind];
   if (combine === "median") {
     const byDevice = groupBy(sorted, ({ node, sensor }) => `${node} ${deviceOfSensor(sensor)}`);
     return [...byDevice.values()];
   }
 
-  return (combine === "first" ? sorted.slice(0, 1) : sorted).map((one) => [one]);
+  return (combine === "first" ? sorted.slice(0, 1) : sorted).map((sensor) => [sensor]);
 }
 
 /** Combines the result of `countingGroups`, which must not be empty. */
@@ -87,8 +97,8 @@ export function combinedValue<T>(
   groups: readonly (readonly T[])[],
   read: (sensor: T) => number,
 ): number {
-  const valueOfGroup = (some: readonly T[] = []) =>
-    some.length === 1 ? read(some[0] as T) : median(some.map(read));
+  const valueOfGroup = (group: readonly T[] = []) =>
+    group.length === 1 ? read(group[0] as T) : median(group.map(read));
   if (groups.length === 1) return valueOfGroup(groups[0]);
 
   const values = groups.map(valueOfGroup);
@@ -98,9 +108,9 @@ export function combinedValue<T>(
 }
 
 /** Orders sensors by the arrival of their Pis, so that a new Pi does not change which is first. */
-function byRank({ nodes }: RoomRule, all: readonly SensorValue[]) {
-  // Only of the nodes in this room, because an office has many.
-  const ranks = new Map(all.map(({ node }) => [node, nodes.indexOf(node)]));
+function byRank({ nodes }: RoomRule, sensors: readonly SensorValue[]) {
+  // Only look up the nodes that these sensors belong to, because an office has many nodes.
+  const ranks = new Map(sensors.map(({ node }) => [node, nodes.indexOf(node)]));
   const rankOf = ({ node }: SensorValue) => {
     const rank = ranks.get(node) ?? -1;
     return rank === -1 ? nodes.length : rank;
@@ -111,16 +121,17 @@ function byRank({ nodes }: RoomRule, all: readonly SensorValue[]) {
     compareTexts(left.sensor, right.sensor);
 }
 
-/** Sorts `values` in place. */
+/** Returns the median. As a side effect, this sorts `values` in place. */
 function median(values: number[]): number {
-  if (values.length > FEW_MAX) values.sort((left, right) => left - right);
-  // A report calls this for each minute. For a few values, `sort` takes several times as long.
+  if (values.length > INSERTION_SORT_MAX) values.sort((left, right) => left - right);
+  // Insertion sort is several times as fast as `sort` for a few values, which matters because a
+  // report calls this for every minute.
   for (let next = 1; next < values.length; next++) {
     const value = values[next] as number;
-    let at = next;
-    for (; at > 0 && (values[at - 1] as number) > value; at--)
-      values[at] = values[at - 1] as number;
-    values[at] = value;
+    let index = next;
+    for (; index > 0 && (values[index - 1] as number) > value; index--)
+      values[index] = values[index - 1] as number;
+    values[index] = value;
   }
 
   const middle = (values.length - 1) / 2;

@@ -1,4 +1,5 @@
-// Whether a room is free. The page, answers, commands and integrations all show this result.
+// Decides whether a room is free. The dashboard, answers to questions, commands and integrations
+// all show this result.
 
 import type { Kind } from "#base/readings/kind";
 import type { FullRoomView } from "./views.ts";
@@ -18,8 +19,8 @@ interface RoomState {
 }
 
 /**
- * People in a room count first, then a booking. A room is only free if its sensors and its calendar
- * all work, and it has at least one of them.
+ * Returns a room's state. People in the room take precedence over a booking. A room is only free if
+ * it has occupancy sensors or a calendar, and neither source is offline.
  */
 export function roomState({ occupancy, calendar, bookable }: FullRoomView): RoomState {
   if (occupancy?.state === "taken") return { state: "in-use", state_reason: null };

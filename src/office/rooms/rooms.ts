@@ -1,3 +1,11 @@
+// Turns stored readings into the views of readings and rooms, which `current-rooms.ts` caches.
+//
+// A sample holds the latest readings that one Pi has published for one sensor. There are three
+// steps:
+// - `sampleView` decides whether a sample's readings are shown, and whether they are stale.
+// - `newestFirst` removes duplicates, because several Pis can report the same sensor.
+// - `roomView` combines a room's readings into one value for each kind.
+
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
 import { oncePer } from "#base/once-per";
@@ -44,7 +52,10 @@ import type {
   RoomView,
 } from "./views.ts";
 
-/** A stale window counts as open up to this age, so that no room stays cold for ever. */
+/**
+ * A stale reading of an open window only counts up to this age, so that a failed sensor can't keep
+ * the heating off for ever.
+ */
 const OPEN_WINDOW_MS_MAX = HOUR_MS;
 
 export interface ReadingsContext {
@@ -52,13 +63,13 @@ export interface ReadingsContext {
   readonly nowMs: Millis;
   /** This node's wall clock, to correct the times of nodes whose clock is wrong. */
   readonly wallMs?: Millis;
-  /** Decides which of several nodes with one name keeps it. */
+  /** Decides which node keeps a name that several nodes have. */
   readonly arrivals?: Arrivals;
 }
 
 /** The newest values of one sensor. Until `untilMs`, only their ages change. */
 export interface SampleView {
-  /** It is empty if the sample's Pi does not serve the device. */
+  /** Empty if the sample's Pi isn't responsible for the device. */
   readonly readings: readonly ReadingView[];
   readonly untilMs: Millis;
   readonly facts: SampleFacts;
@@ -68,8 +79,12 @@ export interface SampleView {
 interface SampleFacts extends Pick<NamedNode, "name" | "isUnproven"> {
   readonly device: Device | undefined;
   readonly isShown: boolean;
-  /** When its device failed, monotonic. Earlier values are stale. -Infinity if it works. */
+  /**
+   * The monotonic time at which the device failed, or -Infinity if it works. Readings from before
+   * this time are stale.
+   */
   readonly failedMs: Millis;
+  /** The result of `startOfClock`. */
   readonly bootMs: Millis | undefined;
 }
 
@@ -80,18 +95,22 @@ interface SampleSource {
 }
 
 const workingPis = oncePer(
-  (all: readonly NamedNode[]) =>
-    new Set(all.flatMap((one) => (one.isAbsent ? [] : one.node.origin))),
+  (nodes: readonly NamedNode[]) =>
+    new Set(nodes.flatMap((named) => (named.isAbsent ? [] : named.node.origin))),
 );
 
-/** The rows in which Pis say that a device fails, by its id. */
+/** Returns the rows in which Pis report that a device is failing, grouped by device ID. */
 const deviceFailures = ofTables([deviceProblemTable], (replica) =>
   groupBy(deviceProblemTable.rows(replica), ({ key }) => key),
 );
 
-/** When the last of these Pis found a device failing. -Infinity while it works for one of them. */
+/**
+ * Returns the time at which the last of these Pis reported that a device is failing, or -Infinity
+ * if the device still works for any of them.
+ */
 function failureTime(replica: Replica, id: string, pis: readonly NodeId[]): Millis {
-  // If only one value of a device is broken, its Pi marks that, and the others stay good.
+  // Ignore faults that only affect one of the device's values. Its Pi marks that value itself, and
+  // the other values remain valid.
   const rows = pis.flatMap((pi) => failureRow(replica, pi, id) ?? []);
   const times = rows.flatMap(({ value, heardMs }) =>
     rulesOf(value.type).ofOneValue ? [] : heardMs,
@@ -100,8 +119,8 @@ function failureTime(replica: Replica, id: string, pis: readonly NodeId[]): Mill
 }
 
 /**
- * The view of a sample. `before` is an earlier view of the same readings, and is returned if their
- * Pi and device have not changed either.
+ * Returns the view of a sample. `before` is an earlier view of the same readings, which is reused
+ * if nothing has changed about their Pi and device.
  */
 export function sampleView(
   replica: Replica,
@@ -110,16 +129,16 @@ export function sampleView(
   context: ReadingsContext,
   before?: SampleView,
 ): SampleView {
-  const facts = factsOf(replica, node, stored, context);
+  const facts = gatherFacts(replica, node, stored, context);
   if (before !== undefined && hasSameFacts(before.facts, facts)) return before;
 
   const shown = facts.isShown ? stored.readings.filter(({ kind }) => !isHistoryKind(kind)) : [];
-  const all = shown.map((reading) => readingView(held, reading, facts, context.nowMs));
-  const untilMs = Math.min(...all.map((one) => one.untilMs));
-  return { readings: all.map(({ view }) => view), untilMs, facts };
+  const results = shown.map((reading) => readingView(held, reading, facts, context.nowMs));
+  const untilMs = Math.min(...results.map((result) => result.untilMs));
+  return { readings: results.map(({ view }) => view), untilMs, facts };
 }
 
-function factsOf(
+function gatherFacts(
   replica: Replica,
   { node: { origin }, name, isUnproven, isAbsent }: NamedNode,
   { sensor, readings }: StoredSample,
@@ -135,7 +154,7 @@ function factsOf(
 
   let isShown = device?.pi === origin || mayReport(replica, origin, sensor);
   if (device && isInNetwork(device) && !isHeardByRadio(device)) {
-    // The last value of a dead Pi is shown, soon as stale, until another Pi has one.
+    // Keep showing an offline Pi's last reading until another Pi has one. It soon becomes stale.
     const isLast = isAbsent && device.role === "sensor";
     // A Pi that no longer listens to a leak sensor may still have its latest state.
     const hasLeakState = isWirelessSensor(device) && readings.some(({ kind }) => kind === "leak");
@@ -153,23 +172,27 @@ function hasSameFacts(facts: SampleFacts, others: SampleFacts): boolean {
   return names.every((name) => facts[name] === others[name]);
 }
 
-/** Sorts readings by age. Of those that several Pis have for one sensor, one is left. */
-export function newestFirst(all: ReadingView[]): readonly ReadingView[] {
-  const leaks = all.filter(({ kind }) => kind === "leak").sort(compareLeakStates);
+/**
+ * Sorts readings by age. If several Pis report the same channel of a sensor, only the freshest
+ * reading is kept. For a leak sensor, that reading must also have the sensor's latest state.
+ */
+export function newestFirst(readings: ReadingView[]): readonly ReadingView[] {
+  const leaks = readings.filter(({ kind }) => kind === "leak").sort(compareLeakStates);
   const latestLeaks = new Map(leaks.map(({ channel, value }) => [channel, value]));
 
   const best = new Map<string, ReadingView>();
-  for (const view of all) {
+  for (const view of readings) {
     if (view.channel === undefined) continue;
     if (view.kind === "leak" && view.value !== latestLeaks.get(view.channel)) continue;
 
     const other = best.get(view.channel);
     if (other === undefined || freshFirst(view, other) < 0) best.set(view.channel, view);
   }
-  const single = all.filter(
+
+  const unique = readings.filter(
     (view) => view.channel === undefined || best.get(view.channel) === view,
   );
-  return single.sort((left, right) => left.ageMs - right.ageMs);
+  return unique.sort((left, right) => left.ageMs - right.ageMs);
 }
 
 /** The facts about a room besides its readings. */
@@ -184,17 +207,17 @@ interface RoomContext {
 /** Builds a room from the readings of all its sensors. */
 export function roomView(
   room: string,
-  all: readonly ReadingView[],
+  allReadings: readonly ReadingView[],
   { rules, details, label, targets = [], occupancy }: RoomContext,
 ): RoomView {
-  const readings = all.filter(({ isRuledOut }) => !isRuledOut);
+  const readings = allReadings.filter(({ isRuledOut }) => !isRuledOut);
   const values = roomReadings(room, readings, rules);
   const motion = values.find(({ kind }) => kind === "motion");
   return {
     room,
     readings: values,
-    targets: targets.filter((one) => one.value !== null),
-    cleared: targets.filter((one) => one.value === null),
+    targets: targets.filter((target) => target.value !== null),
+    cleared: targets.filter((target) => target.value === null),
     motion: motion === undefined || motion.stale ? undefined : motion.value === true,
     ...(readings.some(isOpenWindow) && { isWindowOpen: true }),
     count: occupancy?.count,
@@ -209,35 +232,37 @@ function isOpenWindow(view: ReadingView): boolean {
   return isOpen && (!view.stale || unconfirmedMs(view) <= OPEN_WINDOW_MS_MAX);
 }
 
-/** The time since a value was measured, or since a Pi last confirmed it. */
+/** Returns the time since a value was measured, or since a Pi last confirmed it. */
 function unconfirmedMs({ ageMs, heldMs = 0 }: ReadingView): Millis {
   return ageMs - heldMs;
 }
 
-function roomReadings(room: string, all: readonly ReadingView[], rules: RoomRules) {
+function roomReadings(room: string, readings: readonly ReadingView[], rules: RoomRules) {
   const byKind = groupBy(
-    all.filter(({ kind }) => isRoomKind(kind)).sort(freshFirst),
+    readings.filter(({ kind }) => isRoomKind(kind)).sort(freshFirst),
     ({ kind }) => kind,
   );
   return [...byKind]
-    .map(([kind, some]) => roomReading(some, rules(room, kind)))
+    .map(([kind, ofKind]) => roomReading(ofKind, rules(room, kind)))
     .filter((reading) => reading !== undefined);
 }
 
 /**
- * The value of a room, from its readings of one kind. Simulated and old ones only count if there
- * are no others. However, a room is never dry while one of its leak sensors last said "wet".
+ * Combines a room's readings of one kind into its value, or returns undefined if there are none.
+ * Simulated and stale readings are only used if there is nothing better. However, a room is never
+ * dry while the last report of any of its leak sensors was "wet".
  */
 export function roomReading(
-  all: readonly ReadingView[],
+  readings: readonly ReadingView[],
   rule: RoomRule,
 ): RoomReadingView | undefined {
-  const wet = all.filter(({ kind, value }) => kind === "leak" && value === true);
-  const sorted = (wet.length > 0 ? wet : all).toSorted(freshFirst);
+  const wet = readings.filter(({ kind, value }) => kind === "leak" && value === true);
+  const sorted = (wet.length > 0 ? wet : readings).toSorted(freshFirst);
   const current = sorted.filter(({ stale }) => !stale);
   const real = current.filter(({ simulated }) => !simulated);
   const [newest] = sorted;
   if (newest === undefined) return undefined;
+
   const usable = [real, current].find((views) => views.length > 0) ?? [newest];
   const values = usable.map((view) => ({
     node: view.node,
@@ -247,13 +272,15 @@ export function roomReading(
   }));
   const found = roomValue(newest.kind, values, rule);
   if (found === undefined) return undefined;
+
   const views = found.from.map(({ view }) => view);
   const latest = views.reduce((left, right) => (right.ageMs < left.ageMs ? right : left));
   const { node, sensor, sensorKey, room, kind, unit, simulated, mountedOn, stillMs, isQuiet } =
     found.from[0].view;
   const disagreement = disagreementAmong(views);
-  // Not "{ ...view, value }": Node 20 gives each such object a hidden class of its own. These take
-  // more memory than the readings, and make everything slow that reads them.
+
+  // Avoid `{ ...view, value }`, because Node.js 20 gives each such object its own hidden class.
+  // Those classes take more memory than the readings, and slow down all code that reads them.
   return {
     node,
     sensor,
@@ -275,6 +302,7 @@ export function roomReading(
   };
 }
 
+/** Returns the lowest and the highest reading if they differ by more than the kind's `jumpMax`. */
 function disagreementAmong(views: readonly ReadingView[]): RoomReadingView["disagreement"] {
   const [low, ...others] = views.toSorted(
     (left, right) => Number(left.value) - Number(right.value),
@@ -286,8 +314,11 @@ function disagreementAmong(views: readonly ReadingView[]): RoomReadingView["disa
   return Number(high.value) - Number(low.value) > jumpMax ? [low, high] : undefined;
 }
 
-/** The count of a door sensor is replaced by the room's count over all doors. */
-export function counted(
+/**
+ * Replaces a door sensor's count with the room's count over all doors. Other readings are returned
+ * unchanged.
+ */
+export function withRoomCount(
   view: ReadingView,
   replica: Replica,
   folds: ReadonlyMap<string, DoorFold>,
@@ -306,21 +337,24 @@ function freshFirst(left: ReadingView, right: ReadingView): number {
   );
 }
 
-/** Rounded, so that a reading has the same time in each answer. */
+/** The start of the clock is rounded, so that a reading has the same time in every response. */
 const BOOT_ROUNDING_MS = 10 * SECOND_MS;
 const CLOCK_SET_MS = CLOCK_SET_S * SECOND_MS;
 
 /**
- * The wall clock time at which this node's monotonic clock was 0. Undefined if the wall clock was
- * never set.
+ * Returns the wall clock time at which this node's monotonic clock was 0, or undefined if the wall
+ * clock has never been set.
  */
 export function startOfClock({ wallMs = 0, nowMs }: ReadingsContext): Millis | undefined {
   const bootMs = Math.round((wallMs - nowMs) / BOOT_ROUNDING_MS) * BOOT_ROUNDING_MS;
   return wallMs < CLOCK_SET_MS ? undefined : bootMs;
 }
 
-/** The time that the origin gave. If that is impossible, the time when this node received it. */
-function trueTime(givenMs: Millis, measuredMs: Millis, bootMs: Millis | undefined): Millis {
+/**
+ * Returns the timestamp that a reading's origin gave it, unless the origin's clock was unset or too
+ * far ahead. In that case, converts the monotonic `measuredMs` to this node's wall clock.
+ */
+function correctTimestamp(givenMs: Millis, measuredMs: Millis, bootMs: Millis | undefined): Millis {
   if (bootMs === undefined) return Math.max(0, givenMs);
   const seenMs = bootMs + measuredMs;
   const isPossible = givenMs >= CLOCK_SET_MS && givenMs <= seenMs + 2 * HLC_DRIFT_MS_MAX;
@@ -332,7 +366,7 @@ export function mountingOf(device: Device | undefined) {
   return device?.settings.mounted_on === "door" ? "door" : "window";
 }
 
-/** The age from which it is a problem that a reading is stale. */
+/** Returns the age at which a stale reading becomes a problem. */
 function overdueAgeMs({ kind, sending }: StoredReading, device: Device | undefined): Millis {
   if (sending) return sending.overdueMs ?? Infinity;
 
@@ -340,6 +374,7 @@ function overdueAgeMs({ kind, sending }: StoredReading, device: Device | undefin
   return kind === "leak" && isWirelessSensor(device) ? Infinity : -Infinity;
 }
 
+/** Builds the view of one reading. Until the monotonic time `untilMs`, only its age changes. */
 function readingView(
   { entry, heardMs }: HeldEntry,
   reading: StoredReading,
@@ -351,14 +386,19 @@ function readingView(
   const room = roomOfReading(reading, device);
   const id = deviceOfSensor(sensor);
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
-  const bornMs = Math.min(nowMs, heardMs) - reading.ageMs;
-  const staleMs = bornMs + freshMs(everyMs);
-  const firstWrittenMs = bornMs + (reading.lateMs ?? 0);
+
+  // All of these times are on this node's monotonic clock.
+  const confirmedMs = Math.min(nowMs, heardMs) - reading.ageMs;
+  const staleMs = confirmedMs + freshMs(everyMs);
+  const firstWrittenMs = confirmedMs + (reading.lateMs ?? 0);
   const markedMs = everyMs === 0 || restored === 1 ? heardMs : Infinity;
-  const brokenMs = Math.min(markedMs, bornMs < failedMs ? failedMs : Infinity);
+  const brokenMs = Math.min(markedMs, confirmedMs < failedMs ? failedMs : Infinity);
   const stale = nowMs > staleMs || isUnproven || brokenMs < Infinity;
-  const overdueMs = bornMs + overdueAgeMs(reading, device);
+
+  // A reading is quiet if it is stale, but its sensor is neither overdue nor known to have failed.
+  const overdueMs = confirmedMs + overdueAgeMs(reading, device);
   const isQuiet = stale && nowMs <= overdueMs && !isUnproven && failedMs === -Infinity;
+
   const mountedOn = kind === "contact" && mountingOf(device);
   const view: ReadingView = {
     node: entry.origin,
@@ -368,8 +408,8 @@ function readingView(
     kind,
     value: isBooleanKind(kind) ? value !== 0 : value,
     unit: unitOf(kind),
-    atWallMs: trueTime(writtenAt(entry, reading) - heldMs, bornMs - heldMs, bootMs),
-    ageMs: nowMs - bornMs + heldMs,
+    atWallMs: correctTimestamp(writtenAt(entry, reading) - heldMs, confirmedMs - heldMs, bootMs),
+    ageMs: nowMs - confirmedMs + heldMs,
     stale,
     simulated: simulated === 1,
     ...(!countsForRoom(device?.counts_for_room, sensor, kind) && { isRuledOut: true }),
@@ -381,7 +421,8 @@ function readingView(
     ...(stale && { staleSinceMs: Math.min(Math.max(staleMs, firstWrittenMs), brokenMs) }),
     ...(isQuiet && { isQuiet }),
   };
-  const closedMs = isOpenWindow(view) ? bornMs + OPEN_WINDOW_MS_MAX : Infinity;
+
+  const closedMs = isOpenWindow(view) ? confirmedMs + OPEN_WINDOW_MS_MAX : Infinity;
   const staleUntilMs = Math.min(closedMs, isQuiet ? overdueMs : Infinity);
   return { view, untilMs: stale ? staleUntilMs : staleMs };
 }

@@ -1,3 +1,6 @@
+// The API documents and request bodies for readings, targets, rooms and floor plans, and the
+// functions that turn views into those documents.
+
 import * as v from "valibot";
 import { oncePer } from "#base/once-per";
 import { fitsKind, measurementSchema, VALUE_RULE } from "#base/readings/measurement";
@@ -65,7 +68,7 @@ export type ReadingDocument = v.InferOutput<typeof readingSchema>;
 
 const NAME_RULE = 'can only contain lower-case letters, digits, "-", "_" and "."';
 
-/** One value for a `push` sensor, in the standard spelling. */
+/** One reading for a `push` sensor, after it has been converted to the standard form. */
 export const standardPush = v.pipe(
   v.strictObject({
     sensor: name(`The ID or name of a device ${NAME_RULE}.`),
@@ -117,12 +120,15 @@ export function readingDocument(reading: ReadingView): ReadingDocument {
   });
 }
 
-/** The JSON of each reading, split where its age is. In a string, there would be a backslash. */
+/**
+ * Returns the JSON of a reading in two cached parts, before and after its age. The pattern can't
+ * match inside a string value, because quotes are escaped there.
+ */
 const partsOf = oncePer((reading: ReadingView) =>
   visibleJson(readingDocument(reading)).split(/(?<="age_s":)[^,}]+/),
 );
 
-/** The documents of readings as JSON. Only their ages are written anew each time. */
+/** Serialises readings as a JSON array of documents. Everything except their ages is cached. */
 export function readingsJson(readings: readonly ReadingView[]): string {
   let text = "[";
   for (const reading of readings) {
@@ -206,7 +212,7 @@ export const targetBody = v.pipe(
   v.examples([{ value: 21 }]),
 );
 
-/** Targets as a room's document has them. */
+/** Converts targets to the form that a room's document uses, with their kinds as keys. */
 function byKind<Value>(targets: readonly TargetView<Value>[]) {
   return Object.fromEntries(
     targets.map(({ room: _room, preset: _preset, kind, ...target }) => [kind, target]),
@@ -345,7 +351,7 @@ function likelihoodDocument(likelihood: number | undefined): number | null {
 }
 
 const share = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
-/** Where a room is, as parts of the width and height of its floor's picture. */
+/** A room's position, as fractions of the width and height of its floor plan picture. */
 export const placeSchema = v.strictObject({ x: share, y: share });
 export type PlanPlace = v.InferOutput<typeof placeSchema>;
 

@@ -1,3 +1,5 @@
+// The replicated tables of the `rooms` feature: targets, room details, door counts and floor plans.
+
 import * as v from "valibot";
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { type Kind, ROOM_KINDS, targetRange } from "#base/readings/kind";
@@ -33,11 +35,13 @@ const TARGET_SCHEMAS = Object.fromEntries(
 ) as Record<Kind, ReturnType<typeof targetSchema>>;
 
 /**
- * The targets of rooms, in the unit of their kind. `before` is the value that undoing the change
- * restores. Null: no target. Clearing writes a row too, so that it has a name and can be undone.
- * In place of a temperature, a row can have a `preset` of the room's thermostat. `from` is
- * the target that its author saw, for the log. A visitor's change also has `after`, which is the
- * target that returns at midnight.
+ * The targets of rooms, in the standard unit for their kind.
+ * - `value` is the target, or null for none. Clearing a target writes a row too, so that the change
+ *   has an author and can be undone.
+ * - `before` is the value that undoing the change restores.
+ * - `preset` is a preset of the room's thermostat, which is used instead of a temperature.
+ * - `from` is the target that the author saw, for the audit log.
+ * - `after` is the target that returns at midnight. Only a visitor's change has it.
  */
 export const targetTable = lwwMap<RoomAndKind, StoredTarget>({
   name: "target",
@@ -70,8 +74,8 @@ export const roomTable = lwwMap({
 });
 
 /**
- * The rooms that a device has left, and that stay all the same. The Pi that receives the device's
- * change writes this. It is an LWW map, so that it outlives that Pi.
+ * The rooms that continue to exist although a device has left them. The Pi that receives the change
+ * to the device writes the row. This is an LWW map, so that the row outlives that Pi.
  */
 export const keptRoomTable = lwwMap({
   name: "kept-room",
@@ -101,9 +105,12 @@ const configuredRoom = record({
   name: optional(text(2, UTF8_BYTES_MAX * ROOM_NAME_LENGTH_MAX)),
   floor: optional(text(3, UTF8_BYTES_MAX * PLACE_LENGTH_MAX)),
   building: optional(text(4, UTF8_BYTES_MAX * PLACE_LENGTH_MAX)),
-  /** 1: the name comes from a pushed reading. */
+  /** Set to 1 if the name comes from a pushed reading. */
   pushed: optional(uint(5, 1)),
-  /** Only for the Pi's own room: the name in its file, as a key. `room` can be another key. */
+  /**
+   * The name in the Pi's configuration file, converted to a key, which can differ from `room`. Only
+   * the Pi's own room has this field.
+   */
   inFile: optional(text(6, 64)),
 });
 
@@ -122,7 +129,7 @@ export const passagesTable = singleWriterTable({
   record: record({
     ins: uint(1),
     outs: uint(2),
-    /** The process that counted, so that it can tell its totals from those of an earlier one. */
+    /** The ID of the run that counted, so that a process can tell its totals from earlier ones. */
     run: text(3, 64),
     /** Time since the last passage when this was written. Missing if there was none. */
     quietMs: optional(uint(4)),
@@ -132,7 +139,7 @@ export const passagesTable = singleWriterTable({
   lists,
 });
 
-/** Nodes that a reset lists. No room has more doors with a Pi each. */
+/** The maximum number of nodes in a reset. No room has more Pis than this at its doors. */
 export const DOORS_MAX = 64;
 const totalsOfNode = record({ origin: nodeIdField(1), plus: uint(2), minus: uint(3) });
 
@@ -153,10 +160,10 @@ export const placeTable = lwwMap({
   example: { key: "lab", value: { x: 0.2, y: 0.5 } },
 });
 
-/** The keys are slots, not floors, so that all pictures together have a largest size. */
+/** Pictures are stored in a fixed number of slots, not by floor, which limits their total size. */
 const slotKey = numberKey(PICTURES_MAX - 1);
 
-/** The picture of a floor's plan. Its `id` tells its parts from those of other pictures. */
+/** The floor plan pictures. The `id` distinguishes a picture's parts from those of others. */
 export const pictureTable = lwwMap({
   name: "plan-picture",
   key: slotKey,

@@ -1,45 +1,51 @@
+// The types of the views that the `rooms` feature computes for other features: readings, occupancy,
+// targets and rooms. `schemas.ts` converts them to API documents.
+
 import type { NodeId } from "#base/id";
 import type { Kind, Unit } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
 import type { ComfortSettings, Discomfort } from "#config/shared/comfort-range";
 import type { Preset } from "#config/shared/thermostat-modes";
 
-/** The newest value of one sensor and kind. */
+/** The latest reading of one kind from one sensor. */
 export interface ReadingView {
   readonly node: NodeId;
-  /** For people, the node's name and the device's: `meeting-room-pi/Climate`. */
+  /** The names of the node and the device, for display: `meeting-room-pi/Climate`. */
   readonly sensor: string;
-  /** The id of its device, or `ID.PART`. */
+  /** The device's ID, or `ID.PART` for one part of a device. */
   readonly sensorKey: string;
-  /** For a wireless sensor, which several Pis may report: `SENSOR/KIND`. */
+  /** `SENSOR/KIND`. Only set for wireless and push sensors, which several Pis may report. */
   readonly channel?: string;
   readonly room: string;
   readonly kind: Kind;
   readonly value: number | boolean;
   readonly unit: Unit;
-  /** When it was measured, by its writer's clock. Only to show to people, never for decisions. */
+  /** The time of the measurement by its writer's clock. Display it, but never decide by it. */
   readonly atWallMs: Millis;
   /** The time since its measurement, by this node's own monotonic clock. */
   readonly ageMs: Millis;
-  /** For this part of its age, a Pi has confirmed that it holds, because its device was alive. */
+  /**
+   * The part of `ageMs` for which a Pi has confirmed that the value was still valid, because the
+   * device was still alive.
+   */
   readonly heldMs?: Millis;
-  /** No actuator follows it, and it counts for its room only if that has no other value. */
+  /** No actuator follows a stale reading, and a room only shows one if it has no other value. */
   readonly stale: boolean;
   /**
    * When a stale value became stale, on this node's monotonic clock. If the only reason so far is
    * that its Pi is offline, this is the time at which the value will be too old as well.
    */
   readonly staleSinceMs?: Millis;
-  /** It is stale, but that is no problem, because no newer value is overdue. */
+  /** Set if the reading is stale, but that isn't a problem because no newer one is overdue. */
   readonly isQuiet?: true;
   readonly simulated: boolean;
   /** The reading doesn't count for its room. See `devices/shared/counting.ts`. */
   readonly isRuledOut?: true;
   /** Orders the states that several Pis have for a leak sensor. See `sensors/leak-states.ts`. */
   readonly changedMs?: Millis | undefined;
-  /** Only a contact has this. */
+  /** Only set for contact sensors. */
   readonly mountedOn?: "window" | "door";
-  /** For a motion sensor that sees none: how long it has seen none. Undefined if unknown. */
+  /** The time for which a motion sensor has detected no motion, or undefined if unknown. */
   readonly stillMs?: Millis | undefined;
 }
 
@@ -52,8 +58,9 @@ export interface OccupancyView {
   readonly state?: "taken" | "empty";
   /** A sensor sees motion now, so `movedMs` stays 0. */
   readonly isMoving?: true;
-  /** Time since the last motion, and since somebody went through a door, if known. */
+  /** The time since the last motion, if known. */
   readonly movedMs?: Millis | undefined;
+  /** The time since someone last went through a door or the people were counted, if known. */
   readonly passedMs?: Millis | undefined;
   /** The nodes whose sensors this is based on. */
   readonly sources: readonly NodeId[];
@@ -77,14 +84,14 @@ export interface TargetView<Value = number | boolean> {
   readonly undo: number | boolean | null;
   readonly at: string;
   readonly concurrent: readonly { value: number | boolean | null; by: string; at: string }[];
-  /** A cleared temperature can have a preset in its place. */
+  /** The preset that was chosen instead of a temperature. `value` is null in that case. */
   readonly preset?: Preset | undefined;
 }
 
 /** A target, or the change that cleared one. */
 export type AnyTargetView = TargetView | TargetView<null>;
 
-/** The name and the place of a room, if somebody gave them. */
+/** The name, place and other settings of a room, as far as someone has entered them. */
 export interface RoomDetails {
   readonly name?: string | undefined;
   readonly floor?: string | undefined;
@@ -97,21 +104,23 @@ export interface RoomDetails {
 
 /** A room without its values. Listing these is cheap. */
 export interface KnownRoom extends RoomDetails {
-  /** Its key. */
+  /** The room's key. */
   readonly room: string;
-  /** Only if another room has the same name: "Kitchen (Boston)". Show rooms with `labelOf`. */
+  /** Only set if another room has the same name, as in "Kitchen (Boston)". See `labelOf`. */
   readonly label?: string | undefined;
 }
 
-/** The present time in a room's calendar. "unknown": it may have a booking that no Pi knows. */
+/**
+ * The current state of a room's calendar. With "unknown", it may have a booking unseen by any Pi.
+ */
 export type CalendarNow = (typeof CALENDAR_STATES)[number];
 export const CALENDAR_STATES = ["not-booked", "booked", "nobody-came", "unknown"] as const;
 
-/** With these limits, a room takes at most 5 kB, and one Pi can share the bookings of 300. */
+/** These limits keep a room's bookings within 5 kB, so one Pi can publish those of 300 rooms. */
 export const BOOKINGS_MAX = 64;
 export const TITLE_BYTES_MAX = 60;
 
-/** The value of one kind in a room (`room-rule.ts`). */
+/** A room's combined value for one kind of reading (see `room-rule.ts`). */
 export interface RoomReadingView extends ReadingView {
   /** The sensors that it is computed from. `sensor` is the first of them. */
   readonly sensors?: readonly string[];
@@ -119,9 +128,9 @@ export interface RoomReadingView extends ReadingView {
   readonly disagreement?: readonly [ReadingView, ReadingView];
 }
 
-/** A room as the feature `rooms` knows it, without the facts of later features. */
+/** A room as the `rooms` feature knows it. `FullRoomView` adds the data of other features. */
 export interface RoomView extends KnownRoom {
-  /** One for each kind. */
+  /** One value for each kind of reading. */
   readonly readings: readonly RoomReadingView[];
   readonly targets: readonly TargetView[];
   readonly cleared?: readonly TargetView<null>[];
@@ -134,7 +143,7 @@ export interface RoomView extends KnownRoom {
   readonly occupancy?: OccupancyView;
 }
 
-/** The facts that later features know about a room. */
+/** The facts about a room that come from the features that build on `rooms`. */
 export interface LaterRoomFacts {
   /** Undefined if the room has no calendar. */
   readonly calendar: CalendarNow | undefined;

@@ -1,9 +1,15 @@
+// Finds a network device again after its IP address has changed.
+
 import { pick } from "#base/random";
 import type { FeatureContext } from "#feature/feature";
 import { networkFeature } from "../network/feature.ts";
 import type { WifiDiscovery } from "./wireless/wifi-discovery.ts";
 
-/** Where a device may be now: by mDNS or the MAC-to-IP map, at random, as either can be old. */
+/**
+ * Returns the likely address of the device with this MAC address, or undefined if none is known. If
+ * both mDNS and the MAC-to-IP map have an address, one is picked at random, because either of them
+ * can be out of date.
+ */
 export function deviceAddress(
   { use, random }: FeatureContext,
   wifi: WifiDiscovery,

@@ -1,3 +1,9 @@
+// Scans this Pi's buses and networks, and publishes the devices that haven't been added yet.
+//
+// Discovery has two modes. It is "looking" for a while after someone has requested a scan through
+// any Pi, and "idle" otherwise. While looking, it scans often and includes each device's current
+// values. While idle, it leaves the values out, so that an idle office writes nothing.
+
 import { equalBytes } from "#base/bytes/bytes";
 import { diagnose } from "#base/problems/diagnoses";
 import { fault } from "#base/problems/fault";
@@ -15,7 +21,7 @@ import {
   allDiscovered,
   DISCOVERED_MAX,
   type DiscoveredDevice,
-  ownDiscovered,
+  toDiscoveredDevice,
   usedBy,
 } from "../devices/discovered-devices.ts";
 import type { Devices } from "../devices/served-devices.ts";
@@ -24,13 +30,14 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { FirstSync, unconfirmedAmong } from "./new-thermometers.ts";
 import type { Sensors } from "./sensors.ts";
 
-/**
- * The pause between two rounds of discovery, while somebody looks at the new devices and otherwise.
- */
+/** The pause between two rounds of discovery in each mode. */
 const PAUSE_MS = { looking: 3 * SECOND_MS, idle: MINUTE_MS };
-/** A request for the new devices counts as looking for this long. */
+/** How long discovery keeps looking after a request for a scan. */
 const LOOKING_MS = 30 * SECOND_MS;
-/** A scan takes 0.1 s, and leaves a hanging bus after 5 s. On a very busy machine it took 10 s. */
+/**
+ * A scan normally takes 0.1 s, and gives up on a hung bus after 5 s. On a very busy machine, it has
+ * taken 10 s.
+ */
 const SCAN_MS_MAX = 30 * SECOND_MS;
 
 const scanTimedOut = () => diagnose("found-bus-hangs");
@@ -39,17 +46,13 @@ const loadScan = () => import("#firmware-bridge/sensors/scan/scan");
 
 /** A way to find devices that are not wired to this Pi. */
 export interface DiscoverySource {
-  /** The discovered devices so far, within a few seconds. Never rejects. */
+  /** Returns the devices that have been discovered so far, within a few seconds. Never rejects. */
   find(
     mode: keyof typeof PAUSE_MS,
     isUsed: (discovered: DiscoveredDevice) => boolean,
   ): Promise<readonly DiscoveredDevice[]>;
 }
 
-/**
- * Scans this Pi's buses and networks, and publishes what no adopted device uses. The discovered
- * devices have values only while somebody looks, so that an idle office writes nothing.
- */
 export class DeviceDiscovery implements Service {
   private state: "waiting" | "discovering" | "stopped" = "waiting";
   private discoveredMs: Millis = Number.NEGATIVE_INFINITY;
@@ -95,10 +98,12 @@ export class DeviceDiscovery implements Service {
       this.lookingEndsMs = undefined;
       lookingTable.delete(context, ONLY);
     }
+
     const isLooking = lookingPis(replica).some(({ origin }) => devices.workingPis().has(origin));
     const mode = isLooking ? "looking" : "idle";
     if (this.state !== "waiting" || clock.monotonicMs() - this.discoveredMs < PAUSE_MS[mode])
       return;
+
     this.state = "discovering";
     void this.discover(mode)
       .catch((error) => log.write("warn", "no devices found", { reason: messageOf(error) }))
@@ -114,6 +119,7 @@ export class DeviceDiscovery implements Service {
     const wireless = this.sources.map((source) => source.find(mode, isUsed));
     const discoveredDevices = (await Promise.all([this.scan(mode), ...wireless])).flat();
     if (this.state === "stopped") return;
+
     this.publish(
       mode === "looking"
         ? discoveredDevices
@@ -129,10 +135,11 @@ export class DeviceDiscovery implements Service {
     const scan = await withDeadline(timers, SCAN_MS_MAX, scanning, scanTimedOut).catch(
       (error): ScannedDevice[] => [{ where: "buses", what: messageOf(error), use: "not" }],
     );
+
     const discoveredDevices: DiscoveredDevice[] = [];
     const thermometers: DiscoveredDevice[] = [];
     for (const found of scan) {
-      const discovered = ownDiscovered(self, found);
+      const discovered = toDiscoveredDevice(self, found);
       if (discovered === undefined) continue;
       if (discovered.isAutomatic === 1 && isThermometer(found)) thermometers.push(discovered);
 
@@ -149,7 +156,7 @@ export class DeviceDiscovery implements Service {
     );
   }
 
-  /** The values of a chip, unless a device uses it or is about to. */
+  /** Reads a chip's current values. Returns none if a device uses the chip, or is about to. */
   private async measure(discovered: DiscoveredDevice): Promise<DiscoveredDevice["values"]> {
     const { context, hardware } = this;
     const { measureOnce } = await loadScan();
@@ -157,32 +164,40 @@ export class DeviceDiscovery implements Service {
     await this.sensors.settled();
     const isFree = !usedBy(officeDevices(context.replica).values())(discovered);
     if (!isFree || discovered.device?.role !== "sensor" || this.state === "stopped") return [];
+
     const values = measureOnce(discovered.device.config, { ...context, hardware });
     this.sensors.waitFor(values);
     return (await values).slice(0, VALUES_MAX);
   }
 
+  /** Updates this Pi's rows of discovered devices, and only writes those that have changed. */
   private publish(discoveredDevices: readonly DiscoveredDevice[]): void {
     const { context } = this;
     const { replica, self } = context;
     const devices = [...officeDevices(replica).values()];
     const isAdopted = usedBy(devices.filter((device) => device.isAdopted));
     const isAutomatic = usedBy(devices.filter((device) => !device.isAdopted));
-    const all = allDiscovered(replica);
-    const elsewhere = new Set(all.flatMap(({ id, pi }) => (pi === self ? [] : id)));
-    // A sensor in use stays if it is missing, unless it was moved to another Pi.
-    const kept = all.filter((one) => one.pi === self && isAutomatic(one) && !elsewhere.has(one.id));
+
+    const published = allDiscovered(replica);
+    const elsewhere = new Set(published.flatMap(({ id, pi }) => (pi === self ? [] : id)));
+    // Keep an automatically used sensor even if the scan missed it, unless it has moved to another
+    // Pi.
+    const kept = published.filter(
+      (found) => found.pi === self && isAutomatic(found) && !elsewhere.has(found.id),
+    );
     const wanted = new Map(
       [...kept, ...discoveredDevices].map((discovered) => [discovered.id, discovered]),
     );
-    const fresh = [...wanted.values()].filter((discovered) => !isAdopted(discovered));
-    if (fresh.length > DISCOVERED_MAX) {
+
+    const notAdopted = [...wanted.values()].filter((discovered) => !isAdopted(discovered));
+    if (notAdopted.length > DISCOVERED_MAX) {
       context.counters.reached(fault("too-many-discovered-devices", { most: DISCOVERED_MAX }));
     }
+
     const old = new Map(
       discoveredTable.rowsIn(replica.state(self)).map((row) => [row.key, row.value]),
     );
-    for (const discovered of fresh.slice(0, DISCOVERED_MAX)) {
+    for (const discovered of notAdopted.slice(0, DISCOVERED_MAX)) {
       const before = old.get(discovered.id);
       old.delete(discovered.id);
       if (before && equalBytes(discoveredTable.encode(before), discoveredTable.encode(discovered)))

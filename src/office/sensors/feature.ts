@@ -1,10 +1,11 @@
-// Sensors: runs the drivers of the sensors that this Pi serves, and discovers new devices.
+// The `sensors` feature runs the drivers of the sensors that this Pi is responsible for, and
+// discovers new devices.
 //
-// Each Pi writes its discovered devices and the newest samples of its sensors into the tables of
-// `devices`. It opens and closes sensors while it runs, and asks `network` for those whose address
-// has changed.
+// Each Pi writes its discovered devices and its sensors' latest readings to the tables of the
+// `devices` feature. Sensors are opened and closed without a restart. If a sensor's IP address has
+// changed, the `network` feature helps to find it again.
 //
-// When a Pi dies, `devices` gives its sensors in the network to another Pi, which opens them.
+// When a Pi goes offline, the `devices` feature assigns its network sensors to another Pi.
 
 import type { Feature } from "#feature/feature";
 import { createHardware } from "#firmware-bridge/buses/hardware";
@@ -25,7 +26,7 @@ interface RunningSensors {
   readonly pushed: PushedSensors;
   readonly discovery: DeviceDiscovery;
   readonly previews: TopicPreviews;
-  /** Where a device with this MAC address may be now. */
+  /** Returns the likely current address of the device with a given MAC address. */
   readonly addressOf: WifiDiscovery["addressOf"];
 }
 

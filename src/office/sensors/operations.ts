@@ -1,3 +1,6 @@
+// The API operations that help an administrator to add devices: scanning, listing the discovered
+// devices, and previewing an MQTT topic.
+
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
 import { SeededRandom } from "#base/random";
@@ -95,22 +98,26 @@ export const discoveryOperations: readonly Operation<Finders>[] = [
   }),
 ];
 
+/** Lists each unused device that a working Pi has discovered, without duplicates. */
 function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocument[] {
   const { replica } = devices.context;
-  const all = officeDevices(replica);
+  const existing = officeDevices(replica);
   const working = devices.workingPis();
-  const isUsed = usedBy(all.values());
-  const fresh = allDiscovered(replica)
+  const isUsed = usedBy(existing.values());
+  const unused = allDiscovered(replica)
     .filter(({ where }) => where !== UNREACHED_BROKER)
     .filter((discovered) => working.has(discovered.pi) && !isUsed(discovered));
-  // Several Pis may have found one device. The nearest comes last, and so wins.
+
+  // Several Pis may have found the same device. The Pi with the strongest signal is sorted last, so
+  // that its entry is the one that the map keeps.
   const signalOf = ({ signal }: DiscoveredDevice) =>
     isSignal(signal) ? signal : -Number.MAX_VALUE;
-  fresh.sort((left, right) => compareTexts(left.id, right.id) || signalOf(left) - signalOf(right));
-  return [...new Map(fresh.map((discovered) => [discovered.id, discovered])).values()].map(
+  unused.sort((left, right) => compareTexts(left.id, right.id) || signalOf(left) - signalOf(right));
+
+  return [...new Map(unused.map((discovered) => [discovered.id, discovered])).values()].map(
     (discovered) => {
       const { pi, what, where, device, signal } = discovered;
-      const former = all.get(discovered.id);
+      const former = existing.get(discovered.id);
       // A thermometer that was moved to another Pi keeps its id and its settings.
       const isMoved = former?.config.platform === "w1" && device?.config.platform === "w1";
       return {

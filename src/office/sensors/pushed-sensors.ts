@@ -1,5 +1,8 @@
-// A script sends its readings to the office's name, so any Pi may get them. That Pi opens the
-// sensor too, and reports the values itself. A Pi drops a value of which another has a newer one.
+// Lets any Pi accept readings for any push sensor.
+//
+// A script sends its readings to the office's address, so they may arrive at any Pi. That Pi opens
+// the sensor too, and publishes the readings itself. A Pi deletes its reading as soon as another Pi
+// has a newer one.
 
 import type { Service } from "#base/service";
 import { isCalled } from "#base/text/readable-id";
@@ -19,7 +22,6 @@ import {
 import { pushedTable, sampleTable } from "../devices/tables.ts";
 import type { Sensors } from "./sensors.ts";
 
-/** Lets this Pi serve the push sensors of other Pis, while it has their newest values. */
 export class PushedSensors implements Service {
   constructor(
     private readonly devices: Devices,
@@ -31,29 +33,32 @@ export class PushedSensors implements Service {
     mesh.onEntries((entries) => {
       for (const entry of entries) {
         const sensor = entry.origin === self ? undefined : sampleTable.read(entry)?.key;
-        if (sensor !== undefined) this.dropOvertaken(sensor);
+        if (sensor !== undefined) this.dropSuperseded(sensor);
       }
     });
     this.devices.every(SECOND_MS, () => this.tidy());
   }
 
-  /** All push sensors of the office. */
+  /** Returns all push sensors in the office. */
   all(): readonly Device[] {
     return [...officeDevices(this.devices.context.replica).values()].filter(isPushed);
   }
 
-  /** The push sensor with this id, or else the only one with this name on this Pi or anywhere. */
+  /**
+   * Finds a push sensor by ID, or otherwise by name. The name must be unique on this Pi or in the
+   * whole office.
+   */
   find(idOrName: string): Device | undefined {
     const { replica, self } = this.devices.context;
     const withId = officeDevices(replica).get(idOrName);
     if (isPushed(withId)) return withId;
 
     const named = this.all().filter(({ name }) => isCalled(name, idOrName));
-    const own = named.filter(({ pi }) => pi === self);
-    return [own, named].find((candidates) => candidates.length === 1)?.[0];
+    const local = named.filter(({ pi }) => pi === self);
+    return [local, named].find((candidates) => candidates.length === 1)?.[0];
   }
 
-  /** Resolves when this Pi can take the readings of these sensors. */
+  /** Opens these sensors on this Pi, and resolves when it can accept their readings. */
   async open(ids: readonly string[]): Promise<void> {
     const { context } = this.devices;
     for (const id of ids) {
@@ -66,62 +71,72 @@ export class PushedSensors implements Service {
     await this.sensors.settled();
   }
 
-  /** Covers values that arrived while this Pi was off, and sensors that were removed. */
+  /** Deletes readings that were superseded while this Pi was off, and rows of removed sensors. */
   private tidy(): void {
     const { context } = this.devices;
-    const own = context.replica.state(context.self);
+    const ownState = context.replica.state(context.self);
     if (pushedPis(context.replica).size === 0) return;
 
-    for (const { key } of sampleTable.rowsIn(own)) this.dropOvertaken(key);
-    for (const { key: id } of pushedTable.rowsIn(own)) {
+    for (const { key } of sampleTable.rowsIn(ownState)) this.dropSuperseded(key);
+    for (const { key: id } of pushedTable.rowsIn(ownState)) {
       if (!isPushed(officeDevices(context.replica).get(id))) pushedTable.delete(context, id);
     }
   }
 
-  /** Otherwise an outdated value would count again when the Pi with the newer one dies. */
-  private dropOvertaken(sensor: string): void {
+  /**
+   * Deletes this Pi's readings for which another Pi has newer ones. Otherwise, an outdated reading
+   * would be used again if that Pi went offline.
+   */
+  private dropSuperseded(sensor: string): void {
     const { context } = this.devices;
     const { replica, self } = context;
-    const own = sampleTable.row(replica, self, sensor);
-    const device = own && officeDevices(replica).get(deviceOfSensor(sensor));
-    if (own === undefined || device === undefined || !isPushed(device)) return;
+    const ownRow = sampleTable.row(replica, self, sensor);
+    const device = ownRow && officeDevices(replica).get(deviceOfSensor(sensor));
+    if (ownRow === undefined || device === undefined || !isPushed(device)) return;
 
     const candidates = [device.pi, ...(pushedPis(replica).get(device.id) ?? [])];
     const rows = candidates
       .filter((pi) => pi !== self)
       .flatMap((pi) => sampleTable.row(replica, pi, sensor) ?? []);
-    const overtaken: StoredReading["kind"][] = [];
-    for (const reading of readingsIn(own.entry)) {
-      const { kind } = reading;
-      const younger = rows.filter((row) => isYounger(row, own, reading));
-      // The script's next value is then news, even if it is the same as the last one here.
-      if (younger.length > 0) this.sensors.pushSensor(device.id)?.forget({ sensor, kind });
-      if (younger.some(({ entry }) => hasLaterTime(entry, own.entry, reading)))
-        overtaken.push(kind);
-    }
-    if (overtaken.length === 0) return;
 
-    const kept = lastReadings(context, sensor).filter(({ kind }) => !overtaken.includes(kind));
+    const superseded: StoredReading["kind"][] = [];
+    for (const reading of readingsIn(ownRow.entry)) {
+      const { kind } = reading;
+      const younger = rows.filter((row) => isYounger(row, ownRow, reading));
+      // Forget the last value, so that the script's next one is published even if it is the same.
+      if (younger.length > 0) this.sensors.pushSensor(device.id)?.forget({ sensor, kind });
+      if (younger.some(({ entry }) => hasLaterTime(entry, ownRow.entry, reading)))
+        superseded.push(kind);
+    }
+    if (superseded.length === 0) return;
+
+    const kept = lastReadings(context, sensor).filter(({ kind }) => !superseded.includes(kind));
     if (kept.length > 0) sampleTable.set(context, sensor, toSample(kept));
     else sampleTable.delete(context, sensor);
   }
 }
 
 /**
- * Compares ages, which no wrong clock changes. A partition makes the other one seem younger. A
- * reading from before a restart has no known age, and counts as the older one.
+ * Whether another Pi's reading is newer by age, which a wrong wall clock can't affect. However, a
+ * network partition makes the other reading seem younger than it is. A reading from before a
+ * restart has no known age, and counts as the older one.
  */
-function isYounger(other: HeldEntry, own: HeldEntry, reading: StoredReading): boolean {
+function isYounger(other: HeldEntry, ownRow: HeldEntry, reading: StoredReading): boolean {
   const conflicting = readingsIn(other.entry).find(({ kind }) => kind === reading.kind);
   if (conflicting === undefined || conflicting.restored === 1) return false;
-  return reading.restored === 1 || other.heardMs - conflicting.ageMs >= own.heardMs - reading.ageMs;
+  return (
+    reading.restored === 1 || other.heardMs - conflicting.ageMs >= ownRow.heardMs - reading.ageMs
+  );
 }
 
-/** Compares wall clocks. All Pis get the same order, so two never both drop their readings. */
-function hasLaterTime(other: Entry, own: Entry, reading: StoredReading): boolean {
+/**
+ * Whether another Pi's reading is newer by its timestamp. All Pis agree on this order, so two Pis
+ * never both delete their readings.
+ */
+function hasLaterTime(other: Entry, ownEntry: Entry, reading: StoredReading): boolean {
   const conflicting = readingsIn(other).find(({ kind }) => kind === reading.kind);
   if (conflicting === undefined) return false;
 
-  const leadMs = writtenAt(other, conflicting) - writtenAt(own, reading);
-  return leadMs > 0 || (leadMs === 0 && other.origin < own.origin);
+  const leadMs = writtenAt(other, conflicting) - writtenAt(ownEntry, reading);
+  return leadMs > 0 || (leadMs === 0 && other.origin < ownEntry.origin);
 }

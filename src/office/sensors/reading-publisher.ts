@@ -1,3 +1,7 @@
+// Writes the readings of this node's sensors to the replica, from where they spread to all Pis.
+// Events such as motion are written immediately, and slowly changing values are batched. Readings
+// from wireless sensors are passed on to `wireless/publisher.ts`.
+
 import { isSlowKind, type Kind } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
@@ -21,33 +25,33 @@ import type { Sensors } from "./sensors.ts";
 import { WirelessPublisher } from "./wireless/publisher.ts";
 
 /**
- * How long a value that changes slowly waits for those of the other sensors. Each message costs
- * every node of the office more than the values in it. Nobody notices the delay.
+ * How long a slowly changing value waits to be sent together with those of other sensors. For every
+ * node, the overhead of a message is greater than the cost of the values in it. The delay is too
+ * short to notice.
  */
 const HOLD_MS = 250;
-/** From this many nodes on, receiving readings is most of a node's work. */
+/** With at least this many nodes, receiving readings is most of a node's work. */
 const LARGE_OFFICE_MIN = 50;
 
 /**
- * How long slow values wait, in ms. In a large office they wait for the next full second: the other
- * nodes then receive those of all Pis together, and wake up less often. A wrong clock only loses
- * this saving.
+ * Returns how long slowly changing values should wait. In a large office, they wait for the next
+ * full second, so that nodes receive the values of all Pis together, and wake up less often. A
+ * wrong clock only loses this saving.
  */
 export function holdMs(nodes: number, wallMs: Millis): Millis {
   return nodes < LARGE_OFFICE_MIN ? HOLD_MS : SECOND_MS - (Math.abs(wallMs) % SECOND_MS);
 }
 
-/** A door counter reports the people in its room in place of its own value. */
+/** The part of `DoorCounter` that counts passages, and substitutes the room's count in readings. */
 interface Doors {
-  shown(reading: Reading): number;
+  valueToReport(reading: Reading): number;
   count(passage: Passage): void;
 }
 
-/** Writes the readings of this node's sensors to the replica. */
 export class ReadingPublisher implements Service {
   /** The room that each device's last readings are in. */
   private readonly rooms = new Map<string, string>();
-  /** When the last motion of each sensor ended, monotonic. Infinity while it lasts. */
+  /** The monotonic time at which each sensor's last motion ended, or Infinity during motion. */
   private readonly motionEndMs = new Map<string, Millis>();
   /** Readings to write, by sensor and kind. */
   private due = new Map<string, Map<Kind, StoredReading>>();
@@ -82,9 +86,10 @@ export class ReadingPublisher implements Service {
 
   private take(reading: Reading, sensor: Sensor): void {
     if (this.wireless.take(reading)) return;
+
     this.collect(reading, sensor);
     if (canWait(sensor, reading)) this.cancelHold ??= this.hold();
-    // A sensor reports its kinds one after another, and they are written together.
+    // A sensor reports its kinds one after another. Waiting for a microtask writes them together.
     else void Promise.resolve().then(() => this.writeDue());
   }
 
@@ -95,27 +100,34 @@ export class ReadingPublisher implements Service {
     return timers.set(holdMs(nodes, clock.wallMs()), () => this.writeDue());
   }
 
-  /** Moves the last readings of a device with it, and deletes them if this Pi has it no more. */
+  /**
+   * Moves a device's latest readings when the device moves to another room, and deletes them when
+   * this Pi is no longer responsible for the device.
+   */
   private followDevices(): void {
     const { context, devices, rooms } = this;
     const before = new Map(rooms);
-    const all = officeDevices(context.replica);
+    const allDevices = officeDevices(context.replica);
     rooms.clear();
     for (const { id } of devices.served()) rooms.set(id, devices.roomOf(id));
+
     for (const { key: sensor } of sampleTable.rowsIn(context.replica.state(context.self))) {
       const id = deviceOfSensor(sensor);
       const room = rooms.get(id);
       if (room === undefined) {
         const isGone = before.has(id) || wasEverAdopted(context.replica, id);
-        if (!isGone || isHeardByRadio(all.get(id))) continue;
+        if (!isGone || isHeardByRadio(allDevices.get(id))) continue;
 
-        const isNeeded = isWirelessSensor(all.get(id)) && hasLatestLeakState(context, sensor);
+        const isNeeded =
+          isWirelessSensor(allDevices.get(id)) && hasLatestLeakState(context, sensor);
         if (!isNeeded) sampleTable.delete(context, sensor);
       } else if (room !== (before.get(id) ?? room) && sensor !== `${id}.${before.get(id)}`) {
-        // The values of a room that a script named stay in it.
+        // Only readings in the device's old room move. Those for a room that a script named stay.
         this.writeDue();
-        const left = lastReadings(context, sensor).filter((one) => one.room === before.get(id));
-        const moved = left.map((one) => ({ ...one, room }));
+        const inOldRoom = lastReadings(context, sensor).filter(
+          (reading) => reading.room === before.get(id),
+        );
+        const moved = inOldRoom.map((reading) => ({ ...reading, room }));
         if (moved.length > 0) writeReadings(context, sensor, moved);
       }
     }
@@ -126,7 +138,8 @@ export class ReadingPublisher implements Service {
     if (this.due.get(sensor)?.has(kind)) this.writeDue();
     const readings = this.due.get(sensor) ?? new Map<Kind, StoredReading>();
     this.due.set(sensor, readings);
-    const shown = { ...reading, value: this.doors.shown(reading) };
+
+    const shown = { ...reading, value: this.doors.valueToReport(reading) };
     const stored = storedReading(this.context, shown, this.stillMs(reading));
     // A script may send each state to a different Pi.
     const needsOrder = kind === "leak" && platform === "push";
@@ -139,25 +152,34 @@ export class ReadingPublisher implements Service {
   private writeDue(): void {
     this.cancelHold?.();
     this.cancelHold = undefined;
+
     const { due } = this;
     this.due = new Map();
     for (const [sensor, readings] of due)
       writeReadings(this.context, sensor, [...readings.values()]);
   }
 
-  /** For a motion sensor that sees none: how long ago it last saw motion, if it ever did. */
+  /**
+   * Tracks a motion sensor, and returns the time since its last motion ended. Returns undefined
+   * during motion, or if there hasn't been any.
+   */
   private stillMs({ sensor, kind, value, everyMs }: Reading): Millis | undefined {
     if (kind !== "motion") return undefined;
+
     const nowMs = this.context.clock.monotonicMs();
     // Motion lasts until the sensor says otherwise, or its value is stale.
     if (value !== 0 && everyMs > 0) this.motionEndMs.set(sensor, Infinity);
     else if (this.motionEndMs.get(sensor) === Infinity) this.motionEndMs.set(sensor, nowMs);
+
     const endMs = this.motionEndMs.get(sensor);
     return value !== 0 || endMs === undefined ? undefined : Math.floor(nowMs - endMs);
   }
 }
 
-/** Not for motion, contacts and stale values, nor for scripts, which may ask for it at once. */
+/**
+ * Whether a reading may be batched. Motion, contacts and stale values can't wait. Neither can
+ * pushed readings, because a script may read them back immediately.
+ */
 function canWait({ platform }: Sensor, { kind, everyMs }: Reading): boolean {
   return platform !== "push" && isSlowKind(kind) && everyMs > 0;
 }

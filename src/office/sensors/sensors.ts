@@ -1,3 +1,7 @@
+// Runs the drivers of the sensors that this Pi is responsible for. It opens and closes them as
+// devices change, reports their faults, and passes their readings on to listeners. Readings that
+// other programs push to this Pi enter here too.
+
 import { groupBy } from "#base/group-by";
 import type { Fault } from "#base/problems/fault";
 import type { Kind } from "#base/readings/kind";
@@ -24,24 +28,23 @@ import { faultOfRecord } from "../nodes/fault-record.ts";
 import { awaitedValues, lastSent } from "./sent-values.ts";
 import type { WifiDiscovery } from "./wireless/wifi-discovery.ts";
 
-/** A value for a `push` sensor that this node serves, by its id. */
+/** A value for one of this node's `push` sensors. `sensor` is the device's ID. */
 export interface PushedReading extends PushedValue {
   readonly sensor: string;
 }
 
-/** Gets the readings of this Pi's sensors, and the people who pass its door counters. */
+/** Receives the readings of this Pi's sensors, and the passages at its door counters. */
 export interface SensorListener {
   reading(reading: Reading, sensor: Sensor): void;
   passage(passage: Passage): void;
 }
 
-/** The sensors that this Pi serves: their state, and readings that other programs push to them. */
 export class Sensors implements Service {
   private readonly listeners: SensorListener[] = [];
-  /** Resolves when the discovery has no chip open for a value. */
+  /** Resolves when discovery has closed the chip that it opened for a trial measurement. */
   private measuring: Promise<unknown> = Promise.resolve();
   private readonly drivers: OpenDevices<SensorConfig, Sensor>;
-  /** The offsets that each sensor has now. */
+  /** The calibration offsets that have been applied to each sensor. */
   private readonly offsets = new WeakMap<Sensor, Device["offsets"]>();
   private readonly reporting = new WeakSet<Sensor>();
   private isStopped = false;
@@ -54,7 +57,7 @@ export class Sensors implements Service {
   ) {
     this.drivers = new OpenDevices({
       open: (config) => this.open(config),
-      close: (one) => one.stop(),
+      close: (sensor) => sensor.stop(),
     });
   }
 
@@ -73,7 +76,9 @@ export class Sensors implements Service {
     this.listeners.push(listener);
   }
 
-  /** Opens no chip until the discovery has its value, and has closed the chip again. */
+  /**
+   * Delays opening I²C sensors until discovery has finished this measurement and closed the chip.
+   */
   waitFor(measuring: Promise<unknown>): void {
     this.measuring = measuring;
   }
@@ -98,16 +103,19 @@ export class Sensors implements Service {
     return sensor !== undefined && this.reporting.has(sensor);
   }
 
-  /** Whether the last value of a wireless sensor's channel is still true. */
+  /** Whether the last value of a wireless sensor's channel is still valid at this age. */
   holds(channel: Pick<Reading, "sensor" | "kind">, ageMs: Millis): boolean {
     const sensor = this.drivers.opened.get(deviceOfSensor(channel.sensor));
     return sensor?.holds?.(channel, ageMs) ?? false;
   }
 
-  /** Hands readings to `push` sensors: all of them, or none and the first reason why not. */
+  /**
+   * Passes readings to their `push` sensors. If any reading is refused, none is used, and the first
+   * refusal is returned.
+   */
   push(
     readings: readonly PushedReading[],
-    hasPlaceForDoors: (doors: readonly Pick<Passage, "room" | "sensor">[]) => boolean,
+    hasCapacityForDoors: (doors: readonly Pick<Passage, "room" | "sensor">[]) => boolean,
     /** Runs after all checks. If it throws, no reading is used. */
     beforeUse = () => {},
   ): Result<void, WriteRefusal> {
@@ -120,17 +128,18 @@ export class Sensors implements Service {
       if (!checked.ok) return err({ status: 422, detail: checked.error });
       targets.push(...checked.value.map((value) => ({ ...value, target })));
     }
+
     const doors = targets.flatMap(({ people, target, reading }) => {
       const { sensor, room = this.devices.roomOf(target.name) } = reading;
       return people === undefined ? [] : { sensor, room };
     });
-    if (!hasPlaceForDoors(doors)) {
+    if (!hasCapacityForDoors(doors)) {
       const detail = "This Pi has reached its limit for door counters. Use another Pi.";
       return err({ status: 507, detail });
     }
 
     beforeUse();
-    for (const one of targets) one.target.push(one);
+    for (const accepted of targets) accepted.target.push(accepted);
     return ok(undefined);
   }
 
@@ -155,18 +164,18 @@ export class Sensors implements Service {
     return ok(corrected);
   }
 
-  /** The push sensor with this id, if this Pi serves it. */
+  /** Returns the push sensor with this ID, or undefined if it isn't open on this Pi. */
   pushSensor(id: string): PushSensor | undefined {
     const sensor = this.drivers.opened.get(id);
     return sensor instanceof PushSensor ? sensor : undefined;
   }
 
   metrics(): readonly Metric[] {
-    const up = this.all.map((sensor) => ({
+    const up = this.openSensors.map((sensor) => ({
       labels: { sensor: sensor.name, platform: sensor.platform },
       value: isFailing(sensor) ? 0 : 1,
     }));
-    const refused = this.all.flatMap((sensor) =>
+    const refused = this.openSensors.flatMap((sensor) =>
       samplesBy("reason", sensor.refusedReadings?.() ?? [], { sensor: sensor.name }),
     );
     return [
@@ -183,29 +192,32 @@ export class Sensors implements Service {
     ];
   }
 
-  private get all(): readonly Sensor[] {
+  private get openSensors(): readonly Sensor[] {
     return [...this.drivers.opened.values()];
   }
 
   private followDevices(): void {
     if (this.isStopped) return;
+
     const configs = this.devices.served().flatMap(({ id, role, config }) => {
       if (role !== "sensor") return [];
       const password = passwordTable.get(this.context.replica, id);
       return password === undefined ? config : { ...config, password };
     });
     void this.drivers.follow(configs);
-    for (const sensor of this.all) this.calibrate(sensor);
+    for (const sensor of this.openSensors) this.calibrate(sensor);
   }
 
   private writeProblems(): void {
     for (const device of this.devices.writeProblems("sensor", (id) => this.faultOf(id))) {
-      if (isWirelessSensor(device) && reachOf(device) === "network") this.noteReach(device);
+      if (isWirelessSensor(device) && reachOf(device) === "network") this.markIfUnreached(device);
     }
   }
 
-  /** Passes a sensor on to the next Pi, if this one has taken it over and can't reach it. */
-  private noteReach({ id, pi }: Device): void {
+  /**
+   * Records that this Pi can't reach a sensor that it has taken over, so that the next Pi tries.
+   */
+  private markIfUnreached({ id, pi }: Device): void {
     const { context } = this;
     if (pi === context.self || this.hasReported(id)) return;
     if (unreachedTable.get(context.replica, context.self, id) !== undefined) return;
@@ -219,12 +231,13 @@ export class Sensors implements Service {
     const addressOf = (mac: string) => this.addressOf(mac, config);
     const deps = { clock, log, timers, random: random.fork(), hardware: this.hardware };
     if ("i2cBus" in config) await this.measuring;
+
     const hasDevice = (kind: string, room = this.devices.roomOf(config.name)) =>
-      [...officeDevices(replica).values()].some((one) => {
-        if (one.role !== "actuator" || one.config.kind !== kind) return false;
-        return (one.config.for_rooms ?? [this.devices.roomOf(one.id)]).includes(room);
+      [...officeDevices(replica).values()].some((device) => {
+        if (device.role !== "actuator" || device.config.kind !== kind) return false;
+        return (device.config.for_rooms ?? [this.devices.roomOf(device.id)]).includes(room);
       });
-    const ofOffice = {
+    const officeDeps = {
       openBroker,
       addressOf,
       lastFault,
@@ -232,50 +245,61 @@ export class Sensors implements Service {
       recall: (channel: Pick<Reading, "sensor" | "kind">) => lastSent(this.context, channel),
       awaited: awaitedValues(this.context, config.name),
     };
-    const sensor = await createSensor(config, { ...deps, ...ofOffice });
+
+    const sensor = await createSensor(config, { ...deps, ...officeDeps });
     this.calibrate(sensor);
     const roomOf = ({ room }: { readonly room?: string }) =>
       room ?? this.devices.roomOf(config.name);
     sensor.onPassage?.((passage) => {
-      for (const one of this.listeners) one.passage({ ...passage, room: roomOf(passage) });
+      for (const listener of this.listeners)
+        listener.passage({ ...passage, room: roomOf(passage) });
     });
+
     const label = isOnEmulatedBoard(config, this.hardware) ? { simulated: true } : {};
     sensor.start((reading) => {
       this.reporting.add(sensor);
       const inRoom = Object.assign({}, reading, label, { room: roomOf(reading) });
-      for (const one of this.listeners) one.reading(inRoom, sensor);
+      for (const listener of this.listeners) listener.reading(inRoom, sensor);
     });
     return sensor;
   }
 
+  /** Applies the offsets that have changed. A channel is written as `KIND` or `PART.KIND`. */
   private calibrate(sensor: Sensor): void {
     const offsets = officeDevices(this.context.replica).get(sensor.name)?.offsets;
     const before = this.offsets.get(sensor);
     this.offsets.set(sensor, offsets);
+
     for (const channel of Object.keys({ ...before, ...offsets })) {
       if (offsets?.[channel] === before?.[channel]) continue;
+
       const parts = [sensor.name, ...channel.split(".")];
       const kind = parts.pop() as Kind;
       sensor.calibrate?.(parts.join("."), kind, offsets?.[channel] ?? 0);
     }
   }
 
-  /** A device with a room of its own takes no values for other rooms. */
+  /**
+   * If the device is assigned to a room, removes the redundant `room` field from its values, and
+   * refuses values for any other room.
+   */
   private removeOwnRoom(
     sensor: PushSensor,
     pushed: readonly PushedValue[],
   ): Result<readonly PushedValue[]> {
-    const own = officeDevices(this.context.replica).get(sensor.name)?.room;
-    if (own === undefined) return ok(pushed);
-    if (pushed.some(({ room = own }) => room !== own)) {
+    const deviceRoom = officeDevices(this.context.replica).get(sensor.name)?.room;
+    if (deviceRoom === undefined) return ok(pushed);
+    if (pushed.some(({ room = deviceRoom }) => room !== deviceRoom)) {
       return err(
-        `This device belongs to the room "${own}". Leave out the room, or move the device first.`,
+        `This device belongs to the room "${deviceRoom}". Leave out the room, or move the device first.`,
       );
     }
     return ok(pushed.map(({ room: _, ...value }) => value));
   }
 
-  /** Refuses if this node can't accept so many readings now. Each may need an entry of its own. */
+  /**
+   * Refuses if this node can't store `count` more readings, each of which may need its own entry.
+   */
   checkSpace(count: number): Result<void, WriteRefusal> {
     const { mesh, replica, self } = this.context;
     const filled = (replica.state(self)?.filled ?? 0) + count / ENTRIES_PER_ORIGIN_MAX;

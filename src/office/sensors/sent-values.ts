@@ -1,5 +1,5 @@
-// Finds what a script or a board has sent before, so that its rhythm survives a restart and follows
-// it from one Pi to another.
+// Looks up what a script or a board has sent before. Its rhythm, which is how often it usually
+// sends, can thereby survive a restart, and follow it from one Pi to another.
 
 import type { Reading } from "#base/readings/reading";
 import type { Previous } from "#base/readings/validity";
@@ -10,7 +10,7 @@ import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
 import { sampleTable } from "../devices/tables.ts";
 
-/** The office's newest value of a channel. Undefined if no Pi has one. */
+/** Returns the latest value of a channel on any Pi, or undefined if no Pi has one. */
 export function lastSent(
   { replica, clock, self }: NodeContext,
   { sensor, kind }: Pick<Reading, "sensor" | "kind">,
@@ -18,9 +18,9 @@ export function lastSent(
   const id = deviceOfSensor(sensor);
   const pis = [officeDevices(replica).get(id)?.pi ?? self, ...(pushedPis(replica).get(id) ?? [])];
 
-  const all = pis.flatMap((pi): Previous[] => {
+  const candidates = pis.flatMap((pi): Previous[] => {
     const row = sampleTable.row(replica, pi, sensor);
-    const reading = row && readingsIn(row.entry).find((one) => one.kind === kind);
+    const reading = row && readingsIn(row.entry).find((stored) => stored.kind === kind);
     if (row === undefined || reading?.sending === undefined) return [];
 
     const { overdueMs: _, ...rhythm } = reading.sending;
@@ -29,18 +29,22 @@ export function lastSent(
   });
 
   const orderOf = ({ pauseMs = Number.MAX_VALUE }: Previous) => pauseMs;
-  return all.sort((left, right) => orderOf(left) - orderOf(right))[0];
+  return candidates.sort((left, right) => orderOf(left) - orderOf(right))[0];
 }
 
-/** The values of a device that this Pi expected regularly before it restarted. */
+/**
+ * Returns the channels of a device on which this Pi expected regular values before it restarted.
+ */
 export function awaitedValues(
   { replica, self }: NodeContext,
   id: string,
 ): NonNullable<SensorDeps["awaited"]> {
   const rows = sampleTable.entriesIn(replica.state(self));
-  const own = rows.filter(({ entry }) => deviceOfSensor(sampleTable.keyOf(entry.key) ?? "") === id);
+  const deviceRows = rows.filter(
+    ({ entry }) => deviceOfSensor(sampleTable.keyOf(entry.key) ?? "") === id,
+  );
 
-  return own
+  return deviceRows
     .flatMap(({ entry }) => readingsIn(entry))
     .flatMap(({ sensor, kind, sending, restored }) => {
       const overdueMs = restored === 1 ? sending?.overdueMs : undefined;

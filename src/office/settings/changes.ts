@@ -13,9 +13,9 @@ import { DEFAULT_RULES, PROTECTIVE_RULES } from "./shared/ready-rules.ts";
 import { settingsTable } from "./tables.ts";
 
 /**
- * The changes that apply a JSON Merge Patch (RFC 7396) to the settings, one for each key that gets
- * another value. A list for `rules` or `notifications` replaces all items, other than the
- * `PROTECTIVE_RULES`.
+ * Returns the changes that apply a JSON Merge Patch (RFC 7396) to the settings, with one change for
+ * each key whose value differs. An array for `rules` or `notifications` replaces all existing
+ * items, except for the `PROTECTIVE_RULES`.
  */
 export function settingChanges(
   { values, refused }: Pick<SettingsDocument, "values" | "refused">,
@@ -24,18 +24,22 @@ export function settingChanges(
 ): Change[] {
   const shown = new Map(leavesOf(values));
   const stored = [...shown.keys(), ...refused.map(({ key }) => key)];
+
   const next = new Map<string, unknown>();
   for (const [key, given] of leavesOf(patch)) {
     const isList = Array.isArray(given) && (key === "rules" || key === "notifications");
     if (given === null || isList) {
-      const inside = stored.filter((one) => `${one}.`.startsWith(`${key}.`));
+      const inside = stored.filter((storedKey) => `${storedKey}.`.startsWith(`${key}.`));
       const spared = isList ? PROTECTIVE_RULES.map((name) => `rules.${name}`) : [];
-      for (const one of inside) if (!spared.includes(one)) next.set(one, undefined);
+      for (const storedKey of inside)
+        if (!spared.includes(storedKey)) next.set(storedKey, undefined);
 
-      const items = isList ? named(given, mappingOf(values[key]), random) : {};
-      for (const [one, value] of leavesOf(items, `${key}.`)) next.set(one, merged({}, value));
+      const items = isList ? assignIds(given, mappingOf(values[key]), random) : {};
+      for (const [itemKey, value] of leavesOf(items, `${key}.`))
+        next.set(itemKey, merged({}, value));
     } else next.set(key, merged(shown.get(key), given));
   }
+
   const settingAt = (key: string) => (next.has(key) ? next : shown).get(key);
   return [...next].flatMap(([key, value]): Change | [] => {
     if (value === undefined) return stored.includes(key) ? settingRemoval(key) : [];
@@ -63,16 +67,18 @@ function merged(old: unknown, given: unknown): unknown {
  * the remaining items of their type, in the order of the IDs. Importing a list again therefore
  * changes nothing, even though its secrets can't be compared here.
  */
-function named(items: readonly unknown[], old: Values, random: Random): Values {
+function assignIds(items: readonly unknown[], old: Values, random: Random): Values {
   const free = new Map(Object.entries(old).map(([name, item]) => [name, JSON.stringify(item)]));
   const kept = items.map((item) => {
     const json = JSON.stringify(item);
-    const [same] = [...free].find(([, one]) => one === json) ?? [];
+    const [same] = [...free].find(([, oldJson]) => oldJson === json) ?? [];
     return same !== undefined && free.delete(same) ? same : undefined;
   });
 
-  const result = Object.fromEntries(kept.flatMap((name, at) => (name ? [[name, items[at]]] : [])));
-  const changed = items.filter((_, at) => kept[at] === undefined);
+  const result = Object.fromEntries(
+    kept.flatMap((name, index) => (name ? [[name, items[index]]] : [])),
+  );
+  const changed = items.filter((_, index) => kept[index] === undefined);
   const freeNames = [...free.keys()].filter((name) => !DEFAULT_RULES.has(`rules.${name}`));
   for (const [noun, alike] of groupBy(changed, itemNoun)) {
     const names = freeNames.filter((name) => itemNoun(old[name]) === noun).sort();
@@ -81,7 +87,7 @@ function named(items: readonly unknown[], old: Values, random: Random): Values {
     while (names.length < alike.length) names.push(newId(noun, random, isTaken));
 
     const ordered = [...names.slice(0, reusedCount), ...names.slice(reusedCount).sort()];
-    for (const [at, item] of alike.entries()) result[ordered[at] as string] = item;
+    for (const [index, item] of alike.entries()) result[ordered[index] as string] = item;
   }
   return result;
 }

@@ -1,10 +1,10 @@
-// Settings: what is set once for all Pis of the office.
+// The `settings` feature holds the options that apply to all Pis in the office.
 //
-// Administrators change them through any Pi. Each key and each rule is a row, so
-// changes of different keys never displace each other. Every Pi checks a value before it applies
-// it, and holds all of them, secrets too.
+// Administrators can change them through any Pi. Each setting and each rule has its own row, so
+// changes to different settings never overwrite each other. Every Pi stores all settings, including
+// secrets, and validates each value before applying it.
 //
-// When a Pi dies or is removed, the settings that were made through it stay.
+// When a Pi goes offline or is removed, the settings that were changed through it are kept.
 
 import type { Feature } from "#feature/feature";
 import { orRefuse } from "#feature/operation";

@@ -1,3 +1,6 @@
+// The API operations for the office settings. Rules are part of the settings, but also have their
+// own operations, so that a client can edit one rule at a time.
+
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";

@@ -1,3 +1,9 @@
+// Decides which stored settings apply. `checkSetting` validates one key on its own, and `resolve`
+// then validates the keys that depend on each other.
+//
+// The Pi that accepts a change and all Pis that read it run this same code, so a Pi never applies
+// anything that its own API would refuse.
+
 import * as v from "valibot";
 import { messageIn } from "#base/problems/rule-message";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
@@ -6,7 +12,7 @@ import { secretHint, type Values, withValue } from "#base/settings/values";
 import { nearest } from "#base/text/nearest";
 import { type ConfigMistake, findProblems } from "#config/check";
 import {
-  announcement,
+  destinationSettings,
   entriesOf,
   type OfficeSettings,
   officeSchema,
@@ -17,26 +23,24 @@ import { fileSchema } from "#config/schema";
 import type { Rule } from "#config/shared/rule";
 import { hostFor } from "./secrets.ts";
 
-// Decides which stored settings apply. The Pi that takes a change and all Pis that read it run this
-// same code, so a Pi applies nothing that its own API would refuse.
-
-/** Each rule is one key. The limit is a guess. */
+/** Each rule is stored under a single key. */
 const RULE_KEY = /^rules\.[a-z0-9][\w-]{0,39}$/;
+/** This limit is a guess. */
 const RULES_MAX = 1_000;
-/** Each field of an announcement is a key, so that its secrets stay when another one changes. */
+/** Each field of a destination has its own key, so its secrets survive edits to other fields. */
 const NOTIFICATION_KEY = /^notifications\.[a-z0-9][\w-]{0,39}\.\w+$/;
-const ANNOUNCEMENTS_MAX = 64;
+const DESTINATIONS_MAX = 64;
 
-/** The mappings whose keys only work together. */
+/** The sections whose keys only work together, and so are accepted or refused as a whole. */
 const CONNECTIONS = ["mqtt", "influx", "chat.slack", "chat.mattermost"];
 
-/** The value of one key, checked alone. */
+/** The result of validating one key on its own. */
 export interface Setting {
-  /** As people write it. */
+  /** The value as it was written. */
   readonly value: unknown;
   /** For a secret: the host that it was entered for. */
   readonly host: string;
-  /** In the units and names of the code. */
+  /** The value converted to the units and names that the code uses. */
   readonly parsed: unknown;
   readonly problems: readonly InputMistake[];
 }
@@ -47,26 +51,32 @@ export interface Resolved {
   readonly notificationNames: readonly string[];
   /** The keys that apply, sorted. */
   readonly applied: ReadonlyMap<string, Setting>;
-  /** The other keys, with the reasons. */
+  /** The keys that don't apply, with the reasons. */
   readonly refused: ReadonlyMap<string, readonly InputMistake[]>;
 }
 
-/** Checks any JSON value of any key. Never throws. */
+/** Validates any JSON value for any key. Never throws, and reports mistakes in `problems`. */
 export function checkSetting(key: string, value: unknown, host = ""): Setting {
   const wrong = (problems: Setting["problems"]) => ({ value: null, host, parsed: null, problems });
   const refusal = (detail: string) => wrong([mistakeAt(key, { detail })]);
+
   const names = [...key.split("."), ...Object.keys(Object(value))];
   if (names.some((name) => name in Object.prototype))
     return refusal("This setting contains a reserved key. Use another name.");
+
   const schema = schemaOf(key);
-  if (schema === undefined) return refusal(unknownKey(key));
+  if (schema === undefined) return refusal(explainUnknownKey(key));
   if (secretHint(value) !== undefined) return wrong([mistakeAt(key, SECRET_GONE)]);
+
   const parsed = v.safeParse(schema, value, { abortEarly: true });
   if (parsed.success) return { value, host, parsed: parsed.output, problems: [] };
-  // The name of the key decides whether a message may repeat the value.
+
+  // Validate again under the key's name, which determines whether a message may quote the value.
   const name = key.split(".").at(-1) ?? "";
   const found = findProblems(mapping({ [name]: schema }), { [name]: structuredClone(value) });
-  return wrong(found.map((one) => mistakeInside(key, { ...one, keys: one.keys.slice(1) })));
+  return wrong(
+    found.map((mistake) => mistakeInside(key, { ...mistake, keys: mistake.keys.slice(1) })),
+  );
 }
 
 type Unplaced = Omit<InputMistake, "place">;
@@ -80,7 +90,7 @@ function mistakeInside(key: string, found: ConfigMistake): InputMistake {
   return { place: [...key.split("."), ...keys.map(String)], detail: message, ...why };
 }
 
-/** The schema of a key's value. Undefined for unknown keys, and for whole sections. */
+/** Returns the schema for a key's value, or undefined for an unknown key or a whole section. */
 function schemaOf(key: string): v.GenericSchema | undefined {
   if (RULE_KEY.test(key)) return ruleSettings;
   if (NOTIFICATION_KEY.test(key)) return v.unknown();
@@ -95,10 +105,11 @@ function isSection(key: string): boolean {
   );
 }
 
-function unknownKey(key: string): string {
+function explainUnknownKey(key: string): string {
   const [section = "", ...rest] = key.split(".");
   const known = Object.keys(entriesOf(SCHEMA_BY_KEY.get(section) ?? {}) ?? {}).join(", ");
   const hint = known === "" ? "" : ` The section "${section}" has these settings: ${known}.`;
+
   if (isSection(key))
     return `This value must be a mapping of keys to values.${rest.length === 0 ? hint : ""}`;
   if (["rules", "notifications"].includes(section)) {
@@ -110,17 +121,22 @@ function unknownKey(key: string): string {
       'settings import" instead.'
     );
   }
+
   const near = nearest(key, [...SCHEMA_BY_KEY.keys()]);
-  const isOwn = Object.hasOwn(fileSchema.entries, section) && (rest.length === 0 || !near);
-  if (isOwn) return "This setting belongs in the watercooler.yaml file of each Pi that needs it.";
+  const belongsInFile = Object.hasOwn(fileSchema.entries, section) && (rest.length === 0 || !near);
+  if (belongsInFile)
+    return "This setting belongs in the watercooler.yaml file of each Pi that needs it.";
   return near === undefined
     ? `This setting doesn't exist.${hint}`
     : `This setting doesn't exist. Did you mean ${near}?`;
 }
 
-/** Leaves out what is wrong alone or together with other keys. Never throws. */
-export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
-  const applied = new Map([...all].sort(([left], [right]) => (left < right ? -1 : 1)));
+/**
+ * Builds the office's settings from the stored keys. It leaves out those that are invalid, either
+ * on their own or in combination with others. Never throws.
+ */
+export function resolve(stored: ReadonlyMap<string, Setting>): Resolved {
+  const applied = new Map([...stored].sort(([left], [right]) => (left < right ? -1 : 1)));
   const refused = new Map<string, readonly InputMistake[]>();
   const keysIn = (section: string) =>
     [...applied.keys()].filter((key) => key.startsWith(`${section}.`));
@@ -129,23 +145,23 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
       if (applied.delete(key)) refused.set(key, problems);
     }
   };
-  /** Checks the keys of a mapping together, and returns it parsed if it is right. */
-  const together = <T>(place: string, schema: v.GenericSchema<unknown, T>): T | undefined => {
+  /** Validates the keys of a section together. Returns the parsed section if it is valid. */
+  const checkTogether = <T>(place: string, schema: v.GenericSchema<unknown, T>): T | undefined => {
     const keys = keysIn(place);
     if (keys.length === 0) return undefined;
-    const fields = keys.map((key) => [key.slice(place.length + 1), all.get(key)?.value]);
+    const fields = keys.map((key) => [key.slice(place.length + 1), stored.get(key)?.value]);
     const given = structuredClone(Object.fromEntries(fields));
-    const problems = findProblems(schema, given).map((one) => mistakeInside(place, one));
+    const problems = findProblems(schema, given).map((mistake) => mistakeInside(place, mistake));
     refuse(keys, problems);
     return problems.length === 0 ? v.parse(schema, given) : undefined;
   };
 
-  for (const [key, { problems }] of all) refuse([key], problems);
+  for (const [key, { problems }] of stored) refuse([key], problems);
   for (const [key, { host }] of applied) {
     const isMoved = host !== hostFor(key, (other) => applied.get(other)?.value);
     if (isMoved) refuse([key], [mistakeAt(key, OTHER_HOST)]);
   }
-  for (const place of CONNECTIONS) together(place, SCHEMA_BY_KEY.get(place) ?? v.unknown());
+  for (const place of CONNECTIONS) checkTogether(place, SCHEMA_BY_KEY.get(place) ?? v.unknown());
   refuse(keysIn("rules").slice(RULES_MAX), [mistakeAt("rules", atMost(RULES_MAX))]);
 
   let sections: Values = {};
@@ -153,22 +169,24 @@ export function resolve(all: ReadonlyMap<string, Setting>): Resolved {
     if (SCHEMA_BY_KEY.has(key)) sections = withValue(sections, key.split("."), value);
   }
   const settings = v.parse(officeSchema, sections);
+
   const places = new Set(keysIn("notifications").map((key) => key.slice(0, key.lastIndexOf("."))));
   const notificationNames: string[] = [];
-  const notifications = [...places].flatMap((place, at) => {
-    const item = together(place, announcement);
+  const notifications = [...places].flatMap((place, index) => {
+    const item = checkTogether(place, destinationSettings);
     const mistake =
-      at < ANNOUNCEMENTS_MAX
-        ? item && missingDestination(item, settings)
-        : atMost(ANNOUNCEMENTS_MAX);
+      index < DESTINATIONS_MAX
+        ? item && findMissingSetup(item, settings)
+        : atMost(DESTINATIONS_MAX);
     if (mistake === undefined && item) notificationNames.push(place.slice("notifications.".length));
     if (mistake === undefined) return item ?? [];
     refuse(keysIn(place), [mistakeAt(place, mistake)]);
     return [];
   });
+
   const rules = keysIn("rules").map((key) => {
-    const rule = all.get(key)?.parsed as OfficeSettings["rules"][number];
-    return inOffice({ ...rule, id: key.slice("rules.".length) }, settings);
+    const rule = stored.get(key)?.parsed as OfficeSettings["rules"][number];
+    return applyOfficeSettings({ ...rule, id: key.slice("rules.".length) }, settings);
   });
   return { settings: { ...settings, rules, notifications }, notificationNames, applied, refused };
 }
@@ -185,53 +203,55 @@ const atMost = (count: number) => ({
   detail: `You can have at most ${count} of these. Remove the ones that you don't need.`,
 });
 
-type Announcement = OfficeSettings["notifications"][number];
+type Destination = OfficeSettings["notifications"][number];
 
-function missingDestination(
-  one: Announcement,
+/** Returns a mistake if a destination needs a broker, chat service or channel that isn't set up. */
+function findMissingSetup(
+  destination: Destination,
   { chat, mqtt }: OfficeSettings,
 ): Unplaced | undefined {
-  if (one.to === "mqtt" && one.url === undefined && mqtt.url === "") {
+  if (destination.to === "mqtt" && destination.url === undefined && mqtt.url === "") {
     return {
       detail: "No MQTT broker is configured. Add a url here, or set mqtt.url.",
       ...reason("no-broker"),
     };
   }
-  if (one.to !== "slack" && one.to !== "mattermost") return undefined;
-  const service = chat[one.to];
+  if (destination.to !== "slack" && destination.to !== "mattermost") return undefined;
+  const service = chat[destination.to];
   if (service === undefined) {
     return {
-      detail: `The integration chat.${one.to} isn't configured. Set it up first.`,
-      ...reason("no-chat", { chat: one.to }),
+      detail: `The integration chat.${destination.to} isn't configured. Set it up first.`,
+      ...reason("no-chat", { chat: destination.to }),
     };
   }
-  if (one.channel !== undefined || service.channel !== "") return undefined;
+  if (destination.channel !== undefined || service.channel !== "") return undefined;
   return {
-    detail: `No channel is configured. Add a channel here, or set chat.${one.to}.channel.`,
+    detail: `No channel is configured. Add a channel here, or set chat.${destination.to}.channel.`,
     ...reason("no-channel"),
   };
 }
 
 /** Translates a rule's message, and adds the quiet hours, which only hold back `info` alerts. */
-function inOffice<R extends Rule>(rule: R, { office }: OfficeSettings): R {
+function applyOfficeSettings<R extends Rule>(rule: R, { office }: OfficeSettings): R {
   const { quiet_hours: quiet, language } = office;
-  const said = rule.say === undefined ? rule : { ...rule, say: messageIn(language, rule.say) };
+  const translated =
+    rule.say === undefined ? rule : { ...rule, say: messageIn(language, rule.say) };
   const canBeQuiet = (rule.severity ?? "info") === "info" && !(rule.switch ?? rule.hours);
-  return quiet !== undefined && canBeQuiet ? { ...said, quiet } : said;
+  return quiet !== undefined && canBeQuiet ? { ...translated, quiet } : translated;
 }
 
-/** The first problems, each once. Keys that only work together share theirs. */
+/** Returns the first few problems without duplicates, which arise from keys that fail together. */
 export function firstProblems(problems: readonly InputMistake[]): readonly InputMistake[] {
-  return [...new Map(problems.map((one) => [mistakeLine(one), one])).values()].slice(
+  return [...new Map(problems.map((problem) => [mistakeLine(problem), problem])).values()].slice(
     0,
     PROBLEMS_MAX,
   );
 }
 
-/** The first problems in one line. */
+/** Formats the first few problems as one line. */
 export function problemsText(problems: readonly InputMistake[]): string {
   return firstProblems(problems).map(mistakeLine).join("; ");
 }
 
-/** More don't fit on a screen. */
+/** More problems than this don't fit on a screen. */
 const PROBLEMS_MAX = 10;

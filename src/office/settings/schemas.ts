@@ -1,3 +1,6 @@
+// The API documents and request bodies for settings and rules. They only describe the outer shape,
+// because `resolve.ts` validates the individual settings.
+
 import * as v from "valibot";
 import { described, list } from "#feature/fields";
 

@@ -1,3 +1,6 @@
+// The service behind the `settings` feature. Other features use it to read the office's settings,
+// and to hear about changes. It also validates changes before they are stored.
+
 import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
 import { err, ok, type Result } from "#base/result";
@@ -22,7 +25,6 @@ const NO_PAST_WINDOWS =
 const ONLY_ROOMS =
   'A simulation uses the values of a whole room. Leave out "sensor" and "each_sensor".';
 
-/** The settings that administrators make once for the whole office. */
 export class SharedSettings implements Service {
   private readonly listeners = new Set<() => void>();
   private isNoticeDue = false;
@@ -41,7 +43,7 @@ export class SharedSettings implements Service {
     this.listeners.add(listener);
   }
 
-  /** The settings that apply now. The same object until they change. */
+  /** The settings that apply now. This remains the same object until they change. */
   get now(): OfficeSettings {
     return currentSettings(this.context.replica).settings;
   }
@@ -51,30 +53,32 @@ export class SharedSettings implements Service {
     return currentSettings(this.context.replica).stored.get(key)?.value;
   }
 
-  /** Refuses with 422 the changes after which a key would not apply. */
+  /** Returns a refusal with 422 if the changes would make any setting invalid. */
   check(changes: readonly Change[]): Result<void, WriteRefusal> {
     const written = settingsTable.writtenBy(changes);
     if (written.length === 0) return ok(undefined);
+
     const { stored, refused } = currentSettings(this.context.replica);
     const next = new Map(stored);
     for (const { key, value } of written) {
       if (value === undefined || (DEFAULT_RULES.has(key) && value.value === null)) next.delete(key);
       else next.set(key, checkSetting(key, value.value, value.host));
     }
+
     // A key that was refused before does not stand in the way of changing others.
     const problems = [...resolve(next).refused]
       .filter(([key]) => next.get(key) !== stored.get(key) || !refused.has(key))
-      .flatMap(([, all]) => all);
+      .flatMap(([, mistakes]) => mistakes);
     if (problems.length === 0) return ok(undefined);
 
-    const errors = firstProblems(problems).map((one) => ({
-      ...one,
-      place: [settingsTable.name, ...one.place],
+    const errors = firstProblems(problems).map((problem) => ({
+      ...problem,
+      place: [settingsTable.name, ...problem.place],
     }));
     return err({ status: 422, detail: problemsText(problems), errors });
   }
 
-  /** Checks a rule of `rules`, for example to try it before it is used. */
+  /** Validates a rule for a simulation. Also refuses rules that can't be tried on the history. */
   checkRule(rule: unknown): Result<Rule, WriteRefusal> {
     const { parsed, problems } = checkSetting("rules.rule", rule);
     const { window, door, sensor, eachSensor } = mappingOf(parsed);
@@ -88,7 +92,10 @@ export class SharedSettings implements Service {
     return err({ status: 422, detail: `rule: ${line}` });
   }
 
-  /** Names only the keys, because everybody can read this, and a reason can repeat a value. */
+  /**
+   * Reports refused settings, or otherwise a problem with the time zone. It only names the refused
+   * keys, because everyone can read faults, and a reason might quote a value.
+   */
   faults(): readonly Fault[] {
     const { replica } = this.context;
     const [first, ...more] = currentSettings(replica).refused.keys();
@@ -98,7 +105,10 @@ export class SharedSettings implements Service {
     return [fault("settings-refused", { keys })];
   }
 
-  /** An office has one time zone, so a site in another one would be heated at the wrong hours. */
+  /**
+   * Reports an unknown time zone, or a Pi whose zone differs from the office's. An office has only
+   * one time zone, so a site in another zone would be heated at the wrong hours.
+   */
   private zoneFaults(): readonly Fault[] {
     const { replica, self, clock } = this.context;
     const officeZone = officeWeek(replica).zone;
@@ -115,9 +125,12 @@ export class SharedSettings implements Service {
     return faults;
   }
 
-  /** Listeners read all settings, and an import changes hundreds of keys. */
+  /**
+   * Batches notifications, as listeners read all settings and an import changes hundreds of keys.
+   */
   private notifySoon(): void {
     if (this.isNoticeDue) return;
+
     this.isNoticeDue = true;
     this.context.timers.set(NOTICE_MS, () => {
       this.isNoticeDue = false;

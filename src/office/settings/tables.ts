@@ -1,3 +1,5 @@
+// The replicated tables of the `settings` feature, and the current settings that result from them.
+
 import * as v from "valibot";
 import { record, text, uint } from "#base/bytes/tlv";
 import { oncePer } from "#base/once-per";
@@ -17,7 +19,9 @@ import { canBeSecret } from "./secrets.ts";
 import { DEFAULT_RULES } from "./shared/ready-rules.ts";
 
 const storedSetting = v.object({
-  /** `resolve.ts` checks the key and the value, so that a Pi can say what it does not apply. */
+  /**
+   * Any value can be stored. `resolve.ts` validates it, so that a Pi can report what it refuses.
+   */
   value: v.unknown(),
   /** For a secret: the host that it was entered for. */
   host: v.optional(v.string()),
@@ -49,10 +53,10 @@ export const zoneTable = singleWriterTable({
 
 export const SETTINGS_TABLES = [settingsTable, zoneTable, generationTable];
 
-/** Each value is checked once, however often other keys change. */
+/** Caches the validation of each row, so that it isn't repeated when other rows change. */
 const settingOf = oncePer(({ key, value: { value, host } }: Row) => checkSetting(key, value, host));
 
-/** The stored settings, and those that apply. The same object until one changes. */
+/** Returns the stored settings and those that apply. The result is reused until a row changes. */
 export const currentSettings = ofTables([settingsTable, generationTable], (replica) => {
   const rows = settingsTable.rows(replica);
   const stored = new Map(rows.map((row) => [row.key, checkRow(row, replica)]));

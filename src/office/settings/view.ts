@@ -1,3 +1,5 @@
+// Builds the document in which the API returns the office settings.
+
 import { type Values, withValue } from "#base/settings/values";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { problemsText } from "./resolve.ts";
@@ -8,8 +10,8 @@ import { currentSettings } from "./tables.ts";
 import { defaultZone } from "./week.ts";
 
 /**
- * The settings without their secrets. Only administrators see those of integrations, and the
- * addresses of proxies.
+ * Returns the settings with their secrets masked. Only administrators see the settings of
+ * integrations, the addresses of proxies, and the refused settings.
  */
 export function settingsDocument(
   replica: Replica,
@@ -17,15 +19,18 @@ export function settingsDocument(
 ): SettingsDocument {
   const { applied, refused } = currentSettings(replica);
   const isComplete = reader === "administrator";
+
   let values: Values = {};
   for (const [key, { value }] of applied) {
     if (!isComplete && (isIntegrationSetting(key) || key === "access.trusted_proxies")) continue;
     values = withValue(values, key.split("."), withoutSecret(key, value));
   }
-  const open = { values, default_time_zone: defaultZone(replica) };
-  if (!isComplete) return { ...open, refused: [], is_complete: false };
+
+  const common = { values, default_time_zone: defaultZone(replica) };
+  if (!isComplete) return { ...common, refused: [], is_complete: false };
+
   return {
-    ...open,
+    ...common,
     refused: [...refused].map(([key, problems]) => ({ key, reason: problemsText(problems) })),
     is_complete: true,
   };

@@ -1,24 +1,30 @@
+// Works out the office's time zone, working hours and holidays from its settings.
+
 import { hoursOf, type Week } from "#base/time/week";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { currentSettings, settingsTable, zoneTable } from "./tables.ts";
 
-/** Another Pi may know more zones than this one, but must not put any text in front of people. */
+/**
+ * Only the form of a zone's name is checked. Another Pi may know more zones than this one, but it
+ * must not be able to show arbitrary text to people.
+ */
 const ZONE_PATTERN = /^[\w+/-]+$/;
 
-/** The zone without the setting: that of the oldest Pi that is not on UTC. */
+/** Returns the zone to use if none is set, which is that of the oldest Pi that isn't on UTC. */
 export function defaultZone(replica: Replica): string {
   const [oldest] = zoneTable
     .rows(replica)
     .filter(({ value }) => ZONE_PATTERN.test(value.zone))
     .toSorted(
-      (one, other) => one.value.rank - other.value.rank || compareTexts(one.origin, other.origin),
+      (left, right) =>
+        left.value.rank - right.value.rank || compareTexts(left.origin, right.origin),
     );
   return oldest?.value.zone ?? "UTC";
 }
 
-/** The office's time zone, working hours and holidays. The same object until they may differ. */
+/** Returns the office's week. The object is reused until a setting or a Pi's zone changes. */
 export const officeWeek = ofTables([settingsTable, zoneTable], (replica): Week => {
   const { office, week } = currentSettings(replica).settings;
   const zone = office.time_zone ?? defaultZone(replica);

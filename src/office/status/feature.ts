@@ -1,6 +1,8 @@
-// Status: what the Pi that answers says about itself. Its name, uptime and health.
+// The `status` feature describes the Pi that answers a request, including its name, uptime and
+// health.
 //
-// It has no table. When the Pi dies, nobody answers; the others still list it under `nodes`.
+// It has no tables, so this information isn't available while the Pi is offline. The other Pis
+// still list that Pi through the `nodes` feature.
 
 import { rulesOf } from "#base/problems/problem-types";
 import { visibleJson } from "#base/text/visible-text";
@@ -68,10 +70,11 @@ export class NodeInfo {
     this.startedMs = context.clock.monotonicMs();
   }
 
+  /** Returns this Pi's health. Only faults that stop the Pi from working make it "degraded". */
   health(): schemas.HealthDocument {
     const { self, use } = this.context;
     const { publisher, naming } = use(nodesFeature);
-    // So that the list of problems never lags behind this answer.
+    // Publish the current faults first, so that the list of problems never lags behind this answer.
     publisher.poll();
 
     const pi = { id: self, name: naming.name, room: naming.room };

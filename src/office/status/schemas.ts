@@ -1,3 +1,5 @@
+// The API documents in which a Pi describes itself and its health.
+
 import * as v from "valibot";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { described, list, nodeId, time, word } from "#feature/fields";
@@ -18,7 +20,7 @@ export const healthSchema = v.object({
 });
 export type HealthDocument = v.InferOutput<typeof healthSchema>;
 
-/** The node that answers. */
+/** The node that answers the request. */
 export const selfSchema = v.object({
   id: nodeId,
   name: v.string(),

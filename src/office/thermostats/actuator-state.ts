@@ -1,4 +1,5 @@
-// Reads from the row of an actuator whether it runs, and whether it follows its thermostat.
+// Interprets the row that a Pi publishes for an actuator, to find out whether the actuator is
+// running and whether it follows its thermostat.
 
 import type { FeatureContext } from "#feature/feature";
 import type { ClimateJob } from "#firmware-bridge/actuators/driver";
@@ -7,8 +8,8 @@ import { type ActuatorDevice, servingPi } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import type { ThermostatOverride } from "./shared/states.ts";
 
-/** The last row of an actuator's serving Pi. Undefined while no Pi serves it. */
-export function presentRow(
+/** Returns the latest row from the Pi that controls an actuator, or undefined if no Pi does. */
+export function currentActuatorRow(
   context: FeatureContext,
   device: ActuatorDevice,
 ): ActuatorRecord | undefined {
@@ -32,27 +33,33 @@ export function isOutOfReach(context: FeatureContext, device: ActuatorDevice): b
   return row?.isConfirmed !== 1;
 }
 
-/** False for a plug that has stopped answering, once its timer has ended. A valve tells itself. */
+/**
+ * Whether an actuator is running. A valve reports this itself. A plug that has stopped answering
+ * counts as running until its timer has expired.
+ */
 export function isRunning(row: ActuatorRecord | undefined): boolean {
   if (row?.valve !== undefined) return row.valve.state === "on";
   return row?.mayRun === 1 && (row.state === "on" || isEndUnconfirmed(row));
 }
 
-/** Says what keeps an actuator from following its thermostat, if anything does. */
+/** Returns the reason why an actuator isn't following its thermostat, or undefined if it is. */
 export function overrideIn(row: ActuatorRecord | undefined): ThermostatOverride | undefined {
   if (row?.tripped !== undefined) return "tripped";
   if (row?.request?.state === "off") return "manual-off";
+
   const isByRemote = row?.valve?.unit !== undefined && row.claim === CLAIMS.person;
   if ((isByRemote || row?.request?.state === "on") && isRunning(row)) return "manual-on";
   return row?.limitedUntil === undefined ? undefined : "limited";
 }
 
-/** The kind of an actuator. That of an air conditioner depends on its mode. */
+/**
+ * Returns an actuator's kind, such as "heating". For an air conditioner, it depends on the mode.
+ */
 export function jobIn(row: ActuatorRecord | undefined, { config }: ActuatorDevice): string {
   return row?.valve?.unit?.job ?? config.kind;
 }
 
-/** Whether an actuator counts as off and is to stay so, but its device may still run. */
+/** Whether an actuator is meant to be off, but hasn't confirmed that and may still be running. */
 export function isEndUnconfirmed({
   state,
   decision,
@@ -62,8 +69,8 @@ export function isEndUnconfirmed({
   return state === "off" && decision.state === "off" && mayRun === 1 && isConfirmed !== 1;
 }
 
-/** Whether an actuator heats, or cools, now. */
+/** Whether an actuator is currently running for this job, which is heating or cooling. */
 export function isDoing(context: FeatureContext, device: ActuatorDevice, job: ClimateJob): boolean {
-  const row = presentRow(context, device);
+  const row = currentActuatorRow(context, device);
   return isRunning(row) && jobIn(row, device) === job;
 }

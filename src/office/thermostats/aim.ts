@@ -1,3 +1,7 @@
+// Decides which temperatures a thermostat heats and cools to. These functions are pure. They take
+// the thermostat's settings (its policy) and the current circumstances (the facts), and return an
+// aim, which consists of the setpoints and the reason for them.
+
 import * as v from "valibot";
 import type { Millis } from "#base/time/time";
 import { PRESETS, type Preset, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
@@ -7,16 +11,19 @@ import type { ThermostatState } from "./shared/states.ts";
 /** The settings of a room's thermostat. Temperatures are in °C. */
 export const thermostatPolicySchema = v.strictObject({
   mode: v.picklist(THERMOSTAT_MODES),
-  /** In the mode cool, this is the comfort temperature for cooling. */
+  /** The comfort temperature. In `cool` mode, this is the one for cooling. */
   comfort: finite,
-  /** For the other modes. Undefined: cooling follows `comfort`. */
+  /** The comfort temperature for cooling in the other modes. It defaults to `comfort`. */
   comfortCooling: v.optional(finite),
   eco: finite,
   ecoCooling: finite,
-  /** Undefined: the room has no heating. */
+  /**
+   * The temperature below which frost protection starts, or undefined if the room has no heating.
+   */
   frost: v.optional(finite),
-  /** How much earlier it starts for each degree that is missing, and at most. */
+  /** How much earlier to start for each degree between the room and its comfort temperature. */
   earlyStartMs: finite,
+  /** The longest early start. */
   earlyStartMsMax: finite,
   /** How far standby moves the setpoints. It is undefined if standby is off. */
   standbyOffset: v.optional(finite),
@@ -27,9 +34,9 @@ export type ThermostatPolicy = v.InferOutput<typeof thermostatPolicySchema>;
 export const thermostatFactsSchema = v.strictObject({
   /** A person's choice for the rest of the day. */
   today: v.optional(v.union([finite, v.picklist(PRESETS)])),
-  /** The time until working hours begin: 0 during them. Undefined: no Pi knows the time. */
+  /** The time until working hours begin, or 0 during them. Undefined if no Pi knows the time. */
   workInMs: v.optional(finite),
-  /** The early start has begun. It then lasts, although fewer degrees are missing. */
+  /** Whether an early start has begun. It then continues even as the room nears its setpoint. */
   isEarly: v.boolean(),
   isOccupied: v.boolean(),
   /**
@@ -41,23 +48,25 @@ export const thermostatFactsSchema = v.strictObject({
 });
 export type ThermostatFacts = v.InferOutput<typeof thermostatFactsSchema>;
 
-/** The temperatures to heat and to cool to, in °C. Undefined: it does not heat, or not cool. */
+/** The temperatures to heat and cool to, in °C. Each is undefined if that job isn't wanted. */
 export interface Aim {
   readonly state: ThermostatState;
   readonly heatTo?: number | undefined;
   readonly coolTo?: number | undefined;
 }
 
-/** Heating against frost ends this far above its limit. */
+/** Frost protection stops this many degrees above the temperature at which it starts. */
 const FROST_MARGIN = 1;
-/** In the mode auto, cooling aims this much higher, so that it never undoes heating. */
+/**
+ * In `auto` mode, the cooling setpoint is at least this much higher, so it never undoes heating.
+ */
 const AUTO_GAP = 1.2;
 
 /**
- * Decides the setpoints of a room, in the order of `THERMOSTAT_STATES`. `temperature` is undefined
- * without a fresh value.
+ * Decides the setpoints of a room. The first of the `THERMOSTAT_STATES` that applies wins.
+ * `temperature` is undefined if the room has no recent reading.
  */
-export function aimOf(
+export function decideAim(
   policy: ThermostatPolicy,
   facts: ThermostatFacts,
   room: { readonly temperature: number | undefined; readonly isHeating: boolean },
@@ -65,6 +74,7 @@ export function aimOf(
   const { mode, frost = -Infinity } = policy;
   const { today, workInMs } = facts;
   const { temperature = Number.NaN, isHeating } = room;
+
   if (temperature < frost + (isHeating ? FROST_MARGIN : 0)) {
     return { state: "frost", heatTo: frost + FROST_MARGIN };
   }
@@ -74,6 +84,7 @@ export function aimOf(
   if (workInMs === 0) return aimDuringWork(policy, facts);
   if (facts.isOccupied) return aimAt(policy, "occupied", "comfort");
   if (workInMs === undefined) return aimAt(policy, "no-clock", "eco");
+
   const earlyMs = facts.isEarly ? policy.earlyStartMsMax : earlyStartMs(policy, room.temperature);
   return workInMs <= earlyMs ? aimAt(policy, "early", "comfort") : aimAt(policy, "eco", "eco");
 }
@@ -87,29 +98,32 @@ function aimDuringWork(policy: ThermostatPolicy, facts: ThermostatFacts): Aim {
 }
 
 /**
- * How long before a booking standby ends. This doesn't depend on the room's temperature, so that a
- * room that is warming up can't fall back into standby.
+ * Returns how long before a booking standby ends. This doesn't depend on the room's temperature, so
+ * that a room that is warming up can't fall back into standby.
  */
 export function recoveryMs(policy: ThermostatPolicy): Millis {
   return Math.min(policy.earlyStartMsMax, (policy.standbyOffset ?? 0) * policy.earlyStartMs);
 }
 
-/** How long before working hours a room with this temperature has to begin. */
+/** Returns how long before working hours a room at this temperature must start to heat or cool. */
 export function earlyStartMs(policy: ThermostatPolicy, temperature: number | undefined): Millis {
   if (temperature === undefined) return 0;
+
   const { heatTo = -Infinity, coolTo = Infinity } = aimAt(policy, "early", "comfort");
-  const missing = Math.max(0, heatTo - temperature, temperature - coolTo);
-  return Math.min(policy.earlyStartMsMax, missing * policy.earlyStartMs);
+  const degreesToGo = Math.max(0, heatTo - temperature, temperature - coolTo);
+  return Math.min(policy.earlyStartMsMax, degreesToGo * policy.earlyStartMs);
 }
 
-/** The setpoint to show. Of the two in the mode auto, it is the one that the room is nearer to. */
+/**
+ * Returns the setpoint to show. In `auto` mode, that is the one nearer to the room's temperature.
+ */
 export function nearerSetpoint({ heatTo, coolTo }: Aim, temperature = Number.NaN) {
   if (heatTo === undefined || coolTo === undefined) return heatTo ?? coolTo;
   return temperature > (heatTo + coolTo) / 2 ? coolTo : heatTo;
 }
 
-/** The eco temperature to show. In the mode auto, a warm room has the one for cooling. */
-export function ecoOf(policy: ThermostatPolicy, temperature = Number.NaN): number {
+/** Returns the eco temperature to show. In `auto` mode, a warm room shows the one for cooling. */
+export function chooseEcoTemperature(policy: ThermostatPolicy, temperature = Number.NaN): number {
   const { heatTo, coolTo } = aimAt(policy, "eco", "eco");
   const { coolTo: warm = Infinity } = aimAt(policy, "working", "comfort");
   const isCooled = policy.frost === undefined || (policy.mode === "auto" && temperature > warm);
@@ -117,8 +131,8 @@ export function ecoOf(policy: ThermostatPolicy, temperature = Number.NaN): numbe
 }
 
 /**
- * The setpoints for a target. Eco never asks for more than the comfort temperature does, and
- * standby always lies between the two.
+ * Returns the setpoints for a target. Eco never asks for more heating or cooling than comfort does,
+ * and standby always lies between the two.
  */
 function aimAt(
   policy: ThermostatPolicy,
@@ -127,22 +141,23 @@ function aimAt(
 ): Aim {
   const { mode, comfort, comfortCooling = comfort, eco, ecoCooling } = policy;
   const { frost = -Infinity, standbyOffset = 0 } = policy;
+
   const gap = mode === "auto" ? AUTO_GAP : 0;
-  const warm = Math.max(comfortCooling, comfort + gap);
-  const lowered = Math.max(
+  const comfortCoolTo = Math.max(comfortCooling, comfort + gap);
+  const standbyHeatTo = Math.max(
     Math.round(100 * (comfort - standbyOffset)) / 100,
     eco,
     frost + FROST_MARGIN,
   );
-  const raised = Math.min(warm + standbyOffset, ecoCooling);
+  const standbyCoolTo = Math.min(comfortCoolTo + standbyOffset, ecoCooling);
   const presets = {
-    comfort: [comfort, warm],
-    standby: [Math.min(lowered, comfort), Math.max(raised, warm)],
-    eco: [Math.min(eco, comfort), Math.max(ecoCooling, warm)],
+    comfort: [comfort, comfortCoolTo],
+    standby: [Math.min(standbyHeatTo, comfort), Math.max(standbyCoolTo, comfortCoolTo)],
+    eco: [Math.min(eco, comfort), Math.max(ecoCooling, comfortCoolTo)],
   } as const;
   const [heatTo, wanted] = typeof target === "number" ? [target, target + gap] : presets[target];
 
-  // Cooling must not undo the heating against frost either.
+  // Cooling must not undo frost protection either.
   const coolTo = Math.max(wanted, frost + FROST_MARGIN + AUTO_GAP);
   return {
     state,

@@ -1,4 +1,4 @@
-// Builds the changes of thermostats.
+// Builds the changes that set a thermostat's comfort temperature or preset.
 
 import type { Change } from "#base/change";
 import type { Preset } from "#config/shared/thermostat-modes";
@@ -6,13 +6,18 @@ import { targetTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import type { ThermostatDocument } from "./schemas.ts";
 
-/** Sets the comfort temperature in °C. It replaces a person's target for `today` until midnight. */
+/**
+ * Returns the changes that set the comfort temperature, in °C. `today` is the target that someone
+ * has set for today, if any. It is replaced with the comfort preset until midnight.
+ */
 export function comfortChanges(room: string, degC: number, today: number | null = null): Change[] {
   const comfort = thermostatTable.change({ room, field: "comfort" }, degC);
   return today === null ? [comfort] : [comfort, presetChange(room, "comfort", today)];
 }
 
-/** Like `comfortChanges`, for the comfort temperature that a thermostat shows in its mode. */
+/**
+ * Works like `comfortChanges`, but sets the temperature for cooling if the thermostat shows that.
+ */
 export function shownComfortChanges(
   { room, mode, modes }: ThermostatDocument,
   degC: number,
@@ -27,8 +32,8 @@ export function shownComfortChanges(
 }
 
 /**
- * Chooses the comfort or the eco temperature until midnight. Without a preset, the schedule counts
- * again. `before` is the target that undoing this change restores.
+ * Returns a change that selects the comfort or eco temperature until midnight. Without a preset,
+ * the room returns to its schedule. `before` is the target that undoing this change restores.
  */
 export function presetChange(
   room: string,

@@ -1,3 +1,5 @@
+// Checks that edits to a comfort range keep each lower limit below its upper limit.
+
 import type { Change } from "#base/change";
 import { mistakeLine, reason } from "#base/settings/mistake";
 import {
@@ -32,8 +34,12 @@ export function checkComfortChanges(changes: readonly Change[], context: Feature
   for (const { key, value } of roomTable.writtenBy(changes)) {
     if (value?.comfort_range === undefined) continue;
 
-    const own = roomTable.get(context.replica, key)?.comfort_range;
-    checkOrder([roomTable.name, key], { ...office, ...own }, { ...office, ...value.comfort_range });
+    const overrides = roomTable.get(context.replica, key)?.comfort_range;
+    checkOrder(
+      [roomTable.name, key],
+      { ...office, ...overrides },
+      { ...office, ...value.comfort_range },
+    );
   }
 }
 

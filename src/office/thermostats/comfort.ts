@@ -11,7 +11,7 @@ import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { isDoing } from "./actuator-state.ts";
-import { aimOf } from "./aim.ts";
+import { decideAim } from "./aim.ts";
 import type { Thermostats } from "./thermostats.ts";
 
 /** A working thermostat keeps its room this close to the setpoint. */
@@ -34,8 +34,8 @@ export interface Comfort {
 }
 
 /**
- * The limits for these settings. They are widened to include the `setpoints` (in °C) of the room's
- * thermostat, so that a room isn't blamed for having the temperature that somebody chose.
+ * Returns the limits for these settings. They are widened to include the `setpoints` (in °C) of the
+ * room's thermostat, so that a temperature that someone chose never counts as uncomfortable.
  */
 export function limitsOf(range: ComfortSettings, setpoints: readonly number[] = []): ComfortLimits {
   // Edits on different Pis can leave a lower limit above the upper one. The two then swap roles.
@@ -54,17 +54,18 @@ export function limitsOf(range: ComfortSettings, setpoints: readonly number[] = 
   };
 }
 
-/** The limits of a room now. An unknown room has those of the office. */
+/** Returns a room's current limits. An unknown room gets those of the office. */
 export function limitsIn(thermostats: Thermostats, room: string): ComfortLimits {
   return limitsOf(settingsIn(thermostats, room), setpointsIn(thermostats, room));
 }
 
 function settingsIn({ context }: Thermostats, room: string): ComfortSettings {
   const office = context.use(settingsFeature).now.comfort_range;
-  const own = roomTable.get(context.replica, room)?.comfort_range;
-  return own === undefined ? office : { ...office, ...own };
+  const overrides = roomTable.get(context.replica, room)?.comfort_range;
+  return overrides === undefined ? office : { ...office, ...overrides };
 }
 
+/** Returns a room's current limits, and whether they apply at the moment. */
 export function comfortIn(
   thermostats: Thermostats,
   view: Pick<RoomView, "room" | "occupancy">,
@@ -73,7 +74,7 @@ export function comfortIn(
   const hasClock = nowMs >= CLOCK_SET_S * SECOND_MS;
   return {
     limits: limitsIn(thermostats, view.room),
-    // Most rooms are within their limits, and then nobody needs the work of reading the week.
+    // This is computed lazily, because it is only needed for the few rooms that exceed a limit.
     get applies() {
       if (view.occupancy?.state === "taken") return true;
       // Standby lets an empty room leave the range on purpose.
@@ -83,14 +84,17 @@ export function comfortIn(
   };
 }
 
-/** The side of its range on which a value lies. Undefined within it. CO2 "below" is fresh air. */
+/**
+ * Returns whether a value is "above" or "below" its range, or undefined if it is within it. For
+ * CO₂, "below" simply means fresh air.
+ */
 export function sideOf(limits: ComfortLimits, kind: Kind, value: number) {
   const { low, high } = rangeOf(limits, kind);
   if (value > high) return "above";
   return value < low ? "below" : undefined;
 }
 
-/** How a value makes its room uncomfortable while the limits apply. Undefined if it doesn't. */
+/** Returns the discomfort that a value causes while the limits apply, or undefined for none. */
 export function discomfortOf(limits: ComfortLimits, kind: Kind, value: number) {
   const side = sideOf(limits, kind, value);
   if (kind === "co2" && side === "above") return "stuffy";
@@ -98,7 +102,7 @@ export function discomfortOf(limits: ComfortLimits, kind: Kind, value: number) {
   return side === "above" ? "warm" : "cold";
 }
 
-/** The ways in which a room is out of range now. */
+/** Returns the ways in which a room is currently outside its comfort range. */
 export function findDiscomforts(thermostats: Thermostats, view: RoomView): readonly Discomfort[] {
   const judgeBy = (limits: ComfortLimits) =>
     view.readings.map(
@@ -121,13 +125,13 @@ export function needsCooling(thermostats: Thermostats, view: RoomView): boolean 
   const isCooled =
     mode === "cool" ||
     mode === "auto" ||
-    coolers.some((one) => isDoing(thermostats.context, one, "cooling"));
+    coolers.some((cooler) => isDoing(thermostats.context, cooler, "cooling"));
   if (isCooled || occupancy?.state === "empty") return false;
 
   return findDiscomforts(thermostats, view).includes("warm");
 }
 
-/** The range outside which a chart marks values. Undefined for a kind that has none. */
+/** Returns the range outside which a chart highlights values, or undefined if the kind has none. */
 export function comfortRange(limits: ComfortLimits, kind: Kind) {
   if (kind === "co2") return { low: null, high: limits.co2_ppm };
   return kind === "temperature" || kind === "humidity" ? rangeOf(limits, kind) : undefined;
@@ -142,13 +146,13 @@ function rangeOf(limits: ComfortLimits, kind: Kind) {
   return { low: limits.too_dry_percent ?? low, high: limits.too_humid_percent ?? high };
 }
 
-/** The setpoints of today's working hours. There are none unless the thermostat is on. */
+/** Returns the setpoints for today's working hours. There are none unless the thermostat is on. */
 function setpointsIn(thermostats: Thermostats, room: string): readonly number[] {
   const policy = thermostats.policyOf(room);
   if (policy === undefined || policy.mode === "off") return [];
 
   const today = thermostats.choices.todayOf(room);
   const facts = { today, workInMs: 0, isEarly: false, isOccupied: true, isWindowOpen: false };
-  const { heatTo, coolTo } = aimOf(policy, facts, { temperature: undefined, isHeating: false });
+  const { heatTo, coolTo } = decideAim(policy, facts, { temperature: undefined, isHeating: false });
   return [heatTo ?? [], coolTo ?? []].flat();
 }

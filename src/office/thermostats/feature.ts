@@ -1,11 +1,13 @@
-// Thermostats: the temperature that each room with heating or cooling aims at, and why.
+// The `thermostats` feature decides which temperature each room with heating or cooling aims for,
+// and explains why.
 //
-// People set the mode, the comfort temperature, standby, a target for today and a room's own hours,
-// which `rooms/targets` keeps. Every Pi computes the setpoint from these, the office's week, the
-// room's occupancy and its bookings (`aim.ts`), and control switches by it.
-// Only the beginning of an early start is written, by the Pi that switches.
+// People choose a room's mode, comfort temperature, standby, working hours and target for today,
+// which are stored by `rooms/targets`. Every Pi computes the setpoint from these choices, the
+// office's week, and the room's occupancy and bookings (see `aim.ts`). The `control` feature then
+// switches the actuators. The only state that is written here is that an early start has begun, and
+// the Pi that controls the actuators writes it.
 //
-// When a Pi dies, nothing of a thermostat is lost.
+// Nothing about a thermostat is lost when a Pi goes offline.
 
 import type { Feature } from "#feature/feature";
 import { liveList } from "#feature/live-list";

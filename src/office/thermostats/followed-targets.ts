@@ -1,3 +1,5 @@
+// Finds out which of a room's targets have an effect, because something acts on them.
+
 import { groupBy } from "#base/group-by";
 import type { Kind } from "#base/readings/kind";
 import type { Rule } from "#config/shared/rule";
@@ -22,8 +24,8 @@ const actuatorsByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) => {
 });
 
 /**
- * The kinds of target that a thermostat, an actuator or a rule follows in a room, sorted. A rule
- * only counts if the room measures its kind.
+ * Returns the kinds of target that a thermostat, an actuator or a rule follows in a room, sorted. A
+ * rule only counts if the room has a reading of the rule's kind.
  */
 export function followedTargets(
   replica: Replica,

@@ -1,5 +1,6 @@
-// Reads the next change of an actuator from its row. The Pi that serves the actuator has decided it
-// (`control/machine/forecast.ts`), so every Pi and every view shows the same.
+// Reads an actuator's next change, such as "stops at 21.3 °C", from its row. The Pi that controls
+// the actuator makes this forecast (see `control/machine/forecast.ts`), so every Pi and every view
+// shows the same one.
 
 import * as v from "valibot";
 import { Formats } from "#base/language/formats";
@@ -42,7 +43,7 @@ const storedSchema: v.GenericSchema<NextChange> = v.variant("type", [
   v.object({ type: v.picklist(AWAITED_EVENTS), ...commonFields }),
 ]);
 
-/** The next change in a row. Undefined if it is invalid, or of a type from a newer version. */
+/** Parses a row's next change. Returns undefined if it is invalid, or from a newer version. */
 export const nextChangeIn = oncePer((row: ActuatorRecord): NextChange | undefined => {
   const parsed = v.safeParse(storedSchema, parseJson(row.next ?? "null"));
   return parsed.success ? parsed.output : undefined;
@@ -55,8 +56,9 @@ export interface OfficeMoment {
 }
 
 /**
- * Adds the English sentence of the API, and the time zone if the sentence names a time. Pass the
- * kind of `actuator` to call a fan or a light by that name.
+ * Returns the API document for a next change. It adds an English sentence, and the time zone if
+ * that sentence mentions a time. Pass the kind of `actuator` to have a fan or a light named as
+ * such.
  */
 export function nextChangeDocument(
   next: NextChange,
@@ -71,21 +73,24 @@ export function nextChangeDocument(
   return { ...next, time_zone: zone, text };
 }
 
-/** All actuators are listed at each change of one, but most of them keep their sentence. */
-const keptDocuments = oncePer(
+/**
+ * Whenever one actuator changes, all are listed again. Most sentences stay the same, so cache them.
+ */
+const cachedDocuments = oncePer(
   (_: NextChange): Partial<Record<ActuatorKind, NextChangeDocument>> => ({}),
 );
 
 function timelessDocument(next: NextChange, actuator: ActuatorKind): NextChangeDocument {
-  const kept = keptDocuments(next);
+  const cached = cachedDocuments(next);
   const format = { quantity: quantityInEnglish, clock: String };
-  kept[actuator] ??= { ...next, text: explainNextChange(next, "en", format, actuator) };
-  return kept[actuator];
+  cached[actuator] ??= { ...next, text: explainNextChange(next, "en", format, actuator) };
+  return cached[actuator];
 }
 
 /**
- * The change that matters most for a thermostat, from the rows of its devices. `temperature` is
- * that of the room in °C. Undefined if the devices only wait for the thermostat itself.
+ * Chooses the most relevant next change from the rows of a thermostat's devices. `temperature` is
+ * the room's, in °C. Returns undefined if the devices are only waiting for the thermostat to
+ * change.
  */
 export function nextChangeOfRoom(
   rows: readonly ActuatorRecord[],

@@ -1,3 +1,5 @@
+// The API operations that read and update thermostats, and the checks for changes to them.
+
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
@@ -15,7 +17,7 @@ import { type ThermostatDocument, thermostatBody, thermostatSchema } from "./sch
 import type { Thermostats } from "./thermostats.ts";
 
 const params = v.object({ room: roomParameter });
-const NONE = "The room doesn't exist, or it has no heating or cooling.";
+const NO_THERMOSTAT = "The room doesn't exist, or it has no heating or cooling.";
 
 export const thermostatOperations: readonly Operation<Thermostats>[] = [
   operation({
@@ -30,7 +32,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     params,
     returns: thermostatSchema,
     versionOf: thermostatVersion,
-    answers: { 404: NONE },
+    answers: { 404: NO_THERMOSTAT },
     run: ({ params }, thermostats) => thermostatOf(params.room, thermostats),
   }),
   operation({
@@ -43,20 +45,22 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     versionOf: thermostatVersion,
     answers: {
       200: "The updated thermostat.",
-      404: NONE,
+      404: NO_THERMOSTAT,
       422: "The room has no devices that support this mode.",
     },
     run: async ({ params, body, caller, context }, thermostats) => {
       const { mode, comfort, comfort_cooling, standby_offset, preset, hours } = body;
-      const now = thermostatOf(params.room, thermostats);
-      const { room } = now;
+      const current = thermostatOf(params.room, thermostats);
+      const { room } = current;
       orRefuse(thermostats.check(room, mode));
 
-      const next = { ...now, mode: mode ?? now.mode };
-      const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
+      const next = { ...current, mode: mode ?? current.mode };
+      const before = context.use(roomsFeature).targets.valueForUndo(room, "temperature", undefined);
+
       const changes: Change[] = [];
-      // Visitors can't change the mode, but an answer of `/v1/ask` repeats it beside a preset.
-      const isRepeated = caller.kind === "visitor" && preset !== undefined && mode === now.mode;
+      // Visitors can't change the mode. However, the action in an answer to a question sends the
+      // current mode along with a preset, so ignore the mode in that case.
+      const isRepeated = caller.kind === "visitor" && preset !== undefined && mode === current.mode;
       if (mode !== undefined && !isRepeated)
         changes.push(thermostatTable.change({ room, field: "mode" }, mode));
       if (comfort !== undefined)
@@ -70,7 +74,10 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       if (hours === null) changes.push(thermostatTable.change({ room, field: "hours" }, undefined));
       if (hours)
         changes.push(
-          thermostatTable.change({ room, field: "hours" }, patchHours(now.hours, hours, context)),
+          thermostatTable.change(
+            { room, field: "hours" },
+            patchHours(current.hours, hours, context),
+          ),
         );
 
       await caller.change(changes);
@@ -85,7 +92,7 @@ function patchHours(current: WrittenHours, patch: Values, { use }: Call["context
   return { ...officeHours, ...mappingOf(mergePatch(current, patch)) };
 }
 
-/** The ETag of a thermostat covers its lasting settings, but not what it is doing. */
+/** A thermostat's ETag covers its permanent settings, but not what it is currently doing. */
 function thermostatVersion({ params }: Call<{ room: string }>, thermostats: Thermostats): unknown {
   const { mode, comfort, comfort_cooling, standby_offset, hours } = thermostatOf(
     params.room,
@@ -97,13 +104,17 @@ function thermostatVersion({ params }: Call<{ room: string }>, thermostats: Ther
 function thermostatOf(text: string, thermostats: Thermostats): ThermostatDocument {
   const room = knownRoom(text, thermostats.context.use(roomsFeature));
   orRefuse(thermostats.check(room));
+
   const found = thermostats.of(room);
   if (found === undefined)
     throw new Refused(404, `There is no room called "${room}". See GET /v1/rooms.`);
   return found;
 }
 
-/** Refuses changes that would have no effect. An import may add the devices at the same time. */
+/**
+ * Throws `Refused` for changes that would have no effect. An administrator may configure a
+ * thermostat before its devices exist, because an import can add them at the same time.
+ */
 export function checkThermostatChanges(
   changes: readonly Change[],
   thermostats: Thermostats,
@@ -111,10 +122,12 @@ export function checkThermostatChanges(
 ): void {
   const isLimited = role !== "admin";
   for (const { key, value } of thermostatTable.writtenBy(changes)) {
-    const hasOne = thermostats.policyOf(key.room) !== undefined;
+    const hasThermostat = thermostats.policyOf(key.room) !== undefined;
     const mode = typeof value === "string" ? value : undefined;
-    if (isLimited || (hasOne && changes.length === 1)) orRefuse(thermostats.check(key.room, mode));
+    if (isLimited || (hasThermostat && changes.length === 1))
+      orRefuse(thermostats.check(key.room, mode));
   }
+
   for (const { key, value } of targetTable.writtenBy(changes)) {
     if ((value?.value ?? value?.preset) !== undefined) orRefuse(thermostats.choices.checkDate(key));
   }

@@ -18,14 +18,17 @@ import type { Thermostats } from "./thermostats.ts";
 /** The steps in which the age of a stale reading is reported during its first hour, in seconds. */
 const AGE_STEPS_S = [10, 30, 60, 120, 300, 600, 1_800];
 
-/** A problem of a room, and since when it has lasted as far as the room's readings tell. */
+/** A room's problem, with the time at which it began according to the room's readings. */
 export interface RoomProblem {
   readonly problem: Problem;
   /** On this Pi's monotonic clock. */
   readonly sinceMs: Millis;
 }
 
-/** The problems of these rooms. Nobody times them, because they are only found for a reader. */
+/**
+ * Finds the problems of these rooms. This only runs on demand, so nothing tracks how long a problem
+ * has lasted, and its start is derived from the readings instead.
+ */
 export function roomProblems(
   thermostats: Thermostats,
   rooms: readonly RoomView[],
@@ -33,15 +36,16 @@ export function roomProblems(
   const { context } = thermostats;
   const hasStaleReading = rooms.some(({ readings }) => readings.some(({ stale }) => stale));
   const causeOf = hasStaleReading ? causesOfStaleReadings(context) : () => undefined;
-  // A missing value has no time. It may be on its way after a change of the devices or their Pis.
+  // A missing reading has no time of its own. Count from the last change to the devices or their
+  // Pis, because a first reading may still be on its way after such a change.
   const { changedMs } = context.use(devicesFeature);
 
   return rooms.flatMap((view) => {
     const { room, readings } = view;
     const subject = { kind: "room", id: room, name: labelOf(view) } as const;
-    const inRoom = (found: Fault, old?: ReadingView): RoomProblem => ({
-      problem: problemOf(found, { subject, room, cause: old && causeOf(old) }),
-      sinceMs: old?.staleSinceMs ?? changedMs,
+    const inRoom = (found: Fault, reading?: ReadingView): RoomProblem => ({
+      problem: problemOf(found, { subject, room, cause: reading && causeOf(reading) }),
+      sinceMs: reading?.staleSinceMs ?? changedMs,
     });
     const problems: RoomProblem[] = [];
 
@@ -49,13 +53,13 @@ export function roomProblems(
     if (thermostats.isPaused(view)) problems.push(inRoom(fault("thermostat-paused"), thermometer));
     if (thermometer?.disagreement) problems.push(inRoom(disagreement(...thermometer.disagreement)));
 
-    const old = readings.filter(({ stale, isQuiet }) => stale && !isQuiet);
-    if (old.length > 0 && readings.every(({ stale }) => stale)) {
-      const sinceMs = Math.max(...old.map(({ staleSinceMs = changedMs }) => staleSinceMs));
-      return [...problems, { ...inRoom(fault("room-silent"), old[0]), sinceMs }];
+    const overdue = readings.filter(({ stale, isQuiet }) => stale && !isQuiet);
+    if (overdue.length > 0 && readings.every(({ stale }) => stale)) {
+      const sinceMs = Math.max(...overdue.map(({ staleSinceMs = changedMs }) => staleSinceMs));
+      return [...problems, { ...inRoom(fault("room-silent"), overdue[0]), sinceMs }];
     }
 
-    for (const reading of old) {
+    for (const reading of overdue) {
       const device = officeDevices(context.replica).get(deviceOfSensor(reading.sensorKey));
       const found = fault("reading-stale", {
         device: device?.name ?? reading.sensor,
@@ -83,15 +87,20 @@ function roundedAgeS(ageMs: Millis): number {
   return AGE_STEPS_S.findLast((stepS) => stepS * SECOND_MS <= ageMs) ?? 1;
 }
 
-/** Returns a function that finds the problem of an old value's device, or else of its Pi. */
-function causesOfStaleReadings({ use }: FeatureContext): (old: ReadingView) => string | undefined {
+/**
+ * Returns a function that finds the cause of a stale reading. The cause is the ID of its device's
+ * problem, or otherwise that of its offline Pi.
+ */
+function causesOfStaleReadings({
+  use,
+}: FeatureContext): (reading: ReadingView) => string | undefined {
   const pis = new Map(
     use(nodesFeature)
       .list()
       .map((pi) => [pi.id, offlineProblemId(pi)]),
   );
   const devices = new Map(
-    deviceProblems(use(devicesFeature)).map((one) => [one.subject.id, one.id]),
+    deviceProblems(use(devicesFeature)).map((problem) => [problem.subject.id, problem.id]),
   );
   return ({ sensorKey, node }) => devices.get(deviceOfSensor(sensorKey)) ?? pis.get(node);
 }

@@ -1,3 +1,6 @@
+// The API documents for thermostats and for an actuator's next change, and the request body that
+// updates a thermostat.
+
 import * as v from "valibot";
 import type { WrittenHours } from "#base/time/week";
 import { PRESETS, THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
@@ -101,7 +104,7 @@ export const thermostatSchema = v.object({
     "The reason why the room's devices aren't following the thermostat.",
   ),
   because: v.string(),
-  /** Missing if its devices only wait for a new mode or target. */
+  /** Omitted if the room's devices are only waiting for a new mode or target. */
   next: v.exactOptional(nextChangeSchema),
   hours: v.pipe(
     v.record(v.string(), v.string()),

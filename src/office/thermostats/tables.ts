@@ -1,8 +1,12 @@
+// Records the early starts that have begun, so that they continue as a room nears its setpoint.
+
 import { record, uint } from "#base/bytes/tlv";
 import { nameKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 
-/** The start of working hours for which a Pi has begun a room's early start, in Unix time. */
+/**
+ * For each room, `untilMs` is the Unix time at which the working hours being prepared for begin.
+ */
 export const earlyStartTable = singleWriterTable({
   name: "early-start",
   key: nameKey,

@@ -1,3 +1,6 @@
+// The service behind the `thermostats` feature. It gathers each room's policy and facts for
+// `aim.ts`, builds the thermostat documents, and applies the changes that arrive over MQTT.
+
 import { Formats } from "#base/language/formats";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
@@ -26,9 +29,21 @@ import type { ThermostatChoices } from "../rooms/targets/thermostat-choices.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
-import { isDoing, isOutOfReach, isRunning, overrideIn, presentRow } from "./actuator-state.ts";
+import {
+  currentActuatorRow,
+  isDoing,
+  isOutOfReach,
+  isRunning,
+  overrideIn,
+} from "./actuator-state.ts";
 import type { Aim, ThermostatFacts, ThermostatPolicy } from "./aim.ts";
-import { aimOf, earlyStartMs, ecoOf, nearerSetpoint, recoveryMs } from "./aim.ts";
+import {
+  chooseEcoTemperature,
+  decideAim,
+  earlyStartMs,
+  nearerSetpoint,
+  recoveryMs,
+} from "./aim.ts";
 import { nextChangeDocument, nextChangeOfRoom } from "./next-changes.ts";
 import type { ThermostatDocument, ThermostatUpdate } from "./schemas.ts";
 import {
@@ -38,14 +53,13 @@ import {
 } from "./shared/states.ts";
 import { earlyStartTable } from "./tables.ts";
 
-/** Stands for working hours or a booking that won't begin in the next weeks. */
+/** Used as the time until working hours or a booking if none begins in the coming weeks. */
 const FAR_MS = 365 * DAY_MS;
-/** The expected start of heating is rounded to this, because it moves with each reading. */
+/** The expected early start is rounded to this step, because it shifts with each reading. */
 const START_STEP_MS = 10 * MINUTE_MS;
 
 const UNKNOWN = { state: "unknown", action: "unknown", until: null } as const;
 
-/** Reads the thermostats of the office, and sets them for MQTT. */
 export class Thermostats {
   readonly choices: ThermostatChoices;
 
@@ -62,7 +76,7 @@ export class Thermostats {
     });
   }
 
-  /** Undefined for a room without heating and cooling. */
+  /** Returns a room's thermostat, or undefined if the room has neither heating nor cooling. */
   of(room: string): ThermostatDocument | undefined {
     const equipment = equipmentByRoom(this.context.replica).get(room);
     const view = equipment && this.context.use(roomsFeature).get(room);
@@ -79,7 +93,7 @@ export class Thermostats {
     return mode !== "off" && !usesOwnThermometer(equipment, mode);
   }
 
-  /** Sets the mode or the preset for MQTT. On disk when this returns. */
+  /** Sets the mode or the preset for an MQTT command. The change is on disk when this returns. */
   set(
     room: string,
     { mode, preset }: Pick<ThermostatUpdate, "mode" | "preset">,
@@ -91,7 +105,8 @@ export class Thermostats {
     if (result.ok && mode)
       result = thermostatTable.set(context, { room, field: "mode" }, mode, author);
     if (!result.ok || preset === undefined) return result;
-    const before = context.use(roomsFeature).targets.before(room, "temperature", undefined);
+
+    const before = context.use(roomsFeature).targets.valueForUndo(room, "temperature", undefined);
     const value = { value: null, before, preset: preset === "schedule" ? undefined : preset };
     return targetTable.set(context, { room, kind: "temperature" }, value, author);
   }
@@ -106,6 +121,7 @@ export class Thermostats {
         "Add a heater or an air conditioner to the room first.";
       return err({ status: 404, detail });
     }
+
     const modes = modesOf(equipment);
     if (mode === undefined || modes.includes(mode)) return ok(undefined);
     const detail =
@@ -114,21 +130,29 @@ export class Thermostats {
     return err({ status: 422, detail });
   }
 
-  /** The settings of a room's thermostat, in its own mode or in `mode`. Undefined: it has none. */
+  /**
+   * Returns the settings of a room's thermostat, or undefined if it has none. Pass `mode` to get
+   * the settings for a mode other than the current one.
+   */
   policyOf(room: string, mode?: ThermostatMode): ThermostatPolicy | undefined {
     const equipment = equipmentByRoom(this.context.replica).get(room);
     return equipment && this.policyWith(room, equipment, mode);
   }
 
-  /** The facts for a room's setpoint. Without its view, nobody is there and no window is open. */
+  /**
+   * Gathers the facts for a room's setpoint. Without a view, the room counts as unoccupied, with
+   * its windows closed.
+   */
   factsOf(room: string, view: RoomView | undefined): ThermostatFacts {
     const nowMs = this.nowMs();
     const { isWorking, untilMs = nowMs + FAR_MS } = this.periodOf(room, nowMs);
     const workInMs = isWorking ? 0 : Math.ceil(untilMs - nowMs);
+
     const { replica, use } = this.context;
     const isNear = !isWorking && workInMs <= use(settingsFeature).now.thermostat.earlyStartMsMax;
     const hasBegun = ({ origin }: { origin: FeatureContext["self"] }) =>
       earlyStartTable.get(replica, origin, room)?.untilMs === untilMs;
+
     return {
       today: this.choices.todayOf(room),
       workInMs: nowMs < CLOCK_SET_S * SECOND_MS ? undefined : workInMs,
@@ -151,19 +175,22 @@ export class Thermostats {
     if (untilMs !== undefined) earlyStartTable.set(this.context, room, { untilMs });
   }
 
-  /** The office's week, with the room's own hours if it has some. */
+  /** Returns the office's week, with the room's own working hours if it has any. */
   weekOf(room: string): Week {
     const week = officeWeek(this.context.replica);
-    const own = this.ownHours(room);
-    return own === undefined ? week : { ...week, hours: hoursOf(own) };
+    const roomHours = this.ownHours(room);
+    return roomHours === undefined ? week : { ...week, hours: hoursOf(roomHours) };
   }
 
-  /** The time of the office, in Unix milliseconds. */
+  /** Returns the office's shared time, in Unix milliseconds. */
   nowMs(): Millis {
     return this.context.use(nodesFeature).time.nowMs();
   }
 
-  /** Whether it is working time, and when that changes. Outside it, a booking counts as such. */
+  /**
+   * Returns whether a room is within its working hours, and when that will change. A booking
+   * outside working hours counts as working hours too.
+   */
   private periodOf(room: string, nowMs: Millis) {
     const period = { ...workingPeriod(this.weekOf(room), nowMs), isBooking: false };
     const next = period.isWorking
@@ -173,6 +200,7 @@ export class Thermostats {
           .warmedSpans(room)
           .find(({ toMs }) => toMs > nowMs);
     if (next === undefined || next.fromMs >= (period.untilMs ?? Infinity)) return period;
+
     const isWorking = next.fromMs <= nowMs;
     return { isWorking, untilMs: isWorking ? next.toMs : next.fromMs, isBooking: true };
   }
@@ -194,18 +222,23 @@ export class Thermostats {
   }
 
   private ownHours(room: string): WrittenHours | undefined {
-    const own = thermostatTable.get(this.context.replica, { room, field: "hours" });
-    return typeof own === "object" ? own : undefined;
+    const stored = thermostatTable.get(this.context.replica, { room, field: "hours" });
+    return typeof stored === "object" ? stored : undefined;
   }
 
-  private policyWith(room: string, equipment: Equipment, tried?: ThermostatMode): ThermostatPolicy {
+  private policyWith(
+    room: string,
+    equipment: Equipment,
+    trialMode?: ThermostatMode,
+  ): ThermostatPolicy {
     const { frost, ...settings } = this.context.use(settingsFeature).now.thermostat;
-    const { mode, comfort, heating, cooling } = this.choices.of(room, equipment, tried);
+    const { mode, comfort, heating, cooling } = this.choices.of(room, equipment, trialMode);
     return {
       ...settings,
       mode,
       comfort,
-      // Only the mode auto can have two aims. In the mode cool, `comfort` is the one for cooling.
+      // Only `auto` mode can have two comfort temperatures. In `cool` mode, `comfort` is already
+      // the one for cooling.
       comfortCooling: mode === "auto" && cooling > heating ? cooling : undefined,
       frost: equipment.heating.length > 0 ? frost : undefined,
       standbyOffset: this.standbyOffsetOf(room),
@@ -221,22 +254,29 @@ export class Thermostats {
     const running = JOBS.find((job) =>
       allOwnDevices(equipment).some((device) => isDoing(this.context, device, job)),
     );
+
     const isHeating = running === "heating";
-    const aim = aimOf(policy, facts, { temperature, isHeating });
+    const aim = decideAim(policy, facts, { temperature, isHeating });
     const { state, heatTo, coolTo } = aim;
     const override = this.overrideIn(equipment, aim, temperature);
-    // A preset goes on while frost or an open window interrupts it.
-    const calm = { ...facts, isWindowOpen: false };
-    const chosen = aimOf({ ...policy, frost: undefined }, calm, { temperature, isHeating }).state;
+
+    // Frost protection and an open window only interrupt a preset, so decide it without them.
+    const windowClosed = { ...facts, isWindowOpen: false };
+    const baseState = decideAim({ ...policy, frost: undefined }, windowClosed, {
+      temperature,
+      isHeating,
+    }).state;
     const { today } = facts;
-    const hasTwoAims =
+    const hasTwoSetpoints =
       state === "standby" || (policy.comfortCooling !== undefined && typeof today !== "number");
+
     const untilMs =
       state === "standby"
         ? this.endOfStandby(room, policy)
         : this.endOf(state, room, earlyStartMs(policy, temperature));
     const hours = this.ownHours(room);
     const { holidays, ...officeHours } = this.context.use(settingsFeature).now.week;
+
     const document = {
       room,
       mode: policy.mode,
@@ -248,11 +288,11 @@ export class Thermostats {
       ...(equipment.cooling.length > 0 && {
         comfort_cooling: this.policyWith(room, equipment, "cool").comfort,
       }),
-      eco: ecoOf(policy, temperature),
+      eco: chooseEcoTemperature(policy, temperature),
       standby_offset: policy.standbyOffset ?? 0,
-      setpoint: (hasTwoAims ? nearerSetpoint(aim, temperature) : (heatTo ?? coolTo)) ?? null,
+      setpoint: (hasTwoSetpoints ? nearerSetpoint(aim, temperature) : (heatTo ?? coolTo)) ?? null,
       state,
-      preset: chosen === "today" && typeof today === "string" ? today : PRESET_OF[chosen],
+      preset: baseState === "today" && typeof today === "string" ? today : PRESET_OF[baseState],
       until: untilMs === undefined ? null : instant(untilMs),
       action: running ?? (policy.mode === "off" ? ("off" as const) : ("idle" as const)),
       ...(override && { override }),
@@ -264,6 +304,7 @@ export class Thermostats {
       ...(usesOwnThermometer(equipment, policy.mode) && { has_valve: true }),
       ...(this.periodOf(room, this.nowMs()).isBooking && { for_booking: true }),
     };
+
     const degrees = (degC: number) => `${Number(degC.toFixed(1))} °C`;
     const because = explainThermostat(document, new Formats("en"), {
       nowMs: this.nowMs(),
@@ -276,13 +317,18 @@ export class Thermostats {
     );
   }
 
-  /** Whether no device of a room can be seen from here. They may work on beyond a partition. */
+  /**
+   * Whether all of a room's devices are unreachable. They may still be working on the other side of
+   * a network partition.
+   */
   private isOutOfReach(equipment: Equipment): boolean {
     const devices = allOwnDevices(equipment);
     return devices.length > 0 && devices.every((device) => isOutOfReach(this.context, device));
   }
 
-  /** The field `next` of a room's document, if its devices are waiting for something. */
+  /**
+   * Returns the `next` field of a thermostat's document, if its devices are waiting for something.
+   */
   private nextField(
     equipment: Equipment,
     mode: ThermostatMode,
@@ -294,7 +340,7 @@ export class Thermostats {
       cooling: mode === "heat" ? [] : equipment.cooling,
     });
     const rows = allOwnDevices(equipment).flatMap((device) => {
-      const row = presentRow(this.context, device);
+      const row = currentActuatorRow(this.context, device);
       return row !== undefined && (used.includes(device) || isRunning(row)) ? row : [];
     });
 
@@ -305,28 +351,33 @@ export class Thermostats {
     return { next: nextChangeDocument(next, { zone, nowMs: this.nowMs() }) };
   }
 
-  /** A room is paused only if none of the devices that it needs now follows the thermostat. */
+  /**
+   * Returns the reason why a room's devices aren't following its thermostat, if there is one. The
+   * room only counts as tripped or switched off if that is true of every device that it needs now.
+   */
   private overrideIn(
     { heating, cooling }: Equipment,
     { state, heatTo, coolTo }: Aim,
     temperature = Number.NaN,
   ): ThermostatOverride | undefined {
-    const overrideOf = (device: ActuatorDevice) => overrideIn(presentRow(this.context, device));
-    const ofHeaters = ownDevices(heating).map(overrideOf);
-    const ofCoolers = ownDevices(cooling).map(overrideOf);
+    const overrideOf = (device: ActuatorDevice) =>
+      overrideIn(currentActuatorRow(this.context, device));
+    const heaterOverrides = ownDevices(heating).map(overrideOf);
+    const coolerOverrides = ownDevices(cooling).map(overrideOf);
     const isFrost = state === "frost";
-    if (!isFrost && [...ofHeaters, ...ofCoolers].includes("manual-on")) return "manual-on";
+    if (!isFrost && [...heaterOverrides, ...coolerOverrides].includes("manual-on"))
+      return "manual-on";
     if (heatTo === undefined && coolTo === undefined) return undefined;
 
     const isCooled = heatTo === undefined || temperature > (coolTo ?? Infinity);
-    const needed = isCooled ? ofCoolers : ofHeaters;
+    const needed = isCooled ? coolerOverrides : heaterOverrides;
     if (needed.includes("limited")) return "limited";
-    const isHeld = (one: ThermostatOverride | undefined) =>
-      one === "tripped" || (one === "manual-off" && !isFrost);
-    return needed.every(isHeld) ? needed[0] : undefined;
+    const isHeldOff = (override: ThermostatOverride | undefined) =>
+      override === "tripped" || (override === "manual-off" && !isFrost);
+    return needed.every(isHeldOff) ? needed[0] : undefined;
   }
 
-  /** When standby will end for a booking, if that happens before working hours are over. */
+  /** Returns when standby will end for a booking, if that is before the end of working hours. */
   private endOfStandby(room: string, policy: ThermostatPolicy): Millis | undefined {
     const nowMs = this.nowMs();
     const bookedMs = this.context.use(calendarsFeature).nextBookingMs(room, nowMs) ?? Infinity;
@@ -334,19 +385,22 @@ export class Thermostats {
     return endMs < (this.periodOf(room, nowMs).untilMs ?? Infinity) ? endMs : undefined;
   }
 
-  /** When a state is expected to end, if the time decides that. */
+  /** Returns when a state is expected to end, or undefined if that doesn't depend on the time. */
   private endOf(state: ThermostatState, room: string, earlyMs: Millis): Millis | undefined {
     const week = this.weekOf(room);
     const nowMs = this.nowMs();
     if (state === "today") return endOfDay(week.zone, nowMs);
     if (state !== "working" && state !== "early" && state !== "eco") return undefined;
+
     const { untilMs } = this.periodOf(room, nowMs);
     if (untilMs === undefined || state !== "eco") return untilMs;
     return untilMs - Math.floor(earlyMs / START_STEP_MS) * START_STEP_MS;
   }
 }
 
-/** Whether a valve or an air conditioner works in this mode. Each has a thermometer of its own. */
+/**
+ * Whether this mode uses a valve or an air conditioner, both of which have their own thermometer.
+ */
 function usesOwnThermometer({ heating, cooling }: Equipment, mode: ThermostatMode): boolean {
   const used = [...(mode === "cool" ? [] : heating), ...(mode === "heat" ? [] : cooling)];
   return used.some(({ config: { platform } }) => isValve(platform) || isAirConditioner(platform));

@@ -1,7 +1,9 @@
+// Translates a request to turn heating or cooling on or off into a thermostat mode.
+
 import type { Switched } from "#base/readings/actuator";
 import type { ThermostatMode } from "#config/shared/thermostat-modes";
 
-/** The mode in which a thermostat does only this job. */
+/** The modes in which a thermostat only heats, or only cools. */
 export const MODE_FOR = { heating: "heat", cooling: "cool" } as const;
 export type ThermostatJob = keyof typeof MODE_FOR;
 
@@ -9,7 +11,7 @@ export function isThermostatJob(kind: string | undefined): kind is ThermostatJob
   return kind === "heating" || kind === "cooling";
 }
 
-/** The mode after somebody turns heating or cooling on or off. The other one stays as it is. */
+/** Returns the mode after one job has been turned on or off. The other job isn't affected. */
 export function modeAfter(
   mode: ThermostatMode,
   job: ThermostatJob,

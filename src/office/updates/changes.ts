@@ -7,18 +7,21 @@ import { restartTable } from "../nodes/restarts.ts";
 import type { PiUpdateDocument, UpdatesDocument } from "./schemas.ts";
 import { cancelTable, skipTable, updateTable } from "./tables.ts";
 
-/** Resumes a stopped rollout without the Pis that stopped it. Empty if none did. */
+/** Returns the changes that resume a rollout by skipping the Pis that stopped it, if any did. */
 export function resumeChanges({ pis }: Pick<UpdatesDocument, "pis">): Change[] {
   return pis.flatMap(({ id, stops }) => (stops ? skipTable.change(id as NodeId, stops) : []));
 }
 
-/** Cancels the rollout of a version. Pis that have it keep it, and running health checks go on. */
+/**
+ * Returns the changes that cancel the rollout of a version. Pis that already have the version keep
+ * it, and health checks that are in progress continue.
+ */
 export function cancelChanges(updates: UpdatesDocument, version: string): Change[] {
   const isChosen = updates.started_by !== null && updates.version === version;
   return [cancelTable.change(ONLY, { version }), ...(isChosen ? [updateTable.change(ONLY)] : [])];
 }
 
-/** Restarts a Pi's machine once. Undefined if the Pi has no updater, which would do that. */
+/** Returns a change that reboots a Pi once, or undefined if the Pi has no updater to do that. */
 export function restartChange({ id, boot }: Pick<PiUpdateDocument, "id" | "boot">) {
   return boot === null ? undefined : restartTable.change(id as NodeId, { boot });
 }

@@ -1,10 +1,13 @@
-// Updates: which version the office takes, whose turn it is, and how it went.
+// The `updates` feature decides which version the office installs and when it is each Pi's turn,
+// and reports the results. `docs/internals/rollout.md` describes the design.
 //
-// An administrator chooses a version, or each Pi finds a ripe release in its own source. Each Pi
-// publishes the status of its updater, which runs as root, and computes its turn (`rollout.ts`).
+// Either an administrator chooses a version, or each Pi finds a release in its own apt source that
+// is old enough to be installed automatically. Each Pi publishes the status of its updater, which
+// runs as root, and works out when its turn has come (see `rollout.ts`).
 //
-// When a Pi dies before its turn, it is skipped and catches up later. When it dies in its health
-// check, the rollout stops until it is back and well, or until an administrator resumes without it.
+// A Pi that goes offline before its turn is skipped, and catches up later. If a Pi goes offline
+// during its health check, the rollout stops until that Pi is back and healthy, or until an
+// administrator resumes the rollout without it.
 
 import type { Feature } from "#feature/feature";
 import { type RunningUpdates, updateOperations } from "./operations.ts";

@@ -1,3 +1,5 @@
+// The API operations that show, start, resume and cancel a rollout, and that restart a Pi.
+
 import { newId } from "#base/text/readable-id";
 import { meets } from "#feature/caller";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -13,7 +15,7 @@ import { withoutLogs } from "./views.ts";
 
 export interface RunningUpdates {
   readonly updates: Updates;
-  /** The state of updates, including the lines of the logs. */
+  /** Returns the state of updates, including the logs, which only administrators may see. */
   document(): UpdatesDocument;
 }
 

@@ -1,5 +1,7 @@
-// This Pi's side of a rollout: what it tells the office of its updater, and when it gives a
-// request.
+// This Pi's part in a rollout. The updater is a separate service that runs as root and installs
+// packages. This file turns its status into the report that the other Pis see, and decides when to
+// ask it for an update. A release is called ripe once it is old enough to be installed
+// automatically.
 
 import * as v from "valibot";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -13,21 +15,28 @@ import {
 import { AUTOMATIC, type UpdateTarget } from "./rollout.ts";
 import { type UpdaterStatus, updaterStatusSchema } from "./updater-status.ts";
 
-/** The office takes a release by itself when it is this old. Others find its faults first. */
+/** A release is ripe at this age, which gives other people time to find its bugs first. */
 const RIPE_MS = 7 * DAY_MS;
-/** Each release of a quick series starts the wait again, but only up to this time in all. */
+/** Each release in a quick series restarts the wait, but the total wait never exceeds this. */
 const SERIES_MS_MAX = 21 * DAY_MS;
-/** A turn has to last this long, so that news of a start, a partition or a failure arrives. */
+/**
+ * How long a Pi waits once its turn has come, so that it can still hear that another Pi has started
+ * or failed, or that the network is partitioned.
+ */
 const SETTLE_MS = MINUTE_MS;
-/** The updater has this long to take a request. */
+/** The time that the updater has to pick up a request. */
 const ANSWER_MS = 10 * MINUTE_MS;
 /** The pause after an attempt that changed nothing, such as a failed download. */
 const RETRY_MS = HOUR_MS;
-/** The updater polls twice after a start, and then daily. So this is about two days or more. */
+/**
+ * The apt source counts as lost after this many failed polls. The updater polls twice after it
+ * starts, and then daily, so this takes about two days or more.
+ */
 const FAILED_POLLS_MIN = 4;
 const MORNING = { fromMinute: 8 * 60, toMinute: 12 * 60 };
 const FIRST_HOURS_MS = 3 * HOUR_MS;
 
+/** Maps the updater's outcomes to the steps that are reported to the office. */
 const STEPS = {
   updated: "updated",
   rolled_back: "rolled-back",
@@ -36,7 +45,7 @@ const STEPS = {
   refused: "not-installed",
 } as const;
 
-/** Undefined if the text is not a valid `status.json`. */
+/** Parses the updater's `status.json`. Returns undefined if it is invalid. */
 export function parseStatus(text: string): UpdaterStatus | undefined {
   try {
     return v.parse(updaterStatusSchema, JSON.parse(text));
@@ -45,13 +54,16 @@ export function parseStatus(text: string): UpdaterStatus | undefined {
   }
 }
 
-/** The time from which the office may take a release by itself. */
+/** Returns the Unix time from which a release may be installed automatically. */
 export function ripeWallMs(release: NonNullable<UpdaterStatus["newest"]>): Millis {
   const { released_s: releasedS, series_s: seriesS } = release;
   return Math.min(releasedS * SECOND_MS + RIPE_MS, seriesS * SECOND_MS + SERIES_MS_MAX);
 }
 
-/** Whether people are there to notice a fault. For a late shift, its first hours count. */
+/**
+ * Whether an automatic update may start, because people are there to notice a fault. That is the
+ * case during working hours in the morning, and in the first hours of a later shift.
+ */
 export function isWorkingMorning(week: Week, wallMs: Millis): boolean {
   if (!workingPeriod(week, wallMs).isWorking) return false;
 
@@ -63,12 +75,15 @@ export function isWorkingMorning(week: Week, wallMs: Millis): boolean {
 export interface UpdaterMoment {
   readonly status: UpdaterStatus;
   readonly isAutomatic: boolean;
-  /** Monotonic. */
+  /** The time on the monotonic clock. */
   readonly nowMs: Millis;
   readonly wallMs: Millis;
 }
 
-/** One process of a Pi. All that has to outlast it is in the report, which the caller stores. */
+/**
+ * Tracks this Pi's update attempt within one process. Everything that has to survive a restart is
+ * in the report, which the caller stores.
+ */
 export class OwnUpdater {
   /** When this process first saw the attempt at its present step. */
   private stepSinceMs: Millis | undefined;
@@ -76,7 +91,7 @@ export class OwnUpdater {
 
   constructor(private readonly boot: string) {}
 
-  /** The report that follows the stored one. */
+  /** Returns an up-to-date report, based on the stored report and the updater's current status. */
   report(stored: UpdaterReport | undefined, moment: UpdaterMoment): UpdaterReport {
     const { status, isAutomatic, nowMs, wallMs } = moment;
     const attempt = attemptAfter(stored, status);
@@ -91,15 +106,16 @@ export class OwnUpdater {
       needsRestart: Number(status.needs_restart),
       newest: newest?.version,
       isRipe: Number(isAutomatic && newest !== null && wallMs >= ripeWallMs(newest)),
-      attempt: attempt && agedAttempt(attempt, nowMs - this.stepSinceMs),
-      resultNumber: runningHealthCheck(status) ? stored?.resultNumber : numberOf(status),
+      attempt: attempt && applyTimeouts(attempt, nowMs - this.stepSinceMs),
+      resultNumber: runningHealthCheck(status) ? stored?.resultNumber : resultNumberOf(status),
       isSourceLost: isAutomatic && isSourceLost ? 1 : undefined,
     };
   }
 
   /**
-   * Call it after each `report`, with the target while it is this Pi's turn. Returns the attempt
-   * once the turn has lasted. The caller stores that before it gives the request.
+   * Returns a new attempt once it has been this Pi's turn for `SETTLE_MS`. Call this after each
+   * `report`, passing the target while it is this Pi's turn, and undefined otherwise. The caller
+   * must store the attempt before it sends the request to the updater.
    */
   begin(turn: UpdateTarget | undefined, nowMs: Millis): UpdateAttempt | undefined {
     this.turnSinceMs = turn && (this.turnSinceMs ?? nowMs);
@@ -111,41 +127,47 @@ export class OwnUpdater {
   }
 }
 
-/** The updater keeps a health check open while its rollback fails, but the verdict is there. */
+/**
+ * Returns the health check that is in progress, or null. The updater leaves a health check open
+ * while its rollback keeps failing, but that check already has a result, so it doesn't count.
+ */
 function runningHealthCheck({ health_check, result }: UpdaterStatus) {
   return result?.outcome === "stuck" && result.version === health_check?.version
     ? null
     : health_check;
 }
 
-function numberOf({ result }: UpdaterStatus): number | undefined {
+function resultNumberOf({ result }: UpdaterStatus): number | undefined {
   return result === null ? undefined : Math.max(0, result.number);
 }
 
-/** The same object as the stored attempt if the updater has no news. */
+/**
+ * Applies the updater's status to the stored attempt. Returns the same object if nothing is new.
+ */
 function attemptAfter(stored: UpdaterReport | undefined, status: UpdaterStatus) {
   const { result } = status;
   const healthCheck = runningHealthCheck(status);
   const attempt = stored?.attempt;
-  const named = (version: string) => ({
+  const withRound = (version: string) => ({
     version,
     round: attempt?.version === version ? attempt.round : AUTOMATIC,
   });
 
   if (healthCheck !== null)
-    return { ...named(healthCheck.version), step: "installing", log: [] } as const;
-  if (result === null || numberOf(status) === stored?.resultNumber) return attempt;
+    return { ...withRound(healthCheck.version), step: "installing", log: [] } as const;
+  if (result === null || resultNumberOf(status) === stored?.resultNumber) return attempt;
 
   const lines = result.outcome === "updated" ? [] : result.log.slice(-LOG_LINES_MAX);
   return {
-    ...named(result.version),
+    ...withRound(result.version),
     step: STEPS[result.outcome],
     reason: result.reason ?? undefined,
     log: lines.map((line) => line.replace(/[^ -~]/g, "?").slice(0, LOG_LINE_BYTES_MAX)),
   };
 }
 
-function agedAttempt(attempt: UpdateAttempt, ageMs: Millis): UpdateAttempt {
+/** Times out an unanswered request, and marks an attempt as due again after `RETRY_MS`. */
+function applyTimeouts(attempt: UpdateAttempt, ageMs: Millis): UpdateAttempt {
   if (attempt.step === "installing" && ageMs > ANSWER_MS) {
     return { ...attempt, step: "not-installed", reason: "no_answer" };
   }

@@ -1,6 +1,9 @@
-// The turns of an update. Every Pi computes them from what all Pis say, with no leader and no
-// lock. Pis that hear the same come to the same result; each part of a partitioned network has its
-// own.
+// Decides which Pis may install an update now. Every Pi computes this from the reports of all Pis,
+// without a leader or a lock. Pis with the same reports reach the same result, and each side of a
+// network partition runs its own rollout. See `docs/internals/rollout.md`.
+// - A wave is a group of Pis that update together, and must all succeed before the next wave.
+// - A round identifies one start of a rollout, so that the same version can be tried again.
+// - A release is ripe once it is old enough to be installed automatically.
 
 import type { NodeId } from "#base/id";
 import { compareVersions } from "#base/text/version";
@@ -10,7 +13,7 @@ import type { UpdaterReport } from "../nodes/restarts.ts";
 import { RESTART_MS_MAX } from "../nodes/restarts.ts";
 import type { PiUpdateState } from "./schemas.ts";
 
-/** The round of a version that the office takes by itself. */
+/** The round of a rollout that started automatically. */
 export const AUTOMATIC = "";
 
 export interface UpdateTarget {
@@ -22,19 +25,20 @@ export interface RolloutPi {
   readonly id: NodeId;
   /** The version that it runs. */
   readonly version: string;
-  /** The time since the last contact. Undefined while it is on. */
+  /** The time since the last contact, or undefined while the Pi is online. */
   readonly awayMs: Millis | undefined;
-  /** Undefined: it has no updater. */
+  /** Undefined if the Pi has no updater. */
   readonly report: UpdaterReport | undefined;
-  /** The rollout that an administrator resumed without it. */
+  /** The rollout that an administrator has resumed without this Pi. */
   readonly skip: UpdateTarget | undefined;
 }
 
+/** One Pi's position in a rollout. */
 export interface RolloutPlace {
   readonly state: PiUpdateState;
-  /** From 1. */
+  /** The number of the Pi's wave, starting at 1. */
   readonly wave?: number;
-  /** The rollout that it stops. */
+  /** The rollout that this Pi has caused to stop. */
   readonly stops?: UpdateTarget;
 }
 
@@ -47,44 +51,53 @@ export interface Rollout {
 }
 
 /**
- * The version that a Pi works towards: the chosen one, or a newer ripe one of its own source. No
- * other Pi has a say, because a Pi can install only what its own source has.
+ * Returns the version that a Pi should install, if any. That is the administrator's choice, or a
+ * newer ripe release from the Pi's own apt source. Releases that other Pis have found don't matter,
+ * because a Pi can only install what its own source has.
  */
-export function targetOf(
+export function chooseUpdateTarget(
   chosen: UpdateTarget | undefined,
-  own: UpdaterReport | undefined,
+  ownReport: UpdaterReport | undefined,
   cancelled?: string,
 ): UpdateTarget | undefined {
-  const ripe = own?.isRipe && own.newest !== cancelled ? own.newest : undefined;
+  const ripe = ownReport?.isRipe && ownReport.newest !== cancelled ? ownReport.newest : undefined;
   if (ripe === undefined || (chosen && compareVersions(chosen.version, ripe) >= 0)) return chosen;
   return { version: ripe, round: AUTOMATIC };
 }
 
-/** The waves are one Pi, then three, then a quarter at a time, in the order of the ids. */
+/**
+ * Works out each Pi's state and wave, and which Pis may install now. Pis are ordered by ID. The
+ * first wave has one Pi, the second has three, and each later wave has a quarter of the Pis.
+ */
 export function planRollout(
   target: UpdateTarget | undefined,
   pis: readonly RolloutPi[],
   cancelled?: string,
 ): Rollout {
-  const places = new Map(pis.map((pi) => [pi.id, placeOf(pi, target, cancelled)]));
+  const places = new Map(pis.map((pi) => [pi.id, decidePlace(pi, target, cancelled)]));
   const stateOf = ({ id }: RolloutPi) => places.get(id)?.state;
   const members = pis
     .filter((pi) => target !== undefined && hasWave(pi, stateOf(pi), target))
     .sort((left, right) => compareTexts(left.id, right.id))
-    .map((pi, at, all) => ({ id: pi.id, state: stateOf(pi), wave: waveAt(at, all.length) }));
+    .map((pi, index, sorted) => ({
+      id: pi.id,
+      state: stateOf(pi),
+      wave: waveAt(index, sorted.length),
+    }));
   for (const { id, state = "waiting", wave } of members) places.set(id, { state, wave });
 
   const stops = [...places.values()].flatMap((place) => place.stops ?? []);
-  const open = members.filter(({ state }) => state !== "current");
-  const [first] = open;
-  // A failure of another version is an alert, but stands in nobody's way.
+  const pending = members.filter(({ state }) => state !== "current");
+  const [first] = pending;
+  // A failure with a different version raises an alert, but doesn't block this rollout.
   if (first === undefined || stops.some(({ version }) => version === target?.version)) {
     return { target, state: stops.length > 0 ? "stopped" : "idle", places, turns: [] };
   }
 
-  // A Pi that joins or returns shifts the waves. It must not start beside an earlier health check.
-  const isOtherWaveBusy = open.some(({ state, wave }) => isBusy(state) && wave !== first.wave);
-  const due = open.filter(({ state, wave }) => state === "waiting" && wave === first.wave);
+  // A Pi that joins or comes back shifts the waves. It must not start while a Pi in another wave is
+  // still installing or being checked.
+  const isOtherWaveBusy = pending.some(({ state, wave }) => isBusy(state) && wave !== first.wave);
+  const due = pending.filter(({ state, wave }) => state === "waiting" && wave === first.wave);
   const turns = isOtherWaveBusy ? [] : due.map(({ id }) => id);
   return { target, state: "running", places, turns };
 }
@@ -103,11 +116,11 @@ function hasWave({ report }: RolloutPi, state: PiUpdateState | undefined, target
   if (state === "current") return report?.hasSource === 1;
   if (state !== "waiting") return isBusy(state);
 
-  // Nobody waits for a Pi that does not take this release by itself yet.
+  // An automatic rollout doesn't wait for a Pi that doesn't consider the release ripe yet.
   return target.round !== AUTOMATIC || (report?.isRipe === 1 && report.newest === target.version);
 }
 
-function placeOf(
+function decidePlace(
   pi: RolloutPi,
   target: UpdateTarget | undefined,
   cancelled?: string,
@@ -116,7 +129,7 @@ function placeOf(
   const isCurrent = target === undefined || compareVersions(pi.version, target.version) >= 0;
   if (target && belongsTo(pi.skip, target)) return { state: isCurrent ? "current" : "skipped" };
 
-  const failure = failureOf(pi, target, cancelled);
+  const failure = findFailure(pi, target, cancelled);
   if (failure !== undefined) return failure;
   if (attempt?.step === "installing" && !hasVanished(pi)) {
     return { state: pi.version === attempt.version ? "health-check" : "installing" };
@@ -127,12 +140,15 @@ function placeOf(
   if (target === undefined) return { state: "current" };
   if (pi.awayMs !== undefined) return { state: "off" };
 
-  const isResting = attempt?.step === "not-installed" && !attempt.isDueAgain;
-  return { state: isResting && belongsTo(attempt, target) ? "not-installed" : "waiting" };
+  const isAwaitingRetry = attempt?.step === "not-installed" && !attempt.isDueAgain;
+  return { state: isAwaitingRetry && belongsTo(attempt, target) ? "not-installed" : "waiting" };
 }
 
-/** A failure counts until an administrator resumes, cancels or starts again, or a newer release. */
-function failureOf(
+/**
+ * Returns a Pi's place if its update has failed. A failure counts until an administrator resumes,
+ * cancels or restarts the rollout, or until a newer release is rolled out.
+ */
+function findFailure(
   pi: RolloutPi,
   target: UpdateTarget | undefined,
   cancelled?: string,
@@ -150,7 +166,8 @@ function failureOf(
 
   if (cancelled && compareVersions(attempt.version, cancelled) <= 0) return undefined;
 
-  // Other Pis take a release by themselves that this one does not know, or not yet.
+  // The failure is with a release that other Pis install automatically, but that isn't this node's
+  // target, or not yet.
   const stops = { version: attempt.version, round: AUTOMATIC };
   return belongsTo(pi.skip, stops) ? undefined : { state, stops };
 }
@@ -159,7 +176,10 @@ function hasVanished({ awayMs = 0 }: RolloutPi): boolean {
   return awayMs > RESTART_MS_MAX;
 }
 
-/** All rounds count for an automatic rollout, so only a person can have a version tried again. */
+/**
+ * Whether an attempt or a skip belongs to a rollout. An automatic rollout matches every round of
+ * its version, so a failed version is only tried again if a person asks for that.
+ */
 function belongsTo(mark: UpdateTarget | undefined, { version, round }: UpdateTarget): boolean {
   return mark?.version === version && (round === AUTOMATIC || mark.round === round);
 }

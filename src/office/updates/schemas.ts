@@ -1,3 +1,6 @@
+// The API documents that describe a rollout and each Pi's progress, and the request that starts
+// one.
+
 import * as v from "valibot";
 import { VERSION_PATTERN } from "#base/text/version";
 import { described, list, nodeId, time, wholeNumber, word } from "#feature/fields";
@@ -17,7 +20,7 @@ const PI_UPDATE_STATES = [
 ] as const;
 export type PiUpdateState = (typeof PI_UPDATE_STATES)[number];
 
-/** One Pi's part in updates. All of it is what that Pi says. */
+/** One Pi's progress with updates, based on what that Pi reports. */
 export const piUpdateSchema = v.object({
   id: nodeId,
   name: v.string(),

@@ -1,3 +1,5 @@
+// The tables that hold administrators' decisions to start, cancel or resume a rollout.
+
 import * as v from "valibot";
 import { VERSION_PATTERN } from "#base/text/version";
 import { EXAMPLE_KEY } from "#feature/fields";
@@ -10,7 +12,7 @@ const round = v.pipe(
   v.regex(/^[\w-]{0,32}$/, 'Use up to 32 letters, digits, "-" and "_".'),
 );
 
-/** The version that an administrator chose. Each start has a new round. */
+/** The version that an administrator has chosen. Each start of a rollout gets a new `round` ID. */
 export const updateTable = lwwMap({
   name: "update",
   key: singleKey,
@@ -19,7 +21,7 @@ export const updateTable = lwwMap({
   example: { key: ONLY, value: { version: "0.3.0", round: "a1" } },
 });
 
-/** The version whose rollout was cancelled last. The office does not take it by itself. */
+/** The version whose rollout was cancelled most recently. No Pi installs it automatically. */
 export const cancelTable = lwwMap({
   name: "update-cancel",
   key: singleKey,
@@ -28,7 +30,7 @@ export const cancelTable = lwwMap({
   example: { key: ONLY, value: { version: "0.3.0" } },
 });
 
-/** The rollout that goes on without a Pi, whatever that Pi says later. */
+/** For each skipped Pi, the rollout that continues without it, whatever that Pi reports later. */
 export const skipTable = lwwMap({
   name: "update-skip",
   key: nodeKey,

@@ -1,9 +1,12 @@
+// The format of `status.json`, in which the updater reports to the node. The updater is a separate
+// service that runs as root. See `docs/internals/updates.md`.
+
 import * as v from "valibot";
 
 /** A Debian version without an epoch, such as `0.3.0+202612290512`. */
 const version = v.pipe(v.string(), v.regex(/^[0-9][0-9A-Za-z.+~-]{0,63}$/));
 
-/** Why a request did not end on the new version. */
+/** The reasons why a request didn't result in the new version running. */
 export const UPDATE_REASONS = [
   // With the outcome `refused`:
   "no_source",
@@ -14,8 +17,8 @@ export const UPDATE_REASONS = [
   "source_unreachable",
   "apt_busy",
   "no_space",
-  // This one also with `rolled_back`, if the machine stopped twice in dpkg or five times in a
-  // health check:
+  // This reason also occurs with `rolled_back`, if the machine stopped twice while dpkg was
+  // running, or five times during a health check:
   "interrupted",
   // With the outcomes `rolled_back` and `stuck`:
   "install_failed",
@@ -26,7 +29,7 @@ export const UPDATE_REASONS = [
 ] as const;
 
 const resultSchema = v.object({
-  /** Grows by one with each result on this Pi, so that a repeated result is a new one. */
+  /** Increases with each result on this Pi, so that two identical results can be told apart. */
   number: v.pipe(v.number(), v.safeInteger()),
   version,
   former: version,
@@ -39,37 +42,36 @@ const resultSchema = v.object({
    * - `refused`: nothing was tried. The same request would get the same answer.
    */
   outcome: v.picklist(["updated", "rolled_back", "stuck", "postponed", "refused"]),
-  /** null with the outcome `updated`. */
+  /** This is null if the outcome is `updated`. */
   reason: v.nullable(v.picklist(UPDATE_REASONS)),
-  /** The last lines of the service or of apt: at most 20, of at most 200 ASCII characters. */
+  /** The end of the service's or apt's log, as up to 20 lines of up to 200 ASCII characters. */
   log: v.array(v.string()),
 });
 
 /**
- * The file `status.json`, which the updater writes as root: see docs/internals/updates.md. The
- * former version reads what a newer one wrote, so later versions may only add fields. No time in it
- * comes from the Pi's clock, which may be unset.
+ * After a rollback, an older version reads what a newer one wrote, so later versions may only add
+ * fields. None of the times come from the Pi's clock, because that may be unset.
  */
 export const updaterStatusSchema = v.object({
-  /** This Pi has the signed apt source of Watercooler. */
+  /** Whether this Pi has Watercooler's signed apt source. */
   has_source: v.boolean(),
-  /** The newest version in that source, also if it is installed. null: not known. */
+  /** The newest version in that source, even if it is already installed, or null if unknown. */
   newest: v.nullable(
     v.object({
       version,
-      /** Seconds since 1970: the source's signed date when this Pi first saw the version. */
+      /** The source's signed date when this Pi first saw the version, in seconds since 1970. */
       released_s: v.number(),
-      /** The same for the first release in a quick series that this Pi lacks. */
+      /** That date for the first release in a quick series that this Pi hasn't installed. */
       series_s: v.number(),
     }),
   ),
   /** How often in a row the source could not be reached, or had a wrong signature. */
   failed_polls: v.number(),
-  /** A fix of the system takes effect only after a restart of the machine. */
+  /** Whether a system update is waiting for the machine to be restarted. */
   needs_restart: v.boolean(),
-  /** Set from the start of the download until the result is there. */
+  /** Set from the start of the download until there is a result. */
   health_check: v.nullable(v.object({ version, former: version })),
-  /** How the last request `update` ended. */
+  /** The result of the last `update` request. */
   result: v.nullable(resultSchema),
 });
 export type UpdaterStatus = v.InferOutput<typeof updaterStatusSchema>;

@@ -1,3 +1,6 @@
+// The service behind the `updates` feature. It regularly publishes the status of this Pi's updater,
+// and asks the updater to install a version or restart the machine when that is due.
+
 import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import type { Service } from "#base/service";
@@ -12,34 +15,34 @@ import { officeWeek } from "../settings/week.ts";
 import { isWorkingMorning, OwnUpdater, parseStatus } from "./own-updater.ts";
 import {
   AUTOMATIC,
+  chooseUpdateTarget,
   isBusy,
   planRollout,
   type Rollout,
   type RolloutPi,
-  targetOf,
 } from "./rollout.ts";
 import { cancelTable, skipTable, updateTable } from "./tables.ts";
 import type { UpdaterStatus } from "./updater-status.ts";
 
 const POLL_MS = 5 * SECOND_MS;
 /**
- * A Pi that the rollout has waited for this long is stuck. A download and a health check take less.
+ * A Pi counts as stuck once the rollout has waited this long for it. A download and a health check
+ * together take less time.
  */
 const STUCK_MS = HOUR_MS;
 
-/** Publishes this Pi's updater, and gives it a request when that is due. */
 export class Updates implements Service {
   /** The last valid status of this Pi's updater. */
   status: UpdaterStatus | undefined;
-  private readonly own: OwnUpdater;
+  private readonly ownUpdater: OwnUpdater;
   /** The Pis that the rollout waits for, and since when on this Pi's monotonic clock. */
   private awaited = new Map<NodeId, Millis>();
-  /** The id of the last request to restart that this process passed on. */
+  /** The ID of the last restart request that this process has passed on to the updater. */
   private obeyedRestart: string | undefined;
   private isStopped = false;
 
   constructor(readonly context: FeatureContext) {
-    this.own = new OwnUpdater(context.boot);
+    this.ownUpdater = new OwnUpdater(context.boot);
   }
 
   start(): void {
@@ -51,7 +54,7 @@ export class Updates implements Service {
     this.isStopped = true;
   }
 
-  /** The rollout as this Pi sees it now, with the Pis that are stuck. */
+  /** Returns the rollout as this Pi sees it now. It counts as stopped if any Pi is stuck. */
   rollout(): Rollout {
     const planned = this.plan();
     const { target } = planned;
@@ -95,7 +98,11 @@ export class Updates implements Service {
 
   private target() {
     const { replica, self } = this.context;
-    return targetOf(updateTable.get(replica, ONLY), this.reportOf(self), this.cancelledVersion());
+    return chooseUpdateTarget(
+      updateTable.get(replica, ONLY),
+      this.reportOf(self),
+      this.cancelledVersion(),
+    );
   }
 
   private poll(): void {
@@ -113,13 +120,17 @@ export class Updates implements Service {
 
     // A restart would spoil a health check, so it waits for the result.
     if (report.attempt?.step !== "installing" && this.takeRestartRequest()) {
-      this.own.begin(undefined, nowMs);
+      this.ownUpdater.begin(undefined, nowMs);
       this.request(updater, "restart");
       return;
     }
 
-    // Without its attempt on the card, a Pi could vanish unnoticed, or try a version for ever.
-    const attempt = this.own.begin(turns.includes(self) ? rollout?.target : undefined, nowMs);
+    // Save the attempt to the SD card before requesting the update. Otherwise, the Pi could vanish
+    // without stopping the rollout, or retry the same version for ever.
+    const attempt = this.ownUpdater.begin(
+      turns.includes(self) ? rollout?.target : undefined,
+      nowMs,
+    );
     if (attempt && this.store({ ...report, attempt })) {
       this.request(updater, `update ${attempt.version}`);
     }
@@ -130,14 +141,17 @@ export class Updates implements Service {
     return target?.round !== AUTOMATIC || isWorkingMorning(officeWeek(replica), clock.wallMs());
   }
 
-  /** Undefined if the updater's status can't be read, or the report can't be stored. */
+  /**
+   * Publishes and returns the updater's report. Returns undefined if the updater's status can't be
+   * read, or if the report can't be stored.
+   */
   private publish(updater: UpdaterFiles): UpdaterReport | undefined {
     const { self, clock } = this.context;
     const status = parseStatus(updater.status());
     if (status === undefined) return undefined;
 
     this.status = status;
-    const report = this.own.report(this.reportOf(self), {
+    const report = this.ownUpdater.report(this.reportOf(self), {
       status,
       isAutomatic: this.isAutomatic(),
       nowMs: clock.monotonicMs(),
@@ -152,7 +166,7 @@ export class Updates implements Service {
     return updaterTable.set(this.context, ONLY, report).ok;
   }
 
-  /** True once for each request that names this process. */
+  /** Returns true once for each restart request that contains this process's boot ID. */
   private takeRestartRequest(): boolean {
     const { replica, self, boot } = this.context;
     const row = restartTable.row(replica, self);
@@ -162,7 +176,10 @@ export class Updates implements Service {
     return true;
   }
 
-  /** A request to update that can't be written ends like one that the updater did not take. */
+  /**
+   * Sends a request to the updater. A failure is only logged, because the attempt then times out
+   * just as if the updater hadn't picked the request up.
+   */
   private request(updater: UpdaterFiles, line: string): void {
     const { log } = this.context;
     try {

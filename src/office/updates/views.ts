@@ -1,4 +1,4 @@
-// The document and the problems of updates.
+// Presents the state of a rollout as an API document, and as problems that need attention.
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
@@ -15,7 +15,7 @@ import type { PiUpdateDocument, UpdatesDocument } from "./schemas.ts";
 import { updateTable } from "./tables.ts";
 import type { Updates } from "./updates.ts";
 
-/** Everything, also the lines of the logs. */
+/** Returns the complete document. Apply `withoutLogs` for anyone who isn't an administrator. */
 export function updatesDocument(updates: Updates): UpdatesDocument {
   const { replica, use } = updates.context;
   const { target, state, places } = updates.rollout();
@@ -23,8 +23,10 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
   const available = availableVersion(updates, pis, target);
   const automatic = updates.isAutomatic();
   const newest = updates.status?.newest;
+
   const isChosen = target !== undefined && target.round !== AUTOMATIC;
   const isPlanned = automatic && available !== updates.cancelledVersion();
+
   return {
     state,
     version: target?.version ?? null,
@@ -37,7 +39,7 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
   };
 }
 
-/** A log can have addresses and names. */
+/** Removes the update logs, because they can contain addresses and names. */
 export function withoutLogs(document: UpdatesDocument): UpdatesDocument {
   const pis = document.pis.map((pi) => ({
     ...pi,
@@ -49,19 +51,19 @@ export function withoutLogs(document: UpdatesDocument): UpdatesDocument {
 export function updateProblems(updates: Updates): readonly Problem[] {
   const { places } = updates.rollout();
   const pis = updates.context.use(nodesFeature).list();
-  const ofUpdaters = pis.flatMap((pi) =>
-    faultsOf(pi, places.get(pi.id), updates.reportOf(pi.id)).map((one) => problemAt(pi, one)),
+  const updaterProblems = pis.flatMap((pi) =>
+    faultsOf(pi, places.get(pi.id), updates.reportOf(pi.id)).map((found) => problemAt(pi, found)),
   );
-  return [...outdatedProblems(pis, places), ...ofUpdaters];
+  return [...outdatedProblems(pis, places), ...updaterProblems];
 }
 
-/** The Pis that are older than another one, unless their update is under way. */
+/** Reports the online Pis that run an older version than another, unless they are being updated. */
 function outdatedProblems(pis: readonly NodeView[], places: Rollout["places"]): readonly Problem[] {
-  const living = pis.filter(({ state }) => state === "online");
-  const versions = living.map(({ version }) => version);
+  const online = pis.filter(({ state }) => state === "online");
+  const versions = online.map(({ version }) => version);
   const newest = versions.sort(compareVersions).at(-1) ?? "";
 
-  return living.flatMap((pi) => {
+  return online.flatMap((pi) => {
     const { wave, state } = places.get(pi.id) ?? {};
     const isUpdating = wave && state !== "current";
     if (isUpdating || compareVersions(pi.version, newest) >= 0) return [];
@@ -107,18 +109,21 @@ function piDocument(updates: Updates, pi: NodeView, place?: RolloutPlace): PiUpd
   };
 }
 
-/** This Pi goes by its own source. Without one, it takes the newest version that any Pi knows. */
+/**
+ * Returns a new release that at least one Pi could install, if there is one. This Pi relies on its
+ * own apt source. Without a source, it uses the newest version that any Pi knows of.
+ */
 function availableVersion(updates: Updates, pis: readonly NodeView[], target?: UpdateTarget) {
   const withSource = pis.filter(({ id }) => updates.reportOf(id)?.hasSource);
   const known = withSource.flatMap(({ id }) => updates.reportOf(id)?.newest ?? []);
-  const own = updates.reportOf(updates.context.self);
-  const newest = own?.newest ?? known.sort(compareVersions).at(-1);
+  const ownReport = updates.reportOf(updates.context.self);
+  const newest = ownReport?.newest ?? known.sort(compareVersions).at(-1);
   if (newest === undefined) return undefined;
 
   // A version that was mistyped or withdrawn must not hide the real releases.
   const isMissing =
-    own?.attempt?.reason === "not_in_source" && own.attempt.version === target?.version;
+    ownReport?.attempt?.reason === "not_in_source" && ownReport.attempt.version === target?.version;
   const isOlder = ({ version }: { version: string }) => compareVersions(version, newest) < 0;
-  const isNews = target === undefined || isOlder(target) || isMissing;
-  return isNews && withSource.some(isOlder) ? newest : undefined;
+  const supersedesTarget = target === undefined || isOlder(target) || isMissing;
+  return supersedesTarget && withSource.some(isOlder) ? newest : undefined;
 }

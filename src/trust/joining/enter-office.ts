@@ -76,19 +76,22 @@ export async function enterOffice(
   const path = join(dataDir, JOIN_FILE);
   try {
     while (!ports.signal.aborted) {
-      const kept = readMembership(dataDir);
-      if (!kept.ok) return kept;
-      const given = readIfThere(path);
-      if (kept.value !== undefined) {
-        if (given !== undefined) rmSync(path);
-        return ok(kept.value);
+      const saved = readMembership(dataDir);
+      if (!saved.ok) return saved;
+
+      const joinFileText = readIfThere(path);
+      if (saved.value !== undefined) {
+        if (joinFileText !== undefined) rmSync(path);
+        return ok(saved.value);
       }
+
       // Someone may run the installer or `watercooler join` while we are searching.
       const hasNews = () => {
         const now = readMembership(dataDir);
-        return !now.ok || now.value !== undefined || readIfThere(path) !== given;
+        return !now.ok || now.value !== undefined || readIfThere(path) !== joinFileText;
       };
-      const [word = "", host] = (given ?? "").trim().split(/\s+/);
+
+      const [word = "", host] = (joinFileText ?? "").trim().split(/\s+/);
       const intent = word === "" || word === "new" ? ok(undefined) : readJoinIntent(word, host);
       const found = word === "new" ? "none" : await search(entering, intent, { ...ports, hasNews });
       if (found === "none") makeOffice(entering, ports.log);
@@ -113,12 +116,14 @@ async function search(
   const { clock, log, signal } = ports;
   const hasCode = !intent.ok || intent.value !== undefined;
   if (!hasCode && mesh.discovery === "off" && mesh.peers.length === 0) return "none";
+
   const seeker = new OfficeSeeker(entering, intent.ok ? intent.value : undefined, ports);
   // Only the service starts while the machine boots. Other nodes take the network as it is.
   const watch = isInstalled ? new NetworkWatch(clock) : undefined;
   await seeker.start();
+
   const startedMs = clock.monotonicMs();
-  let said = { text: "", ms: 0 };
+  let lastMessage = { text: "", ms: 0 };
   try {
     while (!signal.aborted && !ports.hasNews() && seeker.membership === undefined) {
       seeker.poll();
@@ -134,9 +139,10 @@ async function search(
           log.write("warn", `There was no response from ${silent} (in mesh.peers). ${fix}`);
         return "none";
       }
+
       const { level, text } = explainWaiting(seeker, intent, network, nowMs - startedMs);
-      if (text !== said.text || nowMs - said.ms > MINUTE_MS) {
-        said = { text, ms: nowMs };
+      if (text !== lastMessage.text || nowMs - lastMessage.ms > MINUTE_MS) {
+        lastMessage = { text, ms: nowMs };
         log.write(level, text);
         noteWaiting(entering.config.dataDir, text);
         ports.waiting?.(text);
@@ -201,6 +207,7 @@ export async function askToJoin(
       const { membership, refusal, isWrongAddress, problem } = seeker;
       if (membership !== undefined) return ok(membership);
       if (isWrongAddress) return err(`Couldn't join the office. ${problem}`);
+
       seeker.poll();
       if (refusal === undefined) continue;
       refusedMs ??= clock.monotonicMs();

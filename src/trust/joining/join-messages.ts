@@ -26,6 +26,7 @@ export function joinResponder(office: NodeId, admit: Admissions["admit"]): JoinR
     answer: (peer, request) => {
       const permit = permitRecord.decode(request);
       if (!permit.ok) return undefined;
+
       const admitted = admit(peer, permit.value);
       if (admitted.ok) return answerRecord.encode({ credential: admitted.value });
       return answerRecord.encode(admitted.error === "busy" ? {} : { refusal: admitted.error });

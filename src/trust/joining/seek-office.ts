@@ -61,6 +61,7 @@ export interface JoinIntent {
 export function readJoinIntent(text: string, host: string | undefined): Result<JoinIntent> {
   const code = decodeJoinCode(text);
   if (!code.ok) return code;
+
   const address =
     host === undefined
       ? undefined
@@ -69,6 +70,7 @@ export function readJoinIntent(text: string, host: string | undefined): Result<J
   return err(`"${host}" is not a valid address. Use HOST or HOST:PORT.`);
 }
 
+/** Returns the name and the room with which this Pi asks to join. */
 export function namesOf({ node }: Config): readonly string[] {
   return [node.name, node.room];
 }
@@ -90,9 +92,10 @@ export class OfficeSeeker {
   problem: string | undefined;
   /** True if joining through the address that the person gave can never succeed. */
   isWrongAddress = false;
-  private readonly places = new Map<Address, { dueMs: Millis; pauseMs: Millis }>();
+  /** The addresses to try, each with the time of its next attempt and its current retry delay. */
+  private readonly candidates = new Map<Address, { dueMs: Millis; pauseMs: Millis }>();
   private readonly sources: DiscoverySources;
-  private asking = 0;
+  private pendingRequests = 0;
 
   constructor(
     private readonly entering: Entering,
@@ -118,13 +121,13 @@ export class OfficeSeeker {
 
   /** Whether there is any address at which a Pi might be. */
   get hasHints(): boolean {
-    return this.places.size > 0;
+    return this.candidates.size > 0;
   }
 
   async start(): Promise<void> {
     const add = (address: Address) => {
-      if (this.places.size >= ADDRESSES_MAX || this.places.has(address)) return;
-      this.places.set(address, { dueMs: 0, pauseMs: RETRY_MS_FIRST });
+      if (this.candidates.size >= ADDRESSES_MAX || this.candidates.has(address)) return;
+      this.candidates.set(address, { dueMs: 0, pauseMs: RETRY_MS_FIRST });
     };
     if (this.intent?.address !== undefined) add(this.intent.address);
     await this.sources.start(({ addresses }) => addresses.forEach(add));
@@ -137,15 +140,15 @@ export class OfficeSeeker {
   /** Sends requests to the addresses that are due for another attempt. Call it frequently. */
   poll(): void {
     const { clock } = this.ports;
-    const due = [...this.places].filter(([, { dueMs }]) => dueMs <= clock.monotonicMs());
-    for (const [address, place] of due.slice(0, REQUESTS_MAX - this.asking)) {
-      place.dueMs = Number.POSITIVE_INFINITY;
-      this.asking += 1;
+    const due = [...this.candidates].filter(([, { dueMs }]) => dueMs <= clock.monotonicMs());
+    for (const [address, candidate] of due.slice(0, REQUESTS_MAX - this.pendingRequests)) {
+      candidate.dueMs = Number.POSITIVE_INFINITY;
+      this.pendingRequests += 1;
       void this.ask(address).then(() => {
-        this.asking -= 1;
-        place.dueMs = clock.monotonicMs() + place.pauseMs;
+        this.pendingRequests -= 1;
+        candidate.dueMs = clock.monotonicMs() + candidate.pauseMs;
         if (address !== this.intent?.address)
-          place.pauseMs = Math.min(RETRY_MS_LAST, place.pauseMs * 2);
+          candidate.pauseMs = Math.min(RETRY_MS_LAST, candidate.pauseMs * 2);
       });
     }
   }
@@ -164,6 +167,7 @@ export class OfficeSeeker {
         return this.request(address, office);
       },
     });
+
     const given = this.intent?.address;
     if (given === undefined || given === address) {
       const busy = `The Pi at ${address} can't accept a new Pi right now. Try again in a minute.`;
@@ -176,6 +180,7 @@ export class OfficeSeeker {
 
     const answer = answerRecord.decode(answered.value);
     if (!answer.ok || office === undefined) return;
+
     const { credential, refusal } = answer.value;
     if (refusal !== undefined) {
       this.refusal = { text: REFUSAL_TEXTS[refusal], isUnknown: refusal === "unknown" };
@@ -195,6 +200,7 @@ export class OfficeSeeker {
           "code. Check the address and the code.",
       );
     }
+
     const key = identityOfSeed(seedOf(code));
     return ok(permitRecord.encode(signPermit(office, key, identity.id, namesOf(config))));
   }

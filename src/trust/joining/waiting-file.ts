@@ -8,6 +8,7 @@ import { textOrEmpty } from "#base/optional-file";
 /** The file contains the process id, a space, and the status line. */
 const WAITING_FILE = "waiting";
 
+/** Writes the status line to the file. Never throws. */
 export function noteWaiting(dataDir: string, line: string): void {
   try {
     writeFileSync(join(dataDir, WAITING_FILE), `${process.pid} ${line}`, { mode: 0o600 });
@@ -16,6 +17,7 @@ export function noteWaiting(dataDir: string, line: string): void {
   }
 }
 
+/** Deletes the status file, if there is one. */
 export function endWaiting(dataDir: string): void {
   const path = join(dataDir, WAITING_FILE);
   if (textOrEmpty(path) !== "") rmSync(path, { force: true });

@@ -28,10 +28,13 @@ export async function loadOrMintCertificate(
 ): Promise<Result<string>> {
   const path = join(dataDir, CERTIFICATE_FILE);
   try {
-    const kept = textOrEmpty(path);
-    if (isOf(kept, identity)) return ok(kept);
+    const saved = textOrEmpty(path);
+    if (matchesKey(saved, identity)) return ok(saved);
+
     const minted = await mint(identity.privateKeyPem, mintScript);
-    if (!isOf(minted, identity)) return err("The new certificate doesn't match this Pi's key.");
+    if (!matchesKey(minted, identity))
+      return err("The new certificate doesn't match this Pi's key.");
+
     writeSecret(path, minted);
     return ok(minted);
   } catch (error) {
@@ -46,12 +49,12 @@ export async function mintCertificates(
 ): Promise<void> {
   const keys = nodes.map(({ identity }) => identity.privateKeyPem).join("");
   const minted = (await mint(keys, mintScript)).split(/(?=-----BEGIN)/);
-  for (const [at, { dataDir }] of nodes.entries()) {
-    writeSecret(join(dataDir, CERTIFICATE_FILE), minted[at] ?? "");
+  for (const [index, { dataDir }] of nodes.entries()) {
+    writeSecret(join(dataDir, CERTIFICATE_FILE), minted[index] ?? "");
   }
 }
 
-function isOf(pem: string, identity: Identity): boolean {
+function matchesKey(pem: string, identity: Identity): boolean {
   try {
     return equalBytes(rawPublicKey(new X509Certificate(pem).publicKey), identity.publicKey);
   } catch {

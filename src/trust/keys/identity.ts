@@ -89,6 +89,7 @@ export function loadOrCreateIdentity(dataDir: string): Result<Identity> {
   } catch (error) {
     return err(`Can't read or create ${path}: ${(error as Error).message}`);
   }
+
   const identity = identityFromPem(pem);
   if (identity.ok) return identity;
   return err(
@@ -173,8 +174,10 @@ export function createVerifier(): (
   const keyOf = (id: NodeId): KeyObject | undefined => {
     const known = keys.get(id);
     if (known !== undefined) return known;
+
     const raw = keyOfNodeId(id);
     if (raw === undefined) return undefined;
+
     // OpenSSL reads a JSON Web Key (RFC 8037) much faster than DER.
     const x = Buffer.from(raw).toString("base64url");
     const key = createPublicKey({ key: { kty: "OKP", crv: "Ed25519", x }, format: "jwk" });
@@ -182,6 +185,7 @@ export function createVerifier(): (
     keys.set(id, key);
     return key;
   };
+
   return (id, bytes, signature) => {
     try {
       const key = keyOf(id);

@@ -15,6 +15,7 @@ for (const pem of readFileSync(0, "utf8").split(/(?=-----BEGIN)/)) {
   const spki = createPublicKey(key).export({ type: "spki", format: "der" });
   const privateKey = await webcrypto.subtle.importKey("pkcs8", pkcs8, ED25519, true, ["sign"]);
   const publicKey = await webcrypto.subtle.importKey("spki", spki, ED25519, true, ["verify"]);
+
   // Nodes don't check the dates, because a Pi's clock may say 1970 or 2038.
   const certificate = await X509CertificateGenerator.createSelfSigned(
     {

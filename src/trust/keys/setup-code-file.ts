@@ -1,4 +1,4 @@
-// Stores the setup code, which is the secret in the setup link. Whoever has it can create the
+// Stores the setup code, which is the secret in the setup link. Anyone who has it can create the
 // office's first administrator.
 
 import { randomBytes } from "node:crypto";

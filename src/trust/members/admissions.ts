@@ -7,7 +7,7 @@ import type { NodeContext } from "#mesh/node-context";
 import { recordAction } from "#office/access/audit/write";
 import type { OpenedTrust } from "../open-trust.ts";
 import { isPermitFor, issueCredential, type Permit } from "./credential.ts";
-import { stateOf, usersOf } from "./join-codes.ts";
+import { decideCodeState, usersOf } from "./join-codes.ts";
 import { admittedTable, joinCodeTable, STAYING_MAX } from "./tables.ts";
 
 const ROOT = { kind: "root", name: "root" };
@@ -39,7 +39,7 @@ export class Admissions {
     // A Pi asks again if our answer was lost, so we don't count its own earlier use of the code.
     const users = usersOf(replica, code.key);
     const isRepeated = users.delete(node);
-    const state = stateOf(context, code, users.size);
+    const state = decideCodeState(context, code, users.size);
     if (state !== "open") return err(state);
 
     // If this Pi is ever removed, all the Pis that it admitted must fit into the removal.

@@ -69,12 +69,13 @@ export function signPermit(
   node: NodeId,
   names: readonly string[],
 ): Permit {
-  const signature = code.sign(signed("permit", office, node));
+  const signature = code.sign(bytesToSign("permit", office, node));
   return { code: code.id, names: distinct(names), signature };
 }
 
+/** Whether the permit was signed for this node and office, by the join code that it names. */
 export function isPermitFor(node: NodeId, permit: Permit, { office, verify }: OfficeKey): boolean {
-  return verify(permit.code, signed("permit", office, node), permit.signature);
+  return verify(permit.code, bytesToSign("permit", office, node), permit.signature);
 }
 
 /** Creates the credential of a Pi that is admitted directly with the office's private key. */
@@ -84,7 +85,7 @@ export function firstCredential(
   names: readonly string[] = [],
   rank = 0,
 ): Uint8Array {
-  const signature = office.sign(signed("admission", office.id, node, rank));
+  const signature = office.sign(bytesToSign("admission", office.id, node, rank));
   return credentialRecord.encode({ chain: [{ node, rank, signature }], names: distinct(names) });
 }
 
@@ -104,11 +105,11 @@ export function issueCredential(
   names: readonly string[],
   rank: number,
 ): Uint8Array | undefined {
-  const own = credentialRecord.decode(credential);
-  if (!own.ok || own.value.chain.length >= CHAIN_MAX) return undefined;
+  const decoded = credentialRecord.decode(credential);
+  if (!decoded.ok || decoded.value.chain.length >= CHAIN_MAX) return undefined;
 
-  const signature = signer.sign(signed("admission", office, node, rank));
-  const chain = [...own.value.chain, { node, rank, signature }];
+  const signature = signer.sign(bytesToSign("admission", office, node, rank));
+  const chain = [...decoded.value.chain, { node, rank, signature }];
   return credentialRecord.encode({ chain, names: distinct(names) });
 }
 
@@ -120,9 +121,9 @@ export function readCredential(encoded: Uint8Array, key: OfficeKey): Credential 
   const { chain, names } = decoded.value;
   const holder = chain.at(-1)?.node;
   // We start at the office's key, so a stranger's credential only costs one signature check.
-  const isChained = chain.every(({ node, rank, signature }, at) => {
-    const admitter = chain[at - 1]?.node ?? key.office;
-    return key.verify(admitter, signed("admission", key.office, node, rank), signature);
+  const isChained = chain.every(({ node, rank, signature }, index) => {
+    const admitter = chain[index - 1]?.node ?? key.office;
+    return key.verify(admitter, bytesToSign("admission", key.office, node, rank), signature);
   });
   if (holder === undefined || !isChained) return undefined;
 
@@ -137,6 +138,6 @@ function distinct(names: readonly string[]): string[] {
 /**
  * The signed bytes start with their purpose, so a signature can't be reused for another purpose.
  */
-function signed(purpose: "admission" | "permit", ...facts: readonly unknown[]): Uint8Array {
+function bytesToSign(purpose: "admission" | "permit", ...facts: readonly unknown[]): Uint8Array {
   return utf8(JSON.stringify([`watercooler ${purpose} 2`, ...facts]));
 }

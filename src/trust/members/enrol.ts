@@ -16,10 +16,11 @@ export function enrol(
   rank = 0,
 ): Identity {
   const identity = loadOrCreateIdentity(dataDir);
-  const kept = readMembership(dataDir);
+  const saved = readMembership(dataDir);
   if (!identity.ok) throw new Error(identity.error);
-  if (!kept.ok) throw new Error(kept.error);
-  if (kept.value !== undefined) return identity.value;
+  if (!saved.ok) throw new Error(saved.error);
+  if (saved.value !== undefined) return identity.value;
+
   const credential = firstCredential(office, identity.value.id, names, rank);
   writeMembership(dataDir, { mesh: office.id, credential, contacts: [] });
   return identity.value;

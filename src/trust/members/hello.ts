@@ -27,14 +27,14 @@ export interface OwnHello {
   readonly version?: number;
 }
 
-export function encodeHello(own: OwnHello): Uint8Array {
+export function encodeHello(sender: OwnHello): Uint8Array {
   return hello.encode({
     versionMin: WIRE_VERSION_MIN,
-    versionMax: own.version ?? WIRE_VERSION,
-    mesh: keyOfNodeId(own.mesh.id) ?? new Uint8Array(32),
-    boot: own.boot,
-    addresses: own.addresses.slice(0, 8),
-    credential: own.credential,
+    versionMax: sender.version ?? WIRE_VERSION,
+    mesh: keyOfNodeId(sender.mesh.id) ?? new Uint8Array(32),
+    boot: sender.boot,
+    addresses: sender.addresses.slice(0, 8),
+    credential: sender.credential,
   });
 }
 
@@ -51,6 +51,7 @@ export function judgeHello(
 ): Result<PeerHello, ConnectionFailure> {
   const decoded = hello.decode(received);
   if (!decoded.ok) return err("bad-hello");
+
   const content = decoded.value;
   if (content.versionMin > version || content.versionMax < WIRE_VERSION_MIN)
     return err("bad-hello");

@@ -39,12 +39,12 @@ export function installerDocument(facts: InstallerFacts): InstallerDocument {
  * is most likely on the same one as the administrator.
  */
 function originFor({ urls, host }: InstallerFacts): string | undefined {
-  const outer = urls.filter((url) => !LOOPBACK.test(url));
+  const external = urls.filter((url) => !LOOPBACK.test(url));
   return (
-    outer.find((url) => url.endsWith(`//${host}`)) ??
-    outer.find((url) => isInTailnet(`http://${host}`) && isInTailnet(url)) ??
-    outer.find((url) => !url.includes("[")) ??
-    outer[0] ??
+    external.find((url) => url.endsWith(`//${host}`)) ??
+    external.find((url) => isInTailnet(`http://${host}`) && isInTailnet(url)) ??
+    external.find((url) => !url.includes("[")) ??
+    external[0] ??
     urls[0]
   );
 }

@@ -5,7 +5,7 @@ import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { HOUR_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { isNews } from "#office/access/problems";
+import { deservesAlert } from "#office/access/problems";
 import { administratorTable, type Creation } from "#office/access/tables";
 import { listOpenCodes, usersOf } from "./join-codes.ts";
 import { joinCodeTable } from "./tables.ts";
@@ -23,7 +23,9 @@ export function reportNewCodes(context: FeatureContext): readonly Problem[] {
 
   const creators = joinCodeTable
     .rows(replica)
-    .filter(({ value: { created } }) => isNews(context, created) && !isSetup(replica, created))
+    .filter(
+      ({ value: { created } }) => deservesAlert(context, created) && !isSetup(replica, created),
+    )
     .filter(({ key }) => givesAccess(key))
     .map(({ value }) => value.created.name);
   return [...new Set(creators)].map((by) =>

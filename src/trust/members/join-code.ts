@@ -46,6 +46,7 @@ export function decodeJoinCode(text: string): Result<JoinCode> {
   if (!bytes.ok) {
     return err(`This is not a valid join code, because ${bytes.error}. Check it and try again.`);
   }
+
   const content = bytes.value.subarray(0, SECRET_BYTES + TAG_BYTES);
   if (!equalBytes(checksum(content, 8), bytes.value.subarray(content.length))) {
     return err("The join code contains a typo. Check it and try again.");

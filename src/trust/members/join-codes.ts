@@ -19,7 +19,7 @@ import {
 } from "#office/access/credentials";
 import { EXAMPLE_ID } from "#office/access/schemas";
 import { removedAdministratorTable, tokenTable } from "#office/access/tables";
-import { wallMsForEnds } from "#office/nodes/office-clock";
+import { wallMsForExpiry } from "#office/nodes/office-clock";
 import { identityOfSeed } from "../keys/identity.ts";
 import { encodeJoinCode, SECRET_BYTES, seedOf, tagOf } from "./join-code.ts";
 import {
@@ -39,7 +39,7 @@ export function usersOf(replica: Replica, code: string): Set<NodeId> {
 }
 
 /** Returns "open" if a join code can admit another Pi after `used` uses, or else why it can't. */
-export function stateOf(
+export function decideCodeState(
   context: NodeContext,
   row: CodeRow,
   used: number,
@@ -47,17 +47,17 @@ export function stateOf(
   const { value } = row;
   if (isRevoked(context.replica, row)) return "revoked";
   if (used >= value.uses) return "used-up";
-  return wallMsForEnds(context) >= value.expiresMs ? "expired" : "open";
+  return wallMsForExpiry(context) >= value.expiresMs ? "expired" : "open";
 }
 
-/** The join codes that have not been revoked, including expired and used ones. */
+/** Returns the join codes that haven't been revoked, including expired and used ones. */
 export function unrevokedCodes(replica: Replica): CodeRow[] {
   return joinCodeTable.rows(replica).filter((row) => !isRevoked(replica, row));
 }
 
 /**
- * The join codes that can admit another Pi. This goes by the office's time alone, because other Pis
- * still accept a code that has only expired on this Pi's fast clock.
+ * Returns the join codes that can admit another Pi. This only uses the office's time, because other
+ * Pis still accept a code that has only expired on this Pi's fast clock.
  */
 export function listOpenCodes(context: FeatureContext): CodeRow[] {
   const { replica } = context;
@@ -174,7 +174,7 @@ function documentOf(row: CodeRow, context: NodeContext): JoinCodeDocument {
     id: row.key,
     uses,
     used,
-    state: stateOf(context, row, used),
+    state: decideCodeState(context, row, used),
     expires_at: instant(expiresMs),
     ...creationDocument(created),
   };

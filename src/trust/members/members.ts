@@ -88,7 +88,7 @@ export const memberOperations: readonly Operation[] = [
   }),
 ];
 
-/** The Pis that belong to the office, including those that have never started. */
+/** Returns the Pis that belong to the office, including those that have never started. */
 export function membersOf(context: FeatureContext): Member[] {
   const { replica, mesh, joinedAs } = context;
   // Start with the connected peers, because a peer that only listens has no entries.
@@ -130,11 +130,12 @@ function checkOthersRemain({ mesh, replica }: FeatureContext): void {
   );
 }
 
+/** Returns the change that removes a Pi. It lists the Pis that it admitted, which stay members. */
 function removalOf({ self, replica, joinedAs }: FeatureContext, { id, name }: Member): Change {
   // The credential chains also name removed Pis through which current members joined.
   const inChains = [...replica.origins()].flatMap(({ origin }) => {
     const chain = joinedAs(origin)?.chain ?? [];
-    return chain.filter((_, at) => chain[at - 1] === id);
+    return chain.filter((_, index) => chain[index - 1] === id);
   });
   const recorded = admittedTable.rows(replica).filter(({ key }) => key.admitter === id);
   const admitted = new Set([...inChains, ...recorded.map(({ key }) => key.node)]);
@@ -157,6 +158,7 @@ function keepRooms(context: FeatureContext, { id, room }: Member, author: Attrib
   }
 }
 
+/** Returns the changes that pass a Pi's name, room and devices on to its successor. */
 function handOver(replica: Replica, { id, name, room }: Member, successor: NodeId): Change[] {
   // Sensors that were never explicitly added would disappear with the Pi, and start a new history
   // on its successor, so we store them now.

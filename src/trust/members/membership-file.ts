@@ -63,6 +63,7 @@ export function readMembership(dataDir: string): Result<Membership | undefined> 
   try {
     const text = readIfThere(path);
     if (text === undefined) return ok(undefined);
+
     const parsed = v.safeParse(schema, parseJson(text));
     const mesh = parsed.success ? parseNodeId(parsed.output.mesh) : undefined;
     if (!parsed.success || mesh === undefined) {
@@ -70,6 +71,7 @@ export function readMembership(dataDir: string): Result<Membership | undefined> 
         `${path} is damaged. Restore it from a backup, or delete it and join the office again.`,
       );
     }
+
     const { contacts, removed } = parsed.output;
     const credential = new Uint8Array(Buffer.from(parsed.output.credential, "base64"));
     return ok({ mesh, credential, contacts, ...(removed && { removed }) });

@@ -48,8 +48,8 @@ export class Mesh {
     if (replica === undefined) return undefined;
     if (replica.isRetired(node)) return "peer-removed";
 
-    const isChainValid = credential.chain.every((admitted, at, chain) =>
-      replica.isAdmissionValid(chain[at - 1] ?? this.id, admitted),
+    const isChainValid = credential.chain.every((admitted, index, chain) =>
+      replica.isAdmissionValid(chain[index - 1] ?? this.id, admitted),
     );
     return isChainValid ? undefined : "peer-removed";
   }
@@ -67,11 +67,12 @@ export class Mesh {
   });
 
   private read(encoded: Uint8Array): Credential | undefined {
-    const name = toHex(this.key.hash(encoded));
-    if (this.checked.has(name)) return this.checked.get(name);
+    const cacheKey = toHex(this.key.hash(encoded));
+    if (this.checked.has(cacheKey)) return this.checked.get(cacheKey);
+
     if (this.checked.size >= CHECKED_MAX) this.checked.clear();
     const credential = readCredential(encoded, this.key);
-    this.checked.set(name, credential);
+    this.checked.set(cacheKey, credential);
     return credential;
   }
 }

@@ -17,6 +17,11 @@ import { admittedTable } from "./tables.ts";
 /** The notice expires automatically, because an office may keep its subnets apart on purpose. */
 const NOTICE_MS = 3 * DAY_MS;
 
+/**
+ * Returns at most one notice, about a recently added Pi that shares no subnet with the Pi that
+ * admitted it. There is none if visitors have no access, or if the setting covers all their
+ * subnets.
+ */
 export function otherSubnetNotice(context: FeatureContext): readonly Problem[] {
   const { replica, use } = context;
   const { visitors, networks } = use(settingsFeature).now.access;

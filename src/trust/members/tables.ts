@@ -95,6 +95,7 @@ export const removedPiTable = lwwMap({
 
 export const MEMBER_TABLES = [joinCodeTable, revokedCodeTable, admittedTable, removedPiTable];
 
+/** Returns the shortened ID by which a removal lists a member. */
 export function idSuffix(node: NodeId): string {
   return node.slice(-ID_SUFFIX_LENGTH);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { stateInReport } from "#firmware-bridge/actuators/mqtt-report";
+import { parseReportedState } from "#firmware-bridge/actuators/mqtt-report";
 
 test("a device's own commands confirm it, and no other state counts as on or off", () => {
   const words = { on: "cool", off: "idle" };
@@ -20,6 +20,6 @@ test("a device's own commands confirm it, and no other state counts as on or off
     [json, '{"state":"OFF","mode":"heat"}', "other"],
     [{ on: "0", off: "1" }, "0", "on"],
   ] as const) {
-    assert.equal(stateInReport(report, commands), state, report);
+    assert.equal(parseReportedState(report, commands), state, report);
   }
 });

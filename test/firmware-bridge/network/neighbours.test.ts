@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { parseMac } from "#base/mac";
-import { deviceIp } from "#firmware-bridge/network/arp-table";
+import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import { parseIpNeigh } from "#firmware-bridge/network/ip-neigh";
 import { ownAddresses } from "#firmware-bridge/network/linux";
 import { gatewaysInNetstat, macInArpTable, macInNetstat } from "#firmware-bridge/network/routers";
@@ -46,7 +46,7 @@ test("law: the parser never throws, and returns only devices", () => {
     fc.property(fc.oneof(fc.array(fc.oneof(entry, fc.jsonValue())), fc.jsonValue()), (json) => {
       for (const { mac, ip, confirmedMs } of parseIpNeigh(json, [])) {
         assert.equal(parseMac(mac), mac);
-        assert.equal(deviceIp(ip), ip);
+        assert.equal(parseHostIp(ip), ip);
         assert.ok(confirmedMs >= 0);
       }
     }),
@@ -58,14 +58,14 @@ test("each address has one form; groups, broadcast and loopback are refused", ()
   for (const mac of ["ff:ff:ff:ff:ff:ff", "33:33:00:00:00:16", "00:00:00:00:00:00", "ee:33", ""]) {
     assert.equal(parseMac(mac), undefined, mac);
   }
-  assert.equal(deviceIp("FD99:0:0:0:0:0:0:2"), "fd99::2");
-  assert.equal(deviceIp("fe80::1%eth0"), "fe80::1");
-  assert.equal(deviceIp("::ffff:10.0.0.7"), "10.0.0.7");
+  assert.equal(parseHostIp("FD99:0:0:0:0:0:0:2"), "fd99::2");
+  assert.equal(parseHostIp("fe80::1%eth0"), "fe80::1");
+  assert.equal(parseHostIp("::ffff:10.0.0.7"), "10.0.0.7");
   for (const ip of ["::1", "::", "ff02::1", "127.0.0.1", "224.0.0.251", "255.255.255.255", "x"]) {
-    assert.equal(deviceIp(ip), undefined, ip);
+    assert.equal(parseHostIp(ip), undefined, ip);
   }
   for (const ip of ["0.0.0.0", "::ffff:127.0.0.1", "1.2.3", "01.2.3.4"]) {
-    assert.equal(deviceIp(ip), undefined, ip);
+    assert.equal(parseHostIp(ip), undefined, ip);
   }
 });
 

@@ -6,7 +6,7 @@ import type { Hardware } from "#firmware-bridge/buses/hardware";
 import { wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
 import { I2cError, i2cError } from "#firmware-bridge/buses/i2c/port";
 import { scanSensors } from "#firmware-bridge/sensors/scan/scan";
-import { ownDiscovered } from "#office/devices/discovered-devices";
+import { toDiscoveredDevice } from "#office/devices/discovered-devices";
 import { sensorConfig } from "../../support/devices.ts";
 import { MemoryHeader } from "../../support/fakes/gpio.ts";
 import { MemoryI2cBus, RegisterChip } from "../../support/fakes/i2c.ts";
@@ -172,7 +172,7 @@ test("the advice for every address is published in full, with lines that can be 
 
   const found = await scan();
   for (const chip of found)
-    assert.equal(ownDiscovered(EXAMPLE_KEY as NodeId, chip)?.what, chip.what);
+    assert.equal(toDiscoveredDevice(EXAMPLE_KEY as NodeId, chip)?.what, chip.what);
 
   const lines = found.flatMap(({ what }) => what.match(/dtoverlay=.*?(?= to | for |$)/g) ?? []);
   for (const line of lines) assert.match(line, /^dtoverlay=i2c-sensor,\w+(,addr=0x\w\w)?$/);

@@ -4,7 +4,11 @@ import test from "node:test";
 import { utf8 } from "#base/bytes/bytes";
 import { randomInt, SeededRandom } from "#base/random";
 import { decide } from "#office/control/decide";
-import { checkSwitchEvent, type SwitchEvent, switchEventOf } from "#office/control/switch-event";
+import {
+  checkSwitchEvent,
+  createSwitchEvent,
+  type SwitchEvent,
+} from "#office/control/switch-event";
 import { switchEventRecord } from "#office/devices/actuators/tables";
 import { randomCase, randomThermostatCase } from "./control-cases.ts";
 
@@ -58,7 +62,7 @@ test("nothing starts while its opposite may run, at an open window or on an old 
 
 test("each switch event is still true after its way to another node", () => {
   for (const { policy, facts } of cases(1_000)) {
-    const made = switchEventOf(policy, facts, decide(policy, facts), hash);
+    const made = createSwitchEvent(policy, facts, decide(policy, facts), hash);
     const sent = switchEventRecord.decode(
       switchEventRecord.encode({ ...made, wallMs: 0, number: 1 }),
     );
@@ -98,7 +102,7 @@ test("each of 1,000 forged switch events is found", () => {
   ];
   let at = 0;
   for (const { policy, facts } of cases(1_000)) {
-    const switchEvent = switchEventOf(policy, facts, decide(policy, facts), hash);
+    const switchEvent = createSwitchEvent(policy, facts, decide(policy, facts), hash);
     const forge = forgeries[at++ % forgeries.length] as (typeof forgeries)[number];
     assert.equal(
       checkSwitchEvent(forge(switchEvent), hash),

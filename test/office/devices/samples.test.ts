@@ -49,7 +49,7 @@ class Pi {
     const devices = { every, served: () => [], onChange: () => {} } as unknown as Devices;
     const context = contextWith({ self, replica, clock: this.clock, timers: this.timers, mesh });
     new ReadingPublisher(context, devices, { subscribe } as Sensors, {
-      shown: ({ value }) => value,
+      valueToReport: ({ value }) => value,
       count: () => {},
     }).start();
     this.emit = (reading) => listener?.reading({ room: "lab", ...reading }, { platform } as Sensor);

@@ -6,7 +6,7 @@ import { devicesFeature } from "#office/devices/feature";
 import { deviceTable } from "#office/devices/tables";
 import type { HistoryDocument } from "#office/history/schemas";
 import { SERIES_PER_ORIGIN_MAX } from "#office/history/storage/series-index";
-import { hasPlaceForDoors } from "#office/rooms/door-counter";
+import { hasCapacityForDoors } from "#office/rooms/door-counter";
 import { roomsFeature } from "#office/rooms/feature";
 import { passagesTable } from "#office/rooms/tables";
 import { simRemoval } from "../../simulator/trust.ts";
@@ -128,7 +128,7 @@ test("too many doors and names of rooms are faults", async (context) => {
   const add = (at: number) => {
     const door = { room: `room-${at}`, sensor: "door" };
     pi.use(roomsFeature).directory.name(door.room, { name: `Room ${at}` });
-    if (!hasPlaceForDoors(pi.context, [door])) return;
+    if (!hasCapacityForDoors(pi.context, [door])) return;
     passagesTable.set(pi.context, door, { ins: 1, outs: 0, run: "run" });
   };
   for (let at = 0; at < 32; at++) add(at);

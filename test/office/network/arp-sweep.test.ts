@@ -70,7 +70,7 @@ test("repeated hints cause one probe in five seconds, and keep their place in th
   for (const ip of ["10.0.0.5", "10.0.0.6", "10.0.0.5"]) hints.add(ip, 0);
   assert.deepEqual(hints.due(0), ["10.0.0.5", "10.0.0.6"]);
 
-  hints.asked("10.0.0.5", 0);
+  hints.markProbed("10.0.0.5", 0);
   hints.add("10.0.0.5", 4 * SECOND_MS);
   assert.deepEqual(hints.due(4 * SECOND_MS), ["10.0.0.6"]);
   hints.add("10.0.0.5", 5 * SECOND_MS);

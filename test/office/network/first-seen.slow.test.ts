@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import type { AnswerDocument } from "#office/ask/schemas";
-import { sightingsById } from "#office/network/first-seen";
-import { firstSeenTable, hostTable, SIGHTINGS_MAX } from "#office/network/tables";
+import { firstSeenById } from "#office/network/first-seen";
+import { FIRST_SEEN_PER_GROUP_MAX, firstSeenTable, hostTable } from "#office/network/tables";
 import { pattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 import { en, opening } from "../ask/answer-patterns.ts";
@@ -15,7 +15,7 @@ const subnet = "10.0.0.0/24";
 
 const newMacs = (pi: MemoryPi) => hostsOf(pi).flatMap((host) => (host.new ? host.mac : []));
 const firstSeen = (pi: MemoryPi) => hostsOf(pi).find(({ mac }) => mac === LAPTOP)?.first_seen;
-const remembered = (pi: MemoryPi) => sightingsById(pi.context.replica);
+const remembered = (pi: MemoryPi) => firstSeenById(pi.context.replica);
 const ask = async (pi: MemoryPi, question: string) =>
   (await pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURIComponent(question)}`)).answer;
 
@@ -104,7 +104,7 @@ test("a flood pushes no regular host out, and the office's setting wipes all", a
   await skipDays(2);
   for (let at = 1; at <= 250; at++) pi.see(macOf(16 * at), `10.0.0.${at}`);
   await office.run(2 * MINUTE_MS);
-  assert.equal(remembered(pi).size, SIGHTINGS_MAX + 1);
+  assert.equal(remembered(pi).size, FIRST_SEEN_PER_GROUP_MAX + 1);
   assert.ok(remembered(pi).has(LAPTOP));
 
   await pi.setOffice({ neighbours: { record: "registered" } });

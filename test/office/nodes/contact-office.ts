@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { cutOff, offlineNodes } from "#office/nodes/contact";
+import { detectIsolation, offlineNodes } from "#office/nodes/contact";
 import type { SimHost } from "../../simulator/host.ts";
 import { NORMAL_CONDITIONS } from "../../simulator/network.ts";
 import { settledOffice } from "../../simulator/scenarios/scenario.ts";
@@ -19,7 +19,7 @@ export function viewOf({ process, id, parts }: SimHost) {
 }
 
 export const offlineAt = (host: SimHost) => offlineNodes(...viewOf(host));
-export const cutOffAt = (host: SimHost) => cutOff(...viewOf(host));
+export const cutOffAt = (host: SimHost) => detectIsolation(...viewOf(host));
 
 /** An office whose connections have been quiet for a few seconds. */
 export function quietOffice(count: number, seed = 1) {

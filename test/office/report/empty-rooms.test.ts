@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { DAY_MS } from "#base/time/time";
-import { findingsOf, type TalliedRow } from "#office/report/findings";
+import { selectFindings, type TalliedRow } from "#office/report/findings";
 import { KNOWN, WAS } from "#office/report/room-day";
-import { slicesOf, Tally } from "#office/report/tally";
+import { sliceDay, Tally } from "#office/report/tally";
 
 const MONDAY_MS = Date.UTC(2026, 0, 5);
 const WEEK = { zone: "UTC", holidays: [], hours: [{ fromMinute: 8 * 60, toMinute: 18 * 60 }] };
@@ -21,12 +21,12 @@ for (const [job, done] of [
       ([hour, flags]) => [60 * Number(hour), flags | KNOWN.use | KNOWN[job]] as const,
     );
     const tally = new Tally();
-    for (const slice of slicesOf(WEEK, MONDAY_MS, [MONDAY_MS, MONDAY_MS + DAY_MS])) {
+    for (const slice of sliceDay(WEEK, MONDAY_MS, [MONDAY_MS, MONDAY_MS + DAY_MS])) {
       tally.add({ runs, wh: [], temperatures: [] }, slice, { ...terms, earlyMinutes: 150 });
     }
 
     const row = { ...Tally.figures([tally]), tally } as TalliedRow;
-    const found = findingsOf([row]).filter(({ type }) => type.startsWith(done));
+    const found = selectFindings([row]).filter(({ type }) => type.startsWith(done));
     return [row[`${job}_empty_h`], ...found.map(({ type, rooms }) => `${type} ${rooms[0]?.value}`)];
   };
 

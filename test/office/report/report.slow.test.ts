@@ -11,8 +11,8 @@ import { reportFeature } from "#office/report/feature";
 import { reportOperations } from "#office/report/operations";
 import type { ReportDocument } from "#office/report/schemas";
 import { findingSentences, temperatureLines } from "#office/report/shared/findings";
-import { periodOf } from "#office/report/shared/period";
-import { slicesOf } from "#office/report/tally";
+import { parsePeriod } from "#office/report/shared/period";
+import { sliceDay } from "#office/report/tally";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
@@ -42,7 +42,7 @@ const csvOperation = reportOperations.find(({ path }) => path === "/v1/report.cs
 
 test("periods are weeks of ISO 8601 and months, from local midnight", () => {
   const nowMs = Date.parse("2027-01-03T23:30Z");
-  const of = (text: string, zone = "UTC") => periodOf(text, zone, nowMs);
+  const of = (text: string, zone = "UTC") => parsePeriod(text, zone, nowMs);
   assert.deepEqual(
     [of("this-week")?.name, of("this-week", "Europe/Berlin")?.name, of("last-month")?.name],
     ["2026-W53", "2027-W01", "2026-12"],
@@ -63,7 +63,7 @@ test("working hours and the heat map follow the zone's clocks, also when they ch
   const hours = Array(7).fill({ fromMinute: 60, toMinute: 4 * 60 + 30 });
   const working = (zone: string, date: string, holidays: string[] = []) => {
     const dayMs = Date.parse(date);
-    return slicesOf({ zone, hours, holidays }, dayMs, [dayMs, dayMs + DAY_MS / 2])
+    return sliceDay({ zone, hours, holidays }, dayMs, [dayMs, dayMs + DAY_MS / 2])
       .filter((slice) => slice.working)
       .map(({ from, to, hour }) => `${hour % 24}h ${to - from}`);
   };

@@ -3,7 +3,7 @@ import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "#base/time/time";
 import { deviceTable } from "#office/devices/tables";
 import { historyFeature } from "#office/history/feature";
-import { noteChanges, termChanges, termsTable } from "#office/report/tables";
+import { recordSettingChanges, settingHistoryTable, termChanges } from "#office/report/tables";
 import { ruleFrom, Terms } from "#office/report/terms";
 import { targetChange } from "#office/rooms/changes";
 import { roomValue } from "#office/rooms/room-rule";
@@ -83,8 +83,8 @@ test("a clock that is behind for a moment does not change a finished day", async
 test("a setting that was noted by a clock far ahead is noted again", async (t) => {
   const { pi } = await lab(t);
   const nowMs = pi.context.clock.wallMs();
-  noteChanges(pi.context, new Map([["key", "1"]]), nowMs + 365 * DAY_MS);
-  noteChanges(pi.context, new Map([["key", "1"]]), nowMs);
+  recordSettingChanges(pi.context, new Map([["key", "1"]]), nowMs + 365 * DAY_MS);
+  recordSettingChanges(pi.context, new Map([["key", "1"]]), nowMs);
   assert.deepEqual(termChanges(pi.context.replica).get("key"), [{ fromMs: nowMs, json: "1" }]);
 });
 
@@ -109,7 +109,7 @@ test("terms that arrive late count, and invalid ones don't", async (t) => {
   await skip(DAY_MS);
   assert.equal((await row()).too_warm_h, 0.35);
   const note = (json: string) =>
-    termsTable.set(pi.context, "limits/lab", { changes: [{ fromMs: 0, json }] });
+    settingHistoryTable.set(pi.context, "limits/lab", { changes: [{ fromMs: 0, json }] });
   note('{"co2_ppm":1,"too_warm_degc":28,"too_cold_degc":1}');
   assert.equal((await row()).too_warm_h, 0);
   note('{"too_warm_degc":28}');
@@ -123,12 +123,12 @@ test("one Pi notes the terms, and they stay when it is removed", async (t) => {
   await pi.setOffice({ occupancy: { half_life: "1min" } });
   await office.run(6 * SECOND_MS);
   const { replica } = pi.context;
-  const [noted, ...more] = termsTable
+  const [noted, ...more] = settingHistoryTable
     .rows(replica)
     .filter(({ key, value }) => key === "half-life" && value.changes.length === 2);
   assert.ok(noted && more.length === 0);
-  const [copy] = termsTable.kept?.(replica, pi.host.id, [noted.entry], 0) ?? [];
-  const kept = copy && termsTable.read({ origin: pi.host.id, ...copy });
+  const [copy] = settingHistoryTable.kept?.(replica, pi.host.id, [noted.entry], 0) ?? [];
+  const kept = copy && settingHistoryTable.read({ origin: pi.host.id, ...copy });
   assert.deepEqual(kept?.value.changes, termChanges(replica).get("half-life"));
 });
 
@@ -137,7 +137,7 @@ test("terms take a limited part of a Pi's space, and the newest change stays", a
   const { replica } = pi.context;
   const note = (count: number, json: string, fromMs: number) => {
     const keys = Array.from({ length: count }, (_, at) => `made-up/${at}`);
-    noteChanges(pi.context, new Map(keys.map((key) => [key, json])), fromMs);
+    recordSettingChanges(pi.context, new Map(keys.map((key) => [key, json])), fromMs);
   };
   const timesOf = (key: string) =>
     termChanges(replica)
@@ -152,7 +152,7 @@ test("terms take a limited part of a Pi's space, and the newest change stays", a
   for (const at of [6, 7]) note(200, String(at).repeat(2_500), at);
   assert.deepEqual(timesOf("made-up/199"), [7]);
   note(1_400, "8", 8);
-  assert.equal(termsTable.rows(replica).length, 1_300);
+  assert.equal(settingHistoryTable.rows(replica).length, 1_300);
 });
 
 test("no term is noted while no clock is set", async (t) => {

@@ -6,9 +6,9 @@ import { tables } from "#daemon/features";
 import { pnCounter } from "#mesh/protocol/crdt/pn-counter";
 import {
   type DoorFold,
+  decideReset,
   doorFolds,
-  dueReset,
-  type ResetQuestion,
+  type ResetFacts,
   writeReset,
 } from "#office/rooms/doors";
 import { likelihoodOf, occupancyIn } from "#office/rooms/occupancy";
@@ -165,12 +165,12 @@ test("a count is reset in empty rooms", () => {
   meet([a, b], 0);
   const [first, second] = [a, b].sort((left, right) => (left.self < right.self ? -1 : 1));
   const none: ReadonlySet<NodeId> = new Set();
-  const due = (nowMs: number, over: Partial<ResetQuestion> = {}, site = first) => {
+  const due = (nowMs: number, over: Partial<ResetFacts> = {}, site = first) => {
     const fold = site?.fold(nowMs);
     assert.ok(fold && site);
     const question = { self: site.self, fold, ownReset: pnCounter.empty, silent: none, lost: none };
     const clock = { movedMs: undefined, sinceResetHourMs: undefined };
-    return dueReset({ ...question, ...clock, ...over });
+    return decideReset({ ...question, ...clock, ...over });
   };
   const night = { sinceResetHourMs: MINUTE_MS };
   assert.equal(due(5 * HOUR_MS), undefined, "during the day a room can be without motion for long");

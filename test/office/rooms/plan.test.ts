@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { pictureChanges, pictureSlot } from "#office/rooms/changes";
+import { choosePictureSlot, pictureChanges } from "#office/rooms/changes";
 import { pictureBytes, planPictures } from "#office/rooms/plan/pictures";
 import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limits";
 import { meet, Site } from "../../support/office-site.ts";
@@ -47,7 +47,7 @@ test("each floor keeps its own picture, and one Pi can write the largest for all
   const [a, b] = three();
   const floors = Array.from({ length: PICTURES_MAX }, (_, slot) => `${slot}`);
   const slotFor = (floor: string, used = floors) =>
-    pictureSlot(planPictures(a.replica), floor, used);
+    choosePictureSlot(planPictures(a.replica), floor, used);
   for (const floor of floors) draw(a, large.subarray(Number(floor)), Number(floor), slotFor(floor));
   meet([a, b], 20);
   for (const floor of floors) {

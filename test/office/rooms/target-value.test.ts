@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Kind } from "#base/readings/kind";
-import { targetValue } from "#office/rooms/shared/target-value";
+import { parseTarget } from "#office/rooms/shared/target-value";
 
 const VALUES: readonly (readonly [Kind, number | boolean | string, number])[] = [
   ["temperature", 21, 21],
@@ -21,7 +21,7 @@ const VALUES: readonly (readonly [Kind, number | boolean | string, number])[] = 
 
 for (const [kind, written, value] of VALUES) {
   test(`${kind} "${written}" is ${value}`, () => {
-    assert.deepEqual(targetValue(kind, written), { ok: true, value });
+    assert.deepEqual(parseTarget(kind, written), { ok: true, value });
   });
 }
 
@@ -38,14 +38,14 @@ const REFUSED: readonly (readonly [Kind, number | boolean | string, RegExp])[] =
 
 for (const [kind, written, expected] of REFUSED) {
   test(`${kind} "${written}" is refused`, () => {
-    const result = targetValue(kind, written);
+    const result = parseTarget(kind, written);
     assert.match(result.ok ? "accepted" : result.error.detail, expected);
   });
 }
 
 test("a reader of °F needs no unit, and gets the limits in °F", () => {
   for (const text of ["68", "68F", "20C", "20"]) {
-    assert.deepEqual(targetValue("temperature", text, "F"), { ok: true, value: 20 });
+    assert.deepEqual(parseTarget("temperature", text, "F"), { ok: true, value: 20 });
   }
-  assert.match(JSON.stringify(targetValue("temperature", "104", "F")), /104 °F.*41 to 95 °F\."/);
+  assert.match(JSON.stringify(parseTarget("temperature", "104", "F")), /104 °F.*41 to 95 °F\."/);
 });

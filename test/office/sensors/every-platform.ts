@@ -8,7 +8,7 @@ import { SILENCE_MS } from "#base/readings/validity";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { PLATFORM_LIST, type PlatformName } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { Platform } from "#firmware-bridge/sensors/platform";
-import { polling } from "#firmware-bridge/wifi/polling";
+import { createPollingDriver } from "#firmware-bridge/wifi/polling";
 import { roomsFeature } from "#office/rooms/feature";
 import { MemoryDevice } from "../../support/fakes/byte-stream.ts";
 import { addressOf, thermometer } from "../../support/fakes/radio.ts";
@@ -53,7 +53,7 @@ export async function walkPlatforms(context: TestContext, steadyMs: Millis): Pro
   const inNetwork = (number: number): Source => ({
     settings: { address: `192.0.2.${number}`, mac: addressOf(number) },
     create: () => async (config, deps) =>
-      polling(config, deps, async () => ({ values: await measure() })),
+      createPollingDriver(config, deps, async () => ({ values: await measure() })),
     reportedMs: SOON_MS,
   });
   const post = (reading: object) => pi.call("POST /v1/readings", { sensor: "push", ...reading });

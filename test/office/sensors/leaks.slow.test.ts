@@ -6,7 +6,7 @@ import { readValue } from "#base/readings/written";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { Platform } from "#firmware-bridge/sensors/platform";
-import { polling } from "#firmware-bridge/wifi/polling";
+import { createPollingDriver } from "#firmware-bridge/wifi/polling";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { MemoryDevice } from "../../support/fakes/byte-stream.ts";
 import { addressOf, leakSensor } from "../../support/fakes/radio.ts";
@@ -44,7 +44,9 @@ async function startOffice(context: TestContext, pis: number, sources: readonly 
   const createSerial: Platform["create"] = (config, deps) =>
     create(config, { ...deps, openSerial: () => board.open });
   const createEsphome: Platform["create"] = async (config, deps) =>
-    polling(config, deps, async () => ({ values: [{ kind: "leak", value: Number(isWet) }] }));
+    createPollingDriver(config, deps, async () => ({
+      values: [{ kind: "leak", value: Number(isWet) }],
+    }));
   context.mock.method(serial, "create", createSerial);
   context.mock.method(esphome, "create", createEsphome);
 

@@ -4,7 +4,7 @@ import { SeededRandom } from "#base/random";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
 import { thermostatDesiredState } from "#office/control/thermostat-desired-state";
 import type { ThermostatFacts, ThermostatPolicy } from "#office/thermostats/aim";
-import { aimOf, earlyStartMs, ecoOf } from "#office/thermostats/aim";
+import { chooseEcoTemperature, decideAim, earlyStartMs } from "#office/thermostats/aim";
 import { randomThermostatCase } from "../control/control-cases.ts";
 
 const POLICY: ThermostatPolicy = {
@@ -20,7 +20,11 @@ const WEEKEND = { workInMs: DAY_MS, isEarly: false, isOccupied: false, isWindowO
 
 function aim(temperature: number, facts: Partial<ThermostatFacts>, own = {}): string {
   const room = { temperature, isHeating: false };
-  const { state, heatTo, coolTo } = aimOf({ ...POLICY, ...own }, { ...WEEKEND, ...facts }, room);
+  const { state, heatTo, coolTo } = decideAim(
+    { ...POLICY, ...own },
+    { ...WEEKEND, ...facts },
+    room,
+  );
   return `${state} ${heatTo ?? "-"} ${coolTo ?? "-"}`;
 }
 
@@ -52,7 +56,8 @@ test("eco never heats or cools more than the comfort temperature does", () => {
 });
 
 test("a room that heats and cools shows the eco temperature of its season", () => {
-  const shown = (temperature?: number, own = {}) => ecoOf({ ...POLICY, ...own }, temperature);
+  const shown = (temperature?: number, own = {}) =>
+    chooseEcoTemperature({ ...POLICY, ...own }, temperature);
   const auto = { mode: "auto" };
   assert.deepEqual([shown(22, auto), shown(26, auto), shown(undefined, auto)], [16, 28, 16]);
   assert.deepEqual([shown(26), shown(26, { mode: "off" })], [16, 16]);
@@ -62,7 +67,7 @@ test("a room that heats and cools shows the eco temperature of its season", () =
 
 test("a room without a fresh temperature has no frost and no early start", () => {
   const room = { temperature: undefined, isHeating: true };
-  assert.equal(aimOf(POLICY, { ...WEEKEND, workInMs: HOUR_MS }, room).state, "eco");
+  assert.equal(decideAim(POLICY, { ...WEEKEND, workInMs: HOUR_MS }, room).state, "eco");
   assert.equal(earlyStartMs(POLICY, undefined), 0);
 });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { lookOf } from "#dashboard/problems/room-look";
+import { decideRoomLook } from "#dashboard/problems/room-look";
 import type { AnswerDocument } from "#office/ask/schemas";
 import type { OutOfRangeDocument } from "#office/report/schemas";
 import { targetChange } from "#office/rooms/changes";
@@ -81,7 +81,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
     }
     if (isSo) found.push(word);
   }
-  assert.equal(lookOf(room, []), found[0]);
+  assert.equal(decideRoomLook(room, []), found[0]);
 
   const uncomfortable = en("roomNotFine", { qualities: /(hot|cold|stuffy).*/ });
   assert.equal(uncomfortable.test(await ask("is the lab comfortable")), found.length > 0);

@@ -3,7 +3,12 @@ import test from "node:test";
 import type { NodeId } from "#base/id";
 import type { UpdateAttempt, UpdaterReport } from "#office/nodes/restarts";
 import { RESTART_MS_MAX } from "#office/nodes/restarts";
-import { AUTOMATIC, planRollout, type RolloutPi, targetOf } from "#office/updates/rollout";
+import {
+  AUTOMATIC,
+  chooseUpdateTarget,
+  planRollout,
+  type RolloutPi,
+} from "#office/updates/rollout";
 
 const SIGNED = { version: "2", round: "a" };
 const BY_ITSELF = { version: "2", round: AUTOMATIC };
@@ -22,9 +27,9 @@ function tried(step: UpdateAttempt["step"], target = SIGNED) {
 
 test("a Pi takes a ripe release only if it is newer than the signed version", () => {
   const own = (newest: string, isRipe: number) => ({ ...REPORT, newest, isRipe });
-  assert.deepEqual(targetOf(SIGNED, own("3", 1)), { version: "3", round: AUTOMATIC });
-  assert.equal(targetOf(SIGNED, own("3", 0)), SIGNED);
-  assert.equal(targetOf(SIGNED, own("2", 1)), SIGNED);
+  assert.deepEqual(chooseUpdateTarget(SIGNED, own("3", 1)), { version: "3", round: AUTOMATIC });
+  assert.equal(chooseUpdateTarget(SIGNED, own("3", 0)), SIGNED);
+  assert.equal(chooseUpdateTarget(SIGNED, own("2", 1)), SIGNED);
 });
 
 test("a Pi that joins does not start beside the health check of another wave", () => {

@@ -1,3 +1,6 @@
+// Lists all supported Bluetooth formats. To add a format, add its decoder to `DECODERS`, and add a
+// pattern that matches its packets to `PATTERNS`.
+
 import type { Advertisement } from "../advertisement.ts";
 import { ARANET_ID, decodeAranet } from "./aranet.ts";
 import { BTHOME_HEADERS, BTHOME_UUID, decodeBthome } from "./bthome.ts";
@@ -14,9 +17,10 @@ import { decodeXiaomi, XIAOMI_MODELS, XIAOMI_UUID } from "./xiaomi.ts";
 export type { Decoded };
 
 /**
- * BTHome is first, so that a forged packet in another format can't hide an encrypted one. Those
- * known by name follow, because their values can look like another maker's id. Xiaomi is last,
- * because BlueZ remembers its data after a change of the firmware.
+ * The decoders, in the order in which they are tried. BTHome is first, so that a forged packet in
+ * another format can't hide an encrypted one. The formats that are recognised by the device's name
+ * come next, because their values can look like another manufacturer's id. Xiaomi is last, because
+ * BlueZ remembers a device's Xiaomi data even after its firmware has been replaced.
  */
 const DECODERS = Object.entries({
   bthome: decodeBthome,
@@ -46,8 +50,11 @@ const serviceDataAt = (start: number, ...bytes: number[]) => ({
 });
 
 /**
- * For BlueZ's monitors: the type of a field, and its bytes from `start` on. BlueZ up to 5.68
- * compares a service's UUID, and later versions compare the data behind it (bluez/bluez#1176).
+ * The patterns that select which packets BlueZ reports. Each has the type of an advertisement
+ * field, and the bytes that the field must contain at offset `start`.
+ *
+ * Service data needs two sets of patterns. BlueZ up to 5.68 compares the service's UUID, while
+ * later versions compare the data that follows it (bluez/bluez#1176).
  */
 export const PATTERNS: readonly { type: number; start: number; bytes: Uint8Array }[] = [
   ...COMPANIES.map((id) => pattern(MANUFACTURER_DATA, id & 0xff, id >> 8)),
@@ -55,25 +62,29 @@ export const PATTERNS: readonly { type: number; start: number; bytes: Uint8Array
     pattern(SERVICE_DATA, id & 0xff, id >> 8),
   ),
   ...[...BTHOME_HEADERS, ...QINGPING_HEADERS].map((header) => pattern(SERVICE_DATA, header)),
-  // The format of atc1441 begins with the address, and that of pvvx with the address backwards.
+  // The atc1441 format begins with the sender's address, which the pvvx format reverses.
   ...PVVX_MAKERS.flatMap((id) => [serviceDataAt(0, ...id), serviceDataAt(3, ...[...id].reverse())]),
   ...[...XIAOMI_MODELS.keys()].map((id) => serviceDataAt(2, id & 0xff, id >> 8)),
   ...[...INKBIRD_NAMES, ...THERMOPRO_NAMES].map((name) => pattern(NAME, ...Buffer.from(name))),
-  // BlueZ 5.66 compares only the last manufacturer data, and a Govee's is an iBeacon.
+  // Also match Govee sensors by name. BlueZ 5.66 only compares the last manufacturer data, which in
+  // their case is an iBeacon.
   ...["GVH5", "GV51", "Govee_H5"].map((name) => pattern(NAME, ...Buffer.from(name))),
 ];
 
 /**
- * Returns undefined if the sender is no sensor that we know. Never throws. With a `key`, only
- * packets that were encrypted with it have values, because anybody can send the others.
+ * Decodes a packet, or returns undefined if the sender isn't a supported sensor. Never throws. If a
+ * `key` is given, only packets that were encrypted with it have values, because anyone could have
+ * sent the others.
  */
 export function decodeAdvertisement(ad: Advertisement, key?: Uint8Array): Decoded | undefined {
   for (const [format, decode] of DECODERS) {
     const decoded = decode(ad, key);
     if (decoded === undefined) continue;
+
     if (key !== undefined && !decoded.isEncrypted) {
       return { format, model: decoded.model, values: [], problem: "plain-refused" };
     }
+
     const battery = (decoded.battery ?? 0) <= 100 ? decoded.battery : undefined;
     return { ...decoded, format, battery };
   }

@@ -1,11 +1,13 @@
-// BTHome v2: https://bthome.io/format and https://bthome.io/encryption
+// Decodes BTHome v2 packets. A packet has a header byte and a series of "objects", each of which is
+// a one-byte id followed by a value. See https://bthome.io/format and https://bthome.io/encryption.
+
 import { createDecipheriv } from "node:crypto";
 import type { Kind } from "#base/readings/kind";
 import type { Measurement } from "../../sensors/polled-sensor.ts";
 import { type Decoder, dataOf } from "./format.ts";
 
 export const BTHOME_UUID = 0xfcd2;
-/** The first byte: version 2, with and without the two flags. */
+/** The valid header bytes, which combine version 2 with the two flags below. */
 export const BTHOME_HEADERS = [0x40, 0x41, 0x44, 0x45];
 const ENCRYPTED = 0x01;
 const ONLY_CHANGES = 0x04;
@@ -15,14 +17,15 @@ const TAG_BYTES = 4;
 const BATTERY = 0x01;
 const OPENING = 0x11;
 /**
- * Thermometers with pvvx's firmware send an unconnected pin as "opening", together with "power on"
- * or a 32-bit count (pvvx/ATC_MiThermometer#649). That would be a window that never closes.
+ * Thermometers with the pvvx firmware report an unconnected pin as "opening", which would look like
+ * a window that never closes (pvvx/ATC_MiThermometer#649). We recognise them by the objects that
+ * they send with it, which are "power on" or a 32-bit count.
  */
 const SPARE_PIN_SIGNS = [0x10, 0x3e];
 const COMMAND = 0x3b;
 /** Text and raw data begin with their length. */
 const WITH_LENGTH = [0x53, 0x54];
-/** The length of each other object, as one digit. A row has 16 ids. "-" is not defined. */
+/** The byte length of all other objects, as one digit per id. "-" marks an undefined id. */
 const LENGTHS = [
   "1122332221332221",
   "1122211111111111",
@@ -67,6 +70,7 @@ export const decodeBthome: Decoder = ({ address, name = "", serviceData }, key) 
   const data = dataOf(serviceData, BTHOME_UUID);
   const header = data[0] ?? 0;
   if (!BTHOME_HEADERS.includes(header)) return undefined;
+
   const sender = {
     model: /^SB[A-Z]{2}-/.test(name) ? "Shelly BLU" : "BTHome sensor",
     isEncrypted: (header & ENCRYPTED) !== 0,
@@ -74,15 +78,19 @@ export const decodeBthome: Decoder = ({ address, name = "", serviceData }, key) 
   };
   if (!sender.isEncrypted) return { ...sender, ...readObjects(data.subarray(1)) };
 
-  const counterAt = data.length - COUNTER_BYTES - TAG_BYTES;
-  if (counterAt <= 1) return undefined;
+  const counterOffset = data.length - COUNTER_BYTES - TAG_BYTES;
+  if (counterOffset <= 1) return undefined;
   if (key === undefined) return { ...sender, values: [], problem: "needs-key" };
+
   const objects = decrypt(data, address, key);
   if (objects === undefined) return { ...sender, values: [], problem: "wrong-key" };
-  return { ...sender, ...readObjects(objects), counter: data.readUInt32LE(counterAt) };
+  return { ...sender, ...readObjects(objects), counter: data.readUInt32LE(counterOffset) };
 };
 
-/** The data is: header, encrypted objects, counter, tag. Returns undefined if the key is wrong. */
+/**
+ * Decrypts a packet, which consists of the header, the encrypted objects, a counter and an
+ * authentication tag. Returns undefined if the key is wrong.
+ */
 function decrypt(data: Buffer, address: string, key: Uint8Array): Buffer | undefined {
   const nonce = Buffer.concat([
     Buffer.from(address.replaceAll(":", ""), "hex"),
@@ -104,16 +112,18 @@ function decrypt(data: Buffer, address: string, key: Uint8Array): Buffer | undef
 function readObjects(objects: Buffer) {
   const values: Measurement[] = [];
   let battery: number | undefined;
-  const all = [...split(objects)];
-  const hasSparePin = all.some(([id]) => SPARE_PIN_SIGNS.includes(id));
-  for (const [id, data] of all) {
+  const entries = [...split(objects)];
+  const hasSparePin = entries.some(([id]) => SPARE_PIN_SIGNS.includes(id));
+
+  for (const [id, data] of entries) {
     if (id === BATTERY) battery ??= data[0];
     const object = OBJECTS.get(id);
     if (object === undefined || (id === OPENING && hasSparePin)) continue;
+
     const [kind, read, divisor = 1] = object;
     const value = read(data) / divisor;
-    const place = values.filter((other) => other.kind === kind).length + 1;
-    values.push(place === 1 ? { kind, value } : { kind, value, part: String(place) });
+    const ordinal = values.filter((other) => other.kind === kind).length + 1;
+    values.push(ordinal === 1 ? { kind, value } : { kind, value, part: String(ordinal) });
   }
 
   // A leak sensor may sleep until it gets wet, even if its header doesn't say so.
@@ -121,15 +131,15 @@ function readObjects(objects: Buffer) {
   return { values, battery, ...(maySleep && { sendsOnlyChanges: true }) };
 }
 
-/** Stops at an object that is cut off or unknown, because the start of the next is not known. */
+/** Yields each object. Stops at a truncated or unknown one, because we can't tell where it ends. */
 function* split(objects: Buffer): Generator<[id: number, data: Buffer]> {
-  for (let at = 0; at + 1 < objects.length; ) {
-    const id = objects.readUInt8(at++);
+  for (let offset = 0; offset + 1 < objects.length; ) {
+    const id = objects.readUInt8(offset++);
     let length = Number(LENGTHS[id]);
-    if (WITH_LENGTH.includes(id)) length = objects.readUInt8(at++);
-    if (id === COMMAND) length = (objects.readUInt8(at++) & 0x1f) + 1;
-    if (Number.isNaN(length) || at + length > objects.length) return;
-    yield [id, objects.subarray(at, at + length)];
-    at += length;
+    if (WITH_LENGTH.includes(id)) length = objects.readUInt8(offset++);
+    if (id === COMMAND) length = (objects.readUInt8(offset++) & 0x1f) + 1;
+    if (Number.isNaN(length) || offset + length > objects.length) return;
+    yield [id, objects.subarray(offset, offset + length)];
+    offset += length;
   }
 }

@@ -37,8 +37,8 @@ export interface Decoded {
 export type Decoder = (ad: Advertisement, key?: Uint8Array) => Omit<Decoded, "format"> | undefined;
 
 /** Returns the data for a service UUID or company id, or an empty buffer if there is none. */
-export function dataOf(all: ReadonlyMap<number, Uint8Array>, id: number): Buffer {
-  return Buffer.from(all.get(id) ?? []);
+export function dataOf(dataById: ReadonlyMap<number, Uint8Array>, id: number): Buffer {
+  return Buffer.from(dataById.get(id) ?? []);
 }
 
 /**
@@ -46,8 +46,8 @@ export function dataOf(all: ReadonlyMap<number, Uint8Array>, id: number): Buffer
  * in the id field. BlueZ accumulates such ids between active scans. If there are several, we can't
  * tell which is the newest, so the result is empty.
  */
-export function dataWithId(all: ReadonlyMap<number, Uint8Array>): Buffer {
-  const [first, ...others] = all;
+export function dataWithId(dataById: ReadonlyMap<number, Uint8Array>): Buffer {
+  const [first, ...others] = dataById;
   if (first === undefined || others.length > 0) return Buffer.alloc(0);
   const [id, data] = first;
   return Buffer.from([id & 0xff, id >> 8, ...data]);

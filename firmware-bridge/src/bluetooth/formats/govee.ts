@@ -1,4 +1,6 @@
-// Govee thermometers and air monitors. The layouts are described in Bluetooth-Devices/govee-ble.
+// Decodes the packets of Govee thermometers and air monitors, as described in
+// Bluetooth-Devices/govee-ble.
+
 import type { Measurement } from "../../sensors/polled-sensor.ts";
 import { type Decoder, dataOf, failed } from "./format.ts";
 
@@ -13,27 +15,32 @@ const BEACON_BYTES = 25;
 const ERROR_FLAG = 0x80;
 
 export const decodeGovee: Decoder = ({ name = "", manufacturerData }) => {
-  const number = MODEL_IN_NAME.exec(name)?.[1];
-  const old = withoutBeacon(dataOf(manufacturerData, GOVEE_OLD_ID));
-  if (old.length === 6) {
-    const model = `Govee H${number ?? "5075"}`;
-    return { model, ...readThermometer(old.subarray(1)), needsScanResponse: true };
+  const modelNumber = MODEL_IN_NAME.exec(name)?.[1];
+  const oldFormat = withoutBeacon(dataOf(manufacturerData, GOVEE_OLD_ID));
+  if (oldFormat.length === 6) {
+    const model = `Govee H${modelNumber ?? "5075"}`;
+    return { model, ...readThermometer(oldFormat.subarray(1)), needsScanResponse: true };
   }
-  if (old.length === 7) {
+  if (oldFormat.length === 7) {
     const values: Measurement[] = [
-      { kind: "temperature", value: old.readInt16LE(1) / 100 },
-      { kind: "humidity", value: old.readUInt16LE(3) / 100 },
+      { kind: "temperature", value: oldFormat.readInt16LE(1) / 100 },
+      { kind: "humidity", value: oldFormat.readUInt16LE(3) / 100 },
     ];
-    return { model: "Govee H5074", values, battery: old.readUInt8(5), needsScanResponse: true };
+    return {
+      model: "Govee H5074",
+      values,
+      battery: oldFormat.readUInt8(5),
+      needsScanResponse: true,
+    };
   }
-  if (number === undefined) return undefined;
+  if (modelNumber === undefined) return undefined;
 
-  const model = `Govee H${number}`;
+  const model = `Govee H${modelNumber}`;
   const data = withoutBeacon(dataOf(manufacturerData, GOVEE_NEW_ID)).subarray(2);
-  if (data.length === 4 && THERMOMETERS.test(number)) {
-    return { model, ...readThermometer(data), needsScanResponse: number === "5179" };
+  if (data.length === 4 && THERMOMETERS.test(modelNumber)) {
+    return { model, ...readThermometer(data), needsScanResponse: modelNumber === "5179" };
   }
-  if (data.length === 6 && number === "5140") return { model, values: readH5140(data) };
+  if (data.length === 6 && modelNumber === "5140") return { model, values: readH5140(data) };
   return undefined;
 };
 
@@ -43,20 +50,21 @@ function withoutBeacon(data: Buffer): Buffer {
 
 function readThermometer(data: Buffer): { values: Measurement[]; battery: number } {
   const status = data.readUInt8(3);
-  const values = climate(data);
+  const values = readPackedClimate(data);
   return { values: status & ERROR_FLAG ? failed(values) : values, battery: status & ~ERROR_FLAG };
 }
 
 function readH5140(data: Buffer): Measurement[] {
-  const values = climate(data, { kind: "co2", value: data.readUInt16BE(3) });
+  const values = readPackedClimate(data, { kind: "co2", value: data.readUInt16BE(3) });
   return data.readUInt8(5) === 0 ? values : failed(values);
 }
 
 /**
- * The decimal digits 215456 mean 21.5 °C and 45.6 %. The first bit of the data is the sign.
- * A failed sensor sends temperatures such as 484 °C, and then no value of the packet counts.
+ * Reads the temperature and humidity, which are packed into one decimal number. For example, 215456
+ * means 21.5 °C and 45.6%. The highest bit is the temperature's sign. A broken sensor sends
+ * temperatures such as 484 °C, in which case all values, including `others`, are marked as failed.
  */
-function climate(data: Buffer, ...others: Measurement[]): Measurement[] {
+function readPackedClimate(data: Buffer, ...others: Measurement[]): Measurement[] {
   const digits = data.readUIntBE(0, 3) & 0x7fffff;
   const degrees = Math.floor(digits / 1_000) / (data.readInt8(0) < 0 ? -10 : 10);
   const values: Measurement[] = [

@@ -1,7 +1,9 @@
-// Inkbird's IBS-TH1 and IBS-TH2. The layout is described in Bluetooth-Devices/inkbird-ble.
+// Decodes the packets of Inkbird's IBS-TH1 and IBS-TH2 thermometers, as described in
+// Bluetooth-Devices/inkbird-ble.
+
 import { climate, type Decoder, dataWithId } from "./format.ts";
 
-/** With and without a humidity sensor. */
+/** The names that the models with and without a humidity sensor advertise, respectively. */
 export const INKBIRD_NAMES = ["sps", "tps"];
 const NO_HUMIDITY = [0, 0xffff];
 

@@ -1,9 +1,11 @@
-// The own formats of the free firmware for Xiaomi's thermometers: pvvx's, and the older one of
-// atc1441. Both are described in https://github.com/pvvx/ATC_MiThermometer
+// Decodes the custom formats of the open-source firmware for Xiaomi thermometers. There is one
+// format by pvvx, and an older one by atc1441. Both are described at
+// https://github.com/pvvx/ATC_MiThermometer.
+
 import { climate, type Decoder, dataOf } from "./format.ts";
 
 export const PVVX_UUID = 0x181a;
-/** The first half of the addresses of Telink's chips and of Qingping's thermometers. */
+/** The Bluetooth address prefixes of Telink chips and of Qingping thermometers. */
 export const PVVX_MAKERS = [
   [0xa4, 0xc1, 0x38],
   [0x58, 0x2d, 0x34],

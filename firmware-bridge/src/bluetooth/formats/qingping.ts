@@ -1,64 +1,70 @@
-// Qingping's own format. The layout is described in Bluetooth-Devices/qingping-ble.
+// Decodes the packets of Qingping sensors, as described in Bluetooth-Devices/qingping-ble.
+
 import type { Measurement } from "../../sensors/polled-sensor.ts";
 import { type Decoder, dataOf } from "./format.ts";
 
 export const QINGPING_UUID = 0xfdcd;
-/** The first byte has flags. These are the usual combinations. */
+/** The common combinations of the flags in the first byte. */
 export const QINGPING_HEADERS = [0x08, 0x0a, 0x48, 0x4a, 0x88, 0x8a, 0xc8, 0xca];
 const EVENT_FLAG = 0x40;
-/** Flags, model and address come before the objects. */
-const OBJECTS_AT = 8;
+/** The measurements, or "objects", start after the flags, the model id and the address. */
+const OBJECTS_OFFSET = 8;
 const BATTERY = 0x02;
 const EVENT_MODELS: Readonly<Record<number, string>> = { 4: "door sensor", 18: "motion sensor" };
-/** Thermometers, clocks and air monitors. */
+/** The model ids of thermometers, clocks and air monitors. */
 const CLIMATE_MODELS = [1, 7, 9, 12, 14, 15, 16, 21, 22, 24, 30, 36, 38, 51, 79, 82, 93, 98];
 
 export const decodeQingping: Decoder = ({ serviceData }) => {
   const data = dataOf(serviceData, QINGPING_UUID);
   const [header = 0, modelId = 0] = data;
   const model = CLIMATE_MODELS.includes(modelId) ? "monitor" : EVENT_MODELS[modelId];
-  if (model === undefined || data.length < OBJECTS_AT) return undefined;
+  if (model === undefined || data.length < OBJECTS_OFFSET) return undefined;
 
   const values: Measurement[] = [];
   let battery: number | undefined;
-  // Each object is: id, length, data.
-  for (let at = OBJECTS_AT; at + 2 < data.length; ) {
-    const id = data.readUInt8(at);
-    const end = at + 2 + data.readUInt8(at + 1);
+  // Each object consists of an id byte, a length byte and the data.
+  for (let offset = OBJECTS_OFFSET; offset + 2 < data.length; ) {
+    const id = data.readUInt8(offset);
+    const end = offset + 2 + data.readUInt8(offset + 1);
     if (end > data.length) break;
-    const object = data.subarray(at + 2, end);
+
+    const object = data.subarray(offset + 2, end);
     if (id === BATTERY && object.length === 1) battery = object[0];
     values.push(...readObject(header, id, object));
-    at = end;
+    offset = end;
   }
+
   return { model: `Qingping ${model}`, values, battery, sendsOnlyChanges: modelId in EVENT_MODELS };
 };
 
 function readObject(header: number, id: number, data: Buffer): Measurement[] {
-  const is = (wantedId: number, length: number) => id === wantedId && data.length === length;
-  const word = (at: number) => {
-    const number = data.readUInt16LE(at);
+  const matches = (wantedId: number, length: number) => id === wantedId && data.length === length;
+  const word = (offset: number) => {
+    const number = data.readUInt16LE(offset);
     return number === 0xffff ? Number.NaN : number;
   };
-  if (is(0x01, 4)) {
+
+  if (matches(0x01, 4)) {
     return [
       { kind: "temperature", value: data.readInt16LE(0) / 10 },
       { kind: "humidity", value: word(2) / 10 },
     ];
   }
   // 0 is open, 1 is closed, and 2 is left open.
-  if (is(0x04, 1)) return [{ kind: "contact", value: [0, 1, 0][data.readUInt8()] ?? Number.NaN }];
-  if (is(0x07, 2)) return [{ kind: "pressure", value: word(0) / 10 }];
-  if (is(0x08, 4)) {
+  if (matches(0x04, 1))
+    return [{ kind: "contact", value: [0, 1, 0][data.readUInt8()] ?? Number.NaN }];
+  if (matches(0x07, 2)) return [{ kind: "pressure", value: word(0) / 10 }];
+  if (matches(0x08, 4)) {
     const motion: Measurement = { kind: "motion", value: Number(data[0] !== 0) };
-    // In an event, the other bytes are not the light (Bluetooth-Devices/qingping-ble#84).
+    // In an event packet, the remaining bytes aren't a light level
+    // (Bluetooth-Devices/qingping-ble#84).
     if (header & EVENT_FLAG) return [motion];
     return [motion, { kind: "light", value: data.readUIntLE(1, 3) }];
   }
-  if (is(0x09, 4)) return [{ kind: "light", value: data.readUInt32LE(0) }];
-  if (is(0x12, 4)) return [{ kind: "pm25", value: word(0) }];
-  if (is(0x13, 2)) return [{ kind: "co2", value: word(0) }];
-  if (is(0x15, 2)) return [{ kind: "voc", value: word(0) }];
-  if (is(0x19, 1)) return [{ kind: "sound", value: data.readUInt8(0) }];
+  if (matches(0x09, 4)) return [{ kind: "light", value: data.readUInt32LE(0) }];
+  if (matches(0x12, 4)) return [{ kind: "pm25", value: word(0) }];
+  if (matches(0x13, 2)) return [{ kind: "co2", value: word(0) }];
+  if (matches(0x15, 2)) return [{ kind: "voc", value: word(0) }];
+  if (matches(0x19, 1)) return [{ kind: "sound", value: data.readUInt8(0) }];
   return [];
 }

@@ -1,13 +1,14 @@
-// SwitchBot meters: https://github.com/OpenWonderLabs/SwitchBotAPI-BLE
+// Decodes the packets of SwitchBot meters. See https://github.com/OpenWonderLabs/SwitchBotAPI-BLE.
+
 import type { Measurement } from "../../sensors/polled-sensor.ts";
 import { type Decoder, dataOf, failed } from "./format.ts";
 
 export const SWITCHBOT_ID = 0x0969;
-/** Old firmware sends only its address, under the id of its chip's maker. */
+/** Old firmware uses the company id of its chip's manufacturer, with only its address as data. */
 export const NORDIC_ID = 0x0059;
 const UUID = 0xfd3d;
 const OLD_FIRMWARE_UUID = 0x0d00;
-/** This bit of the model's letter changes while the meter waits to be added to the app. */
+/** We ignore the case of the model's letter, because it changes while the meter is pairing. */
 const LOWER_CASE = 0x20;
 const CO2_MODEL = "5";
 const MODELS: Readonly<Record<string, string>> = {
@@ -17,16 +18,17 @@ const MODELS: Readonly<Record<string, string>> = {
   "4": "Meter Pro",
   [CO2_MODEL]: "Meter Pro CO2",
 };
-/** The end of the meter's range. It sends 40,000 after an error. */
+/** The top of the meter's range. After an error, the meter sends 40,000. */
 const CO2_PPM_MAX = 9_999;
 
 export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
-  // Only the service data, in the scan response, tells a meter from a lock or a curtain.
+  // We need the service data from the scan response to distinguish a meter from a lock or curtain.
   const service = dataOf(serviceData, serviceData.has(UUID) ? UUID : OLD_FIRMWARE_UUID);
   if (service.length < 3) return undefined;
+
   const letter = String.fromCharCode((service.readUInt8(0) & 0x7f) | LOWER_CASE);
   const model = MODELS[letter];
-  // Values in the manufacturer data come with each packet, so they are newer.
+  // Prefer the manufacturer data. It is more recent, because it comes with every packet.
   const data = dataOf(manufacturerData, SWITCHBOT_ID);
   const climate = data.length >= 11 ? data.subarray(8) : service.subarray(3);
   if (model === undefined || climate.length < 3) return undefined;
@@ -42,6 +44,7 @@ export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
     const ppm = data.readUInt16BE(13);
     values.push({ kind: "co2", value: ppm <= CO2_PPM_MAX ? ppm : Number.NaN });
   }
+
   const meter = { model: `SwitchBot ${model}`, needsScanResponse: true };
   if (tenths === 0 && humidity === 0) return { ...meter, values: failed(values) };
   return { ...meter, values, battery: service.readUInt8(2) & 0x7f };

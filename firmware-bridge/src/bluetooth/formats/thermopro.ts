@@ -1,16 +1,18 @@
-// ThermoPro's room thermometers. The layout is described in Bluetooth-Devices/thermopro-ble.
+// Decodes the packets of ThermoPro thermometers, as described in Bluetooth-Devices/thermopro-ble.
+
 import { climate, type Decoder, dataWithId, failed } from "./format.ts";
 
 export const THERMOPRO_NAMES = ["TP35", "TP39"];
 const MODEL_IN_NAME = /^TP3[59]\dS?/;
-/** In percent, for "empty", "half" and "full". */
+/** The percentages for the three levels that a sensor reports: empty, half and full. */
 const BATTERY_LEVELS = [1, 50, 100];
 const ERROR_CODE = 0xff_ffff;
 
 export const decodeThermopro: Decoder = ({ name = "", manufacturerData }) => {
-  const number = MODEL_IN_NAME.exec(name)?.[0];
-  if (number === undefined) return undefined;
-  const sender = { model: `ThermoPro ${number}`, needsScanResponse: true };
+  const modelNumber = MODEL_IN_NAME.exec(name)?.[0];
+  if (modelNumber === undefined) return undefined;
+
+  const sender = { model: `ThermoPro ${modelNumber}`, needsScanResponse: true };
   const data = dataWithId(manufacturerData);
   if (data.length < 6) return { ...sender, values: [] };
 

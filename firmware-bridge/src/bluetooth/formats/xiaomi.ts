@@ -1,9 +1,11 @@
-// Xiaomi's thermometers with their stock firmware. Most encrypt their values with a key from
-// Xiaomi's cloud, so we only recognise them. The ids are listed in Bluetooth-Devices/xiaomi-ble.
+// Recognises Xiaomi thermometers with their stock firmware, so that we can tell the user how to
+// make them work. We don't decode their values, because most are encrypted with a key from Xiaomi's
+// cloud. The model ids are listed in Bluetooth-Devices/xiaomi-ble.
+
 import { type Decoder, dataOf } from "./format.ts";
 
 export const XIAOMI_UUID = 0xfe95;
-/** Watches and scales use this service too, and must not be listed. */
+/** The thermometers by model id. Watches and scales use the same service, and must be ignored. */
 export const XIAOMI_MODELS: ReadonlyMap<number, string> = new Map([
   [0x055b, "LYWSD03MMC"],
   [0x0387, "MHO-C401"],

@@ -1,3 +1,6 @@
+// Accesses GPIO pins, which Linux calls "lines", by running the command-line tools of libgpiod.
+// `open.ts` chooses this method if sysfs is unavailable, or if a pin needs a pull resistor.
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { type DiagnosisCode, diagnose } from "#base/problems/diagnoses";
@@ -18,24 +21,25 @@ import {
 
 const FIRST_CHIP = "/dev/gpiochip0";
 const SETPRIV = "/usr/bin/setpriv";
-/** A line of gpiomon has 2 bytes. */
+/** The limit for buffered output. It is generous, because `gpiomon` prints 2 bytes per event. */
 const BUFFER_CHARS_MAX = 1_024;
 
-/** Debian's package gpiod. Its versions 1.6 and 2.x have different arguments. */
+/** The installed tools from Debian's gpiod package. Versions 1.6 and 2.x take different options. */
 interface GpiodTools {
   readonly version: 1 | 2;
   readonly chips: readonly { readonly label: string; readonly at: string }[];
 }
 
 /**
- * Asks `gpiodetect` and `gpioget`. Throws one line if they can't answer; `whyGpiod` says there why
- * they are needed.
+ * Returns the version of the tools and the available GPIO chips. If the tools are missing, it
+ * throws the diagnosis `whyGpiod`, which tells the user why they are needed.
  */
-async function askGpiod(whyGpiod: DiagnosisCode): Promise<GpiodTools> {
+async function detectGpiod(whyGpiod: DiagnosisCode): Promise<GpiodTools> {
   const output = await runGpiod("gpioget", ["--version"]).catch((error: Error) => {
     throw error instanceof ToolMissing ? new Error(diagnose(whyGpiod)) : error;
   });
   const version = /v(\d+)\./.exec(output)?.[1];
+
   const listing = await runGpiod("gpiodetect", []).catch(({ message }: Error) => {
     throw new Error(isDenied(message) ? deniedAdvice(FIRST_CHIP, message, "gpio") : message);
   });
@@ -46,44 +50,49 @@ async function askGpiod(whyGpiod: DiagnosisCode): Promise<GpiodTools> {
 }
 
 /**
- * Opens a line of the character device with `gpiomon`, one child process for each line.
+ * Opens an input line, and watches it with its own `gpiomon` process.
  *
- * The level is read just before, because a second process can't read a watched line. A change
- * within these few milliseconds is lost.
+ * We read the initial level first, because no other process can read a line while it is being
+ * watched. A change in the few milliseconds between those two steps is missed.
  */
 export async function openGpiodLine(
   request: LineRequest,
   events: LineEvents,
   whyGpiod: DiagnosisCode,
 ): Promise<GpioLine> {
-  const tools = await askGpiod(whyGpiod);
+  const tools = await detectGpiod(whyGpiod);
   const chip = chooseChip(tools.chips, request, "gpiodetect").at;
   const device = `/dev/${chip}`;
   const bias = request.pull === undefined ? [] : [`--bias=pull-${request.pull}`];
   const pin = String(request.pin);
-  const place = tools.version === 1 ? [chip, pin] : ["--chip", chip, pin];
-  const get = tools.version === 1 ? [...bias, ...place] : ["--numeric", ...bias, ...place];
-  const level = await runGpiod("gpioget", get).catch((error: Error) => {
+  const lineArgs = tools.version === 1 ? [chip, pin] : ["--chip", chip, pin];
+
+  const getArgs =
+    tools.version === 1 ? [...bias, ...lineArgs] : ["--numeric", ...bias, ...lineArgs];
+  const level = await runGpiod("gpioget", getArgs).catch((error: Error) => {
     throw new Error(lineError(request, error.message, device));
   });
+
   const flags = tools.version === 1 ? ["--line-buffered"] : ["--edges", "both"];
-  const options = [...flags, ...bias, "--format", "%e", ...place];
-  // The child must end when this process is killed. Otherwise it would keep the line, which would
-  // be busy at the next start. Debian always has util-linux.
+  const options = [...flags, ...bias, "--format", "%e", ...lineArgs];
+  // The child must exit if this process is killed, or the line would still be busy at the next
+  // start. `setpriv` ensures that. It is part of util-linux, which Debian always has.
   const endsWithParent = existsSync(SETPRIV) ? [SETPRIV, "--pdeathsig", "TERM", "--"] : [];
   const [command = "", ...args] = [...endsWithParent, "gpiomon", ...options];
   const child = spawn(command, args, { env: { ...process.env, LC_ALL: "C" } });
-  events.level(levelOf(level.trim()));
+
+  events.level(parseLevel(level.trim()));
   return watch(child, events, (detail) => lineError(request, detail, device));
 }
 
+/** Turns the output and the exit of a `gpiomon` process into line events. */
 function watch(
   child: ChildProcess,
   events: LineEvents,
   explain: (detail: string) => string,
 ): GpioLine {
   let state: "open" | "closed" = "open";
-  let rest = "";
+  let partialLine = "";
   let errorText = "";
   const end = (detail: string) => {
     if (state === "closed") return;
@@ -91,19 +100,22 @@ function watch(
     child.kill();
     events.closed(explain(detail));
   };
+
   child.stdout?.setEncoding("utf8").on("data", (text: string) => {
-    const lines = (rest + text).split("\n");
-    rest = (lines.pop() ?? "").slice(-BUFFER_CHARS_MAX);
-    for (const line of lines) if (state === "open") events.level(levelOf(line.trim()));
+    const lines = (partialLine + text).split("\n");
+    partialLine = (lines.pop() ?? "").slice(-BUFFER_CHARS_MAX);
+    for (const line of lines) if (state === "open") events.level(parseLevel(line.trim()));
   });
   child.stderr?.setEncoding("utf8").on("data", (text: string) => {
     errorText = (errorText + text).slice(0, BUFFER_CHARS_MAX);
   });
+
   child.on("error", (error) => end(error.message));
   const closed = new Promise<void>((resolve) => child.on("close", () => resolve()));
   child.on("close", () =>
     end(errorText.trim() || diagnose("program-stopped", { command: "gpiomon" })),
   );
+
   return {
     canMissChange: true,
     close: async () => {
@@ -114,8 +126,8 @@ function watch(
   };
 }
 
-/** A rising edge is 1. A falling edge is 0 in version 1, and 2 in version 2. */
-function levelOf(text: string): LineLevel {
+/** A rising edge is printed as 1. A falling edge is 0 in libgpiod 1.6, and 2 in libgpiod 2.x. */
+function parseLevel(text: string): LineLevel {
   return text === "1" ? 1 : 0;
 }
 
@@ -124,10 +136,14 @@ function runGpiod(command: string, args: readonly string[]): Promise<string> {
 }
 
 /**
- * A line has its level only as long as a process holds it, which is `gpioset`. Arguments: the pin,
- * the safe level, the options to hold the line and to set it once, and those for the chip.
+ * The guard script for an output (see `line-guard.ts`). A line only keeps its level while a process
+ * holds it, so the script starts a `gpioset` process for each level that it reads. When its input
+ * ends, it sets the safe level.
+ *
+ * The arguments are the pin, the safe level, the option for holding the line, the option for
+ * setting it once, and the arguments that select the chip.
  */
-const HOLD = `
+const HOLD_SCRIPT = `
 pin=$1 safe=$2 hold=$3 once=$4; shift 4
 release() { if [ -n "$holder" ]; then kill "$holder"; wait "$holder"; fi 2>/dev/null; }
 while read -r level; do
@@ -138,25 +154,26 @@ done
 release
 gpioset $once "$@" "$pin=$safe"`;
 
-/** `gpioset` takes 5 ms, and longer on a busy Pi. */
+/** How long to wait for `gpioset` to take the line. It needs 5 ms, or longer on a busy Pi. */
 const HELD_MS_MAX = 5 * SECOND_MS;
 const POLL_MS = 20;
 
-/** Opens a line as an output with the tools of libgpiod. `whyGpiod` says why they are needed. */
+/** Opens an output line. `whyGpiod` is the diagnosis to report if the tools are missing. */
 export async function openGpiodOutput(
   request: OutputLineRequest,
   whyGpiod: DiagnosisCode,
 ): Promise<OutputLine> {
-  const tools = await askGpiod(whyGpiod);
+  const tools = await detectGpiod(whyGpiod);
   const chip = chooseChip(tools.chips, request, "gpiodetect").at;
   const { pin, safe } = request;
-  const place = tools.version === 1 ? [chip] : ["--chip", chip];
+  const chipArgs = tools.version === 1 ? [chip] : ["--chip", chip];
   const options = tools.version === 1 ? ["--mode=signal", "--mode=exit"] : ["", "--toggle=0"];
-  const guard = startGuard(HOLD, [pin, safe, ...options, ...place]);
+  const guard = startGuard(HOLD_SCRIPT, [pin, safe, ...options, ...chipArgs]);
+
   const set = async (level: LineLevel) => {
     await guard.ask(String(level));
     const endMs = performance.now() + HELD_MS_MAX;
-    while (!(await isHeld(place, pin))) {
+    while (!(await isHeld(chipArgs, pin))) {
       const isLate = performance.now() > endMs;
       const detail =
         guard.error ?? (isLate ? diagnose("program-hangs", { command: "gpioset" }) : undefined);
@@ -168,7 +185,7 @@ export async function openGpiodOutput(
 }
 
 /** Whether the kernel says that `gpioset` holds the line. */
-async function isHeld(place: readonly string[], pin: number): Promise<boolean> {
-  const lines = await runGpiod("gpioinfo", place);
+async function isHeld(chipArgs: readonly string[], pin: number): Promise<boolean> {
+  const lines = await runGpiod("gpioinfo", chipArgs);
   return new RegExp(`^\\s*line\\s+${pin}:.*gpioset`, "m").test(lines);
 }

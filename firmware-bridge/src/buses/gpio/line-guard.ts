@@ -1,13 +1,16 @@
+// Returns a GPIO output to its safe level even if Watercooler crashes, so that a heater isn't left
+// on.
+//
+// A "guard" is a shell script that waits for input from this process. When this process ends, even
+// through `kill -9`, that input closes and the script sets the safe level. It does the same when
+// systemd stops all of the service's processes.
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { diagnose } from "#base/problems/diagnoses";
 
-/**
- * A shell that outlives this process for a moment. When this process ends, also by kill -9, the
- * standard input of the script ends, so it can set a line to its safe level. The same happens when
- * `systemd` stops all processes of the service.
- */
+/** Starts a guard. `script` must set the safe level as soon as its `read` command fails. */
 export function startGuard(script: string, args: readonly (string | number)[]): LineGuard {
-  // A trapped signal ends `read`, but not the script.
+  // With this trap, a signal interrupts `read` without terminating the script.
   const text = `trap : TERM INT HUP\n${script}`;
   const words = args.map(String);
   const env = { ...process.env, LC_ALL: "C" };
@@ -39,7 +42,7 @@ export class LineGuard {
     });
   }
 
-  /** Resolves when the script has printed something or ended. */
+  /** Sends a line of text to the script, and waits until it prints something or exits. */
   async ask(line: string): Promise<void> {
     this.message = "";
     const answer = new Promise<void>((resolve) => {

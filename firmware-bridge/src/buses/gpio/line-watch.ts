@@ -1,3 +1,5 @@
+// Watches a GPIO input for a sensor, such as a motion detector, and tracks the input's health.
+
 import { jittered } from "#base/random";
 import { messageOf } from "#base/time/deadline";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -10,40 +12,40 @@ import {
 } from "../../sensors/sensor.ts";
 import type { GpioLine, LineLevel, LineRequest, OpenLine } from "./port.ts";
 
-/** The first and the longest pause before a line is opened again. It doubles. */
+/** The delay before a retry starts at the minimum, and doubles up to the maximum. */
 const RETRY_MS_MIN = SECOND_MS;
 const RETRY_MS_MAX = MINUTE_MS;
 const RETRY_JITTER_SHARE = 0.1;
-/** A missed change is noticed after this time. Reading again takes some milliseconds. */
+/** How often to reopen a line that may have missed a change. That takes a few milliseconds. */
 const REREAD_MS = MINUTE_MS;
 
-/** For sensors on GPIO lines. */
+/** The dependencies of a sensor that is wired to a GPIO pin. */
 export interface LineDeps extends SensorDeps {
   readonly hardware: { readonly openLine: OpenLine };
 }
 
 export interface LineListener {
   readonly name: string;
-  /** Gets the first level and each change. */
+  /** Called with the initial level, and then on each change. */
   readonly level: (level: LineLevel) => void;
   readonly lost?: () => void;
 }
 
-/** Keeps a line open. If it can't be opened or is lost, it retries with growing pauses. */
+/** Keeps a line open. If opening fails or the line is lost, it retries with exponential backoff. */
 export class LineWatch {
   private state: "stopped" | "running" = "stopped";
   private line: GpioLine | undefined;
   private opening: Promise<void> | undefined;
   private cancelTimer: (() => void) | undefined;
   private retryMs = RETRY_MS_MIN;
-  private readonly watch: HealthWatch;
+  private readonly healthWatch: HealthWatch;
 
   constructor(
     private readonly request: LineRequest,
     private readonly deps: LineDeps,
     private readonly listener: LineListener,
   ) {
-    this.watch = new HealthWatch(listener.name, PORT_PATIENCE_MS, deps);
+    this.healthWatch = new HealthWatch(listener.name, PORT_PATIENCE_MS, deps);
   }
 
   start(): void {
@@ -56,7 +58,7 @@ export class LineWatch {
   }
 
   health(): SensorHealth {
-    return this.watch.health();
+    return this.healthWatch.health();
   }
 
   async stop(): Promise<void> {
@@ -64,7 +66,7 @@ export class LineWatch {
     this.cancelTimer?.();
     await this.opening;
     await this.line?.close();
-    this.watch.stop();
+    this.healthWatch.stop();
     this.line = undefined;
   }
 
@@ -84,11 +86,14 @@ export class LineWatch {
         },
       });
       if (lostReason !== undefined) return this.fail(lostReason);
+
       this.line = line;
       if (this.state === "stopped") return;
+
+      // The line only counts as healthy once it has stayed open for a while.
       this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => {
         this.retryMs = RETRY_MS_MIN;
-        this.watch.works();
+        this.healthWatch.works();
         if (line.canMissChange) this.reopenLater(line);
       });
     } catch (error) {
@@ -96,7 +101,7 @@ export class LineWatch {
     }
   }
 
-  /** Reads the level again from time to time, in case that a change was missed. */
+  /** Reopens the line later to read its level again, in case a change was missed. */
   private reopenLater(line: GpioLine): void {
     this.cancelTimer = this.deps.timers.set(REREAD_MS, () => {
       this.line = undefined;
@@ -107,7 +112,8 @@ export class LineWatch {
   private fail(reason: string): void {
     this.cancelTimer?.();
     if (this.state === "stopped") return;
-    this.watch.fails(reason);
+
+    this.healthWatch.fails(reason);
     const { random, timers } = this.deps;
     const pauseMs = jittered(random, this.retryMs, RETRY_JITTER_SHARE);
     this.retryMs = Math.min(RETRY_MS_MAX, this.retryMs * 2);

@@ -1,3 +1,6 @@
+// Accesses GPIO pins, which Linux calls "lines", through the files in sysfs and the `onoff`
+// package. The package is loaded on first use. `gpiod.ts` is the alternative.
+
 import { access, constants, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Gpio } from "onoff";
@@ -23,10 +26,10 @@ interface SysfsChip extends GpioChip {
 }
 
 /**
- * The number of a line in sysfs: the base of its chip plus the pin.
+ * Returns a line's number in sysfs, which is its chip's base number plus the pin.
  *
- * Since kernel 6.6 the base of the Pi's chip is 512 instead of 0, and another one on a Pi 5. So the
- * chip is found by its label.
+ * We look the base up by the chip's label, because it varies. It changed from 0 to 512 in kernel
+ * 6.6, and is different again on a Pi 5.
  */
 export async function sysfsNumber(request: LineRequest, root = SYSFS_GPIO): Promise<number> {
   const chip = chooseChip(await sysfsChips(root), request, root);
@@ -35,8 +38,8 @@ export async function sysfsNumber(request: LineRequest, root = SYSFS_GPIO): Prom
 }
 
 /**
- * Releases a line that a killed process left open in sysfs. libgpiod could not use it. Does nothing
- * if the line is free or sysfs can't be used.
+ * Releases a line that a killed process left open in sysfs, so that libgpiod can use it. Does
+ * nothing if the line is free, or if sysfs is unavailable.
  */
 export async function releaseInSysfs(request: LineRequest, root = SYSFS_GPIO): Promise<void> {
   try {
@@ -62,9 +65,10 @@ async function sysfsChips(root: string): Promise<readonly SysfsChip[]> {
 
 const EXPORT = `${SYSFS_GPIO}/export`;
 
-/** Why GPIO in sysfs can't be used, as the diagnosis for a missing gpiod. Undefined if it can. */
-export async function sysfsTrouble(): Promise<DiagnosisCode | undefined> {
-  // The file can exist and be useless: in containers it is read-only, on Debian it is for root.
+/** Returns undefined if GPIO works through sysfs, or else a diagnosis that asks for gpiod. */
+export async function diagnoseSysfs(): Promise<DiagnosisCode | undefined> {
+  // The file may exist without being writable. Containers mount it read-only, and on Debian only
+  // root can write to it.
   return access(EXPORT, constants.W_OK).then(
     () => undefined,
     ({ code }: NodeJS.ErrnoException) =>
@@ -72,12 +76,13 @@ export async function sysfsTrouble(): Promise<DiagnosisCode | undefined> {
   );
 }
 
-/** Opens a line with the package `onoff`, loaded here. */
+/** Opens an input line. */
 export async function openOnoffLine(request: LineRequest, events: LineEvents): Promise<GpioLine> {
   try {
     const number = await sysfsNumber(request);
     const { Gpio } = await nativeModule("onoff", () => import("onoff"));
     const line = new Gpio(number, "in", "both");
+
     let state: "open" | "closed" = "open";
     line.watch((error, level) => {
       if (state === "closed") return;
@@ -86,6 +91,7 @@ export async function openOnoffLine(request: LineRequest, events: LineEvents): P
       line.unexport();
       events.closed(lineError(request, error.message, EXPORT));
     });
+
     // Read after the watch has begun, so that no change is lost between the two.
     events.level(line.readSync());
     return {
@@ -103,15 +109,17 @@ export async function openOnoffLine(request: LineRequest, events: LineEvents): P
   }
 }
 
-const AT_THE_END = 'read -r _; echo "$1" > "$2"';
+/** Waits until its input ends, then writes the safe level ($1) to the line's file ($2). */
+const GUARD_SCRIPT = 'read -r _; echo "$1" > "$2"';
 
 /**
- * Lines that were opened once stay outputs, because a released line can float, and a relay with
- * it. `onoff` can only release a line, so it is kept for the next time.
+ * All outputs that have ever been opened, by sysfs number. We never release them, because a
+ * released pin can float and switch its relay. `onoff` can't close a line without releasing it, so
+ * we keep the object for reuse.
  */
-const known = new Map<number, Gpio>();
+const openedOutputs = new Map<number, Gpio>();
 
-/** Opens a line as an output with the package `onoff`, loaded here. */
+/** Opens an output line at its safe level. */
 export async function openOnoffOutput(request: OutputLineRequest): Promise<OutputLine> {
   const { pin, safe } = request;
   const fail = (error: unknown) => {
@@ -119,21 +127,24 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
     const detail = message.includes(code) ? message : `${code} ${message}`;
     return new Error(lineError(request, detail, EXPORT));
   };
+
   const { Gpio } = await nativeModule("onoff", () => import("onoff"));
   const number = await sysfsNumber(request).catch((error) => {
     throw error.message === "EINVAL" ? fail(error) : error;
   });
+
   const direction = safe === 1 ? "high" : "low";
   let line: Gpio;
   try {
-    line = known.get(number) ?? new Gpio(number, direction);
-    // Sets the level too, so that the line never has the other one.
+    line = openedOutputs.get(number) ?? new Gpio(number, direction);
+    // This also sets the level, so that the line is never at the unsafe level, even briefly.
     line.setDirection(direction);
   } catch (error) {
     throw fail(error);
   }
-  known.set(number, line);
-  const guard = startGuard(AT_THE_END, [safe, `${SYSFS_GPIO}/gpio${number}/value`]);
+  openedOutputs.set(number, line);
+
+  const guard = startGuard(GUARD_SCRIPT, [safe, `${SYSFS_GPIO}/gpio${number}/value`]);
   return {
     set: async (level) => {
       try {

@@ -1,14 +1,17 @@
+// Chooses how to access a GPIO pin. We prefer sysfs (`onoff.ts`), and use the tools of libgpiod
+// (`gpiod.ts`) if sysfs is unavailable or the pin needs a pull resistor.
+
 import type { DiagnosisCode } from "#base/problems/diagnoses";
 import { openGpiodLine, openGpiodOutput } from "./gpiod.ts";
-import { openOnoffLine, openOnoffOutput, releaseInSysfs, sysfsTrouble } from "./onoff.ts";
+import { diagnoseSysfs, openOnoffLine, openOnoffOutput, releaseInSysfs } from "./onoff.ts";
 import type { LineRequest, OpenLine, OpenOutputLine } from "./port.ts";
 
-/** Why a line needs the tools of libgpiod. Undefined if it can use sysfs. */
+/** Returns the reason why a line needs libgpiod, or undefined if it can use sysfs. */
 async function whyGpiod({ pull }: LineRequest): Promise<DiagnosisCode | undefined> {
-  return pull === undefined ? sysfsTrouble() : "gpiod-for-pull";
+  return pull === undefined ? diagnoseSysfs() : "gpiod-for-pull";
 }
 
-/** Opens a line with sysfs, or with the tools of libgpiod if sysfs can't be used. */
+/** Opens one of this machine's pins as an input. */
 export const openLine: OpenLine = async (request, events) => {
   const reason = await whyGpiod(request);
   if (reason === undefined) return openOnoffLine(request, events);
@@ -16,9 +19,9 @@ export const openLine: OpenLine = async (request, events) => {
   return openGpiodLine(request, events, reason);
 };
 
-/** Opens an output with sysfs, or with the tools of libgpiod if sysfs can't be used. */
+/** Opens one of this machine's pins as an output. */
 export const openOutputLine: OpenOutputLine = async (request) => {
-  const reason = await sysfsTrouble();
+  const reason = await diagnoseSysfs();
   if (reason === undefined) return openOnoffOutput(request);
   await releaseInSysfs(request);
   return openGpiodOutput(request, reason);

@@ -57,6 +57,7 @@ export function chooseChip<C extends GpioChip>(
   const wanted: readonly string[] = request.chip === undefined ? HEADER_LABELS : [request.chip];
   const chosen = chips.find(({ label }) => wanted.includes(label));
   if (chosen !== undefined) return chosen;
+
   const { pin } = request;
   if (chips.length === 0) throw new Error(diagnose("gpio-no-chips", { pin, place }));
   const found = chips.map(({ label, at }) => `${label} (${at})`).join(", ");

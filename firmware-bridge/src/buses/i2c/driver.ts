@@ -80,8 +80,8 @@ export function checkedBytes(answer: Uint8Array): Uint8Array {
  */
 export function wordsOf(answer: Uint8Array): number[] {
   const words: number[] = [];
-  for (let at = 0; at + 2 < answer.length; at += 3) {
-    const [high = 0, low = 0] = checkedBytes(answer.subarray(at, at + 3));
+  for (let offset = 0; offset + 2 < answer.length; offset += 3) {
+    const [high = 0, low = 0] = checkedBytes(answer.subarray(offset, offset + 3));
     words.push((high << 8) | low);
   }
   return words;

@@ -1,9 +1,15 @@
+// Implements `I2cBus` on Linux with the `i2c-bus` package. Its calls can hang, so drivers only use
+// it through an `I2cQueue`.
+
 import type { PromisifiedBus } from "i2c-bus";
 import { diagnose } from "#base/problems/diagnoses";
 import { nativeModule } from "../native-module.ts";
 import { type I2cBus, i2cError } from "./port.ts";
 
-/** Addresses of memories and clocks. An empty write can disturb them (i2cdetect(8)). */
+/**
+ * The address ranges of memory and clock chips. We probe these by reading, because an empty write
+ * can disturb them. See i2cdetect(8).
+ */
 const READ_ONLY_PROBES = [
   [0x30, 0x37],
   [0x50, 0x5f],
@@ -14,7 +20,7 @@ type Open = (number: number) => Promise<PromisifiedBus>;
 const openPackage: Open = (number) =>
   nativeModule("i2c-bus", async () => (await import("i2c-bus")).default.openPromisified(number));
 
-/** A bus of this machine, with the package `i2c-bus`. */
+/** Opens `/dev/i2c-NUMBER` on first use, and again after an error. */
 export class LinuxI2cBus implements I2cBus {
   private opened: Promise<PromisifiedBus> | undefined;
 
@@ -39,8 +45,9 @@ export class LinuxI2cBus implements I2cBus {
     return this.transact(address, async (bus) => {
       // Some adapters only support SMBus, which can read a single byte without a register.
       if (length === 1) return Uint8Array.of(await bus.receiveByte(address));
+
       const { bytesRead, buffer } = await bus.i2cRead(address, length, Buffer.alloc(length));
-      return whole(buffer, bytesRead);
+      return requireCompleteRead(buffer, bytesRead);
     });
   }
 
@@ -52,11 +59,12 @@ export class LinuxI2cBus implements I2cBus {
 
   readRegister(address: number, register: number, length: number): Promise<Uint8Array> {
     return this.transact(address, async (bus) => {
-      // Some adapters support no SMBus blocks, but all support single bytes.
+      // Not all adapters support SMBus block reads, but all can read a single byte.
       if (length === 1) return Uint8Array.of(await bus.readByte(address, register));
-      const room = Buffer.alloc(length);
-      const { bytesRead, buffer } = await bus.readI2cBlock(address, register, length, room);
-      return whole(buffer, bytesRead);
+
+      const target = Buffer.alloc(length);
+      const { bytesRead, buffer } = await bus.readI2cBlock(address, register, length, target);
+      return requireCompleteRead(buffer, bytesRead);
     });
   }
 
@@ -85,7 +93,7 @@ export class LinuxI2cBus implements I2cBus {
       return await operation(bus);
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      // The package keeps a failed address half open and would never try it again.
+      // Close the bus, because the package keeps a failed address half open and never retries it.
       await this.close();
       throw i2cError(this.number, address, `${code ?? ""} ${message}`.trim());
     }
@@ -102,7 +110,7 @@ export class LinuxI2cBus implements I2cBus {
   }
 }
 
-function whole(buffer: Uint8Array, bytesRead: number): Uint8Array {
+function requireCompleteRead(buffer: Uint8Array, bytesRead: number): Uint8Array {
   if (bytesRead < buffer.length)
     throw new Error(diagnose("i2c-short-read", { received: bytesRead, expected: buffer.length }));
   return new Uint8Array(buffer);

@@ -1,3 +1,5 @@
+// Lets several drivers share an I2C bus, and protects them from calls that hang in the kernel.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { withDeadline } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
@@ -7,11 +9,11 @@ import type { BlockingBudget } from "../blocking-budget.ts";
 import { hexOf, type I2cBus } from "./port.ts";
 
 /**
- * Time limit for a transaction, with its time in the queue. The Pi's adapter has a limit of 1 s
- * (i2c-bcm2835). The rest is for busy machines: their buses don't hang.
+ * The timeout for a transaction, including its time in the queue. The Pi's adapter (i2c-bcm2835)
+ * gives up after 1 s. We allow longer, so that a busy machine isn't mistaken for a hanging bus.
  */
 export const OPERATION_MS_MAX = 5 * SECOND_MS;
-/** Transactions that can wait for one bus: two for each of its 112 addresses. */
+/** The queue's capacity, which allows two transactions for each of a bus's 112 addresses. */
 const WAITING_COUNT_MAX = 256;
 
 export interface I2cQueueOptions {
@@ -23,10 +25,10 @@ export interface I2cQueueOptions {
 }
 
 /**
- * Runs one transaction of a bus at a time, each with a time limit.
+ * Runs a bus's transactions one at a time, each with a timeout.
  *
- * If a transaction hangs, its caller gets an error. The next one still waits until it returns,
- * because a second transaction on a dead bus would only block another thread.
+ * If a transaction hangs, its caller gets an error. The next transaction still waits for it to
+ * return, because a second call on a dead bus would only block another thread.
  */
 export class I2cQueue implements I2cBus {
   private tail: Promise<unknown> = Promise.resolve();
@@ -54,12 +56,12 @@ export class I2cQueue implements I2cBus {
     return this.enqueue(address, (wire) => wire.writeRegister(address, register, bytes));
   }
 
-  /** Closes the bus, unless it hangs. */
+  /** Closes the bus, unless a transaction is still pending. */
   async close(): Promise<void> {
     if (this.waiting === 0) await this.options.wire.close();
   }
 
-  /** The time limit begins after loading, because a busy Pi is no dead bus. */
+  /** Loads the native module before the timeout starts, because loading is slow on a busy Pi. */
   private async enqueue<T>(address: number, operation: (wire: I2cBus) => Promise<T>): Promise<T> {
     await this.options.wire.load?.();
     return this.transact(address, operation);
@@ -70,6 +72,7 @@ export class I2cQueue implements I2cBus {
     if (this.waiting >= WAITING_COUNT_MAX) {
       return Promise.reject(new Error(diagnose("i2c-busy", { bus: number })));
     }
+
     this.waiting++;
     const before = this.tail;
     let state: "queued" | "next" | "running" | "given up" = "queued";
@@ -82,23 +85,26 @@ export class I2cQueue implements I2cBus {
         return operation(wire);
       });
     };
+
     const result = turn();
     this.tail = result.then(
       () => this.waiting--,
       () => this.waiting--,
     );
+
     return withDeadline(timers, OPERATION_MS_MAX, result, () => {
-      const was = state;
+      const stateAtTimeout = state;
       state = "given up";
-      if (was === "running") return hangs(number, address, OPERATION_MS_MAX);
-      // Other buses and files that hang use all threads.
-      if (was === "next") return diagnose("others-hang", { path: `i2c-${number}` });
+      if (stateAtTimeout === "running")
+        return describeHangingChip(number, address, OPERATION_MS_MAX);
+      // This bus was free, but hanging calls on other buses or files occupied all threads.
+      if (stateAtTimeout === "next") return diagnose("others-hang", { path: `i2c-${number}` });
       return diagnose("i2c-hangs", { bus: number });
     });
   }
 }
 
-function hangs(number: number, address: number, afterMs: Millis): string {
+function describeHangingChip(number: number, address: number, afterMs: Millis): string {
   const seconds = afterMs / SECOND_MS;
   return diagnose("i2c-chip-hangs", { address: hexOf(address), bus: number, seconds });
 }

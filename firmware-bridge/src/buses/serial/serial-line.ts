@@ -1,3 +1,6 @@
+// Parses the output of a "box", which is a microcontroller such as an Arduino on a serial port.
+// `TextLines` splits the bytes into lines, and `readSerialLine` turns each line into readings.
+
 import { fromUtf8 } from "#base/bytes/bytes";
 import type { Kind } from "#base/readings/kind";
 import { type CurrentReading, readCurrentLine } from "#base/readings/lines/current";
@@ -14,10 +17,10 @@ export interface SerialReading {
   readonly sensor: string;
   readonly kind: Kind;
   readonly value: number;
-  /** Time since the measurement, if the line has its own time. */
+  /** The time since the measurement, if the line has a timestamp. */
   readonly ageMs: Millis;
   readonly simulated?: true;
-  /** For people who went through a door. */
+  /** For a door counter, how many people entered and left. */
   readonly people?: Pick<Passage, "ins" | "outs">;
 }
 
@@ -27,12 +30,12 @@ export type SerialLine =
   | { readonly type: "hello"; readonly name: string; readonly firmware: string }
   | { readonly type: "bad"; readonly error: LineError };
 
-/** For text in the log. */
+/** The length at which `forLog` truncates text. */
 const TEXT_CHARS_MAX = 64;
 
 /**
- * Reads a line. The sensor gets the name `<box>.<sensor>`, so that boxes with the same
- * sensors have different names. Without a sensor in the line, it is the name of the box.
+ * Parses one line. Each sensor is named `<box>.<sensor>`, so that identical boxes don't share
+ * sensor names. If the line doesn't name a sensor, the name of the box is used.
  */
 export function readSerialLine(
   box: LineOptions & { readonly name: string },
@@ -48,8 +51,8 @@ export function readSerialLine(
   if (!read.ok) return { type: "bad", error: read.error };
 
   const readings: SerialReading[] = [];
-  for (const one of read.value) {
-    const reading = assignToSensor(box.name, one);
+  for (const parsed of read.value) {
+    const reading = assignToSensor(box.name, parsed);
     if (!reading.ok) return { type: "bad", error: reading.error };
     readings.push(reading.value);
   }
@@ -75,13 +78,13 @@ function sensorName(box: string, sensor: unknown): string | undefined {
   if (sensor === undefined) return box;
   if (typeof sensor !== "string" && typeof sensor !== "number") return undefined;
 
-  // Sketches often name their chip, as in "DHT22".
+  // Arduino sketches often use the name of the chip, such as "DHT22", so normalise it.
   const part = String(sensor).toLowerCase().replaceAll(" ", "-");
   const name = `${box}.${part}`;
   return isName(part) && isName(name) ? name : undefined;
 }
 
-/** Makes a text from outside safe for one log line. */
+/** Makes untrusted text safe to log, by replacing special characters and truncating it. */
 export function forLog(value: unknown): string {
   if (typeof value !== "string") return "";
   return value
@@ -90,12 +93,12 @@ export function forLog(value: unknown): string {
     .slice(0, TEXT_CHARS_MAX);
 }
 
-/** Without the line end. Part of the serial protocol in docs/wiring.md. */
+/** The longest line, excluding its line ending. See the serial protocol in docs/wiring.md. */
 export const LINE_BYTES_MAX = 512;
 
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
-/** Tab and space, and the zero that a port can give when it opens. */
+/** Ignored at the start of a line: tab, space, and the NUL that a port may emit as it opens. */
 const BLANKS: ReadonlySet<number> = new Set([0x00, 0x09, 0x20]);
 
 export type LineEvent =
@@ -150,9 +153,9 @@ function parse(line: Uint8Array): LineEvent {
   if (text !== undefined) return { type: "line", text };
 
   // Older sketches print the degree sign in Latin-1.
-  const old = latin1(line);
-  if (/^[\t -~]+(°[CF][\t -~]*)+$/.test(old)) return { type: "line", text: old };
-  return { type: "skipped", reason: "not text", text: old };
+  const latin1Text = latin1(line);
+  if (/^[\t -~]+(°[CF][\t -~]*)+$/.test(latin1Text)) return { type: "line", text: latin1Text };
+  return { type: "skipped", reason: "not text", text: latin1Text };
 }
 
 function latin1(bytes: Uint8Array): string {

@@ -43,6 +43,7 @@ export function serialPort(options: SerialPortOptions): OpenByteStream {
       .catch((error: unknown) => {
         throw new Error(openingError(options.path, messageOf(error)));
       });
+
     const close = async () => {
       // Closing can fail if the device is gone.
       if (port.isOpen) await port.close().catch(() => {});
@@ -66,6 +67,7 @@ async function readAll(port: Port, events: ByteStreamEvents): Promise<void> {
   while (port.fd !== null && "poller" in port) {
     const error = await new Promise((resolve) => port.poller.once("readable", resolve));
     if (error !== null || port.fd === null) return;
+
     let count: number;
     try {
       count = readSync(port.fd, buffer);

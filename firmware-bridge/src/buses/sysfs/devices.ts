@@ -1,3 +1,8 @@
+// Finds the sensor chips that a Linux kernel driver reads, and converts their values to our units.
+//
+// The kernel has two subsystems for sensors, IIO (Industrial I/O) and hwmon (hardware monitoring).
+// Both expose a chip as a folder in sysfs, with one file for each measured value, or "channel".
+
 import { dirname } from "node:path/posix";
 import { diagnose } from "#base/problems/diagnoses";
 import { isPlausible, KIND_NAMES, KINDS, type Kind } from "#base/readings/kind";
@@ -12,7 +17,7 @@ export interface KernelChannel {
   /** The file with the number to add to a raw value. */
   readonly offsetFile?: string;
   readonly scaleFile?: string;
-  /** Files with a 1 if the driver knows that the value is wrong. */
+  /** Files that contain 1 while the driver knows that the value is wrong. */
   readonly faultFiles: readonly string[];
 }
 
@@ -25,22 +30,24 @@ for (const kind of KIND_NAMES) {
 }
 const IIO_FILE = new RegExp(`^in_((${[...IIO.keys()].join("|")})\\d*)_(input|raw)$`);
 const HWMON_FILE = new RegExp(`^((${[...HWMON.keys()].join("|")})\\d+)_input$`);
-/** Thermocouple converters have these: `fault_oc` means that the wire is broken. */
+/** Matches the fault files of thermocouple converters, such as `fault_oc` for a broken wire. */
 const IIO_FAULT = /^fault_/;
 
-/** The channels of an IIO device. Calculated values are used instead of raw ones. */
+/** Returns the channels among an IIO device's files, preferring processed values to raw ones. */
 export function iioChannels(files: readonly string[]): readonly KernelChannel[] {
-  const all = new Set(files);
+  const fileNames = new Set(files);
   const channels = new Map<string, KernelChannel>();
   const faultFiles = files.filter((file) => IIO_FAULT.test(file));
+
   for (const file of files) {
     const [, id = "", type = "", form] = IIO_FILE.exec(file) ?? [];
     const kind = IIO.get(type);
-    if (kind === undefined || (form === "raw" && all.has(`in_${id}_input`))) continue;
-    const beside = (suffix: string) =>
-      [`in_${id}_${suffix}`, `in_${type}_${suffix}`].find((name) => all.has(name));
-    const offsetFile = form === "raw" ? beside("offset") : undefined;
-    const scaleFile = form === "raw" ? beside("scale") : undefined;
+    if (kind === undefined || (form === "raw" && fileNames.has(`in_${id}_input`))) continue;
+
+    const findRelatedFile = (suffix: string) =>
+      [`in_${id}_${suffix}`, `in_${type}_${suffix}`].find((name) => fileNames.has(name));
+    const offsetFile = form === "raw" ? findRelatedFile("offset") : undefined;
+    const scaleFile = form === "raw" ? findRelatedFile("scale") : undefined;
     channels.set(id, {
       kind,
       id,
@@ -57,15 +64,15 @@ export function hwmonChannels(files: readonly string[]): readonly KernelChannel[
   return files.flatMap((file) => {
     const [, id = "", type = ""] = HWMON_FILE.exec(file) ?? [];
     const kind = HWMON.get(type);
-    const faultFiles = files.filter((one) => one === `${id}_fault`);
+    const faultFiles = files.filter((name) => name === `${id}_fault`);
     return kind === undefined ? [] : [{ kind, id, file, faultFiles }];
   });
 }
 
 /**
- * Chips that people buy to measure a room, by their names in the kernel (drivers/iio and
- * drivers/hwmon). Only these are used without a configuration. A list of all others would never be
- * complete: clocks, network cards, disks and memory have thermometers too.
+ * The kernel's names for chips that people buy to measure a room (drivers/iio and drivers/hwmon).
+ * Only these are used automatically. A list of chips to exclude could never be complete, because
+ * clocks, network cards, disks and memory have thermometers too.
  */
 const ROOM_CHIPS = [
   // Temperature and humidity.
@@ -80,41 +87,45 @@ const ROOM_CHIPS = [
   // Light.
   /^(bh17\d\d|cm32\w+|max44009|opt[34]\d+.*|tsl\d+|veml\d+)$/,
 ];
-/** Thermometers for a room or for a circuit board. Only a person knows. */
+/** Thermometers that may measure either a room or a circuit board. Only the user can tell which. */
 const THERMOMETERS = /^(lm75\w?|tmp1\d\d\w?|ds16\d\d|ds17[237]\d|ds620|adt7\d\d\d|mcp980x|jc42)$/;
-/** These guess the CO2 from other gases. */
+/** Chips that estimate CO2 from other gases, instead of measuring it. */
 const GAS_CHIPS = /^(ccs811|sgp\d\w|vz89\w+|ams-iaq-core|ens160)$/;
-/** The thermometer of a chip for movements measures the chip. */
+/** Matches the files of accelerometers and the like, whose thermometer only measures the chip. */
 const MOVEMENT = /^in_(accel|anglvel|magn|incli|rot)/;
 
-/** Whether a node uses a chip by itself, offers it in a scan, or does neither. */
+/** Whether a node uses a chip automatically, lists it as a discovered device, or ignores it. */
 export type ChipUse = "by itself" | "once configured" | "not";
 
-function useOf(subsystem: "iio" | "hwmon", name: string, files: readonly string[]): ChipUse {
+function decideChipUse(
+  subsystem: "iio" | "hwmon",
+  name: string,
+  files: readonly string[],
+): ChipUse {
   if (ROOM_CHIPS.some((chips) => chips.test(name))) return "by itself";
   if (subsystem === "hwmon") return THERMOMETERS.test(name) ? "once configured" : "not";
   return files.some((file) => MOVEMENT.test(file)) ? "not" : "once configured";
 }
 
-/** Describes a chip in a few words, with what to know before it is used. */
+/** Describes a discovered chip, with a warning if its readings may be misleading. */
 export function describeChip(
   name: string,
   channels: readonly KernelChannel[],
   use: ChipUse,
 ): string {
   const kinds = [...new Set(channels.map(({ kind }) => kind))];
-  const says = `${name}: ${kinds.join(", ")}`;
-  if (GAS_CHIPS.test(name)) return diagnose("found-estimated", { chip: says });
+  const summary = `${name}: ${kinds.join(", ")}`;
+  if (GAS_CHIPS.test(name)) return diagnose("found-estimated", { chip: summary });
   return use === "once configured" && kinds.includes("temperature")
-    ? diagnose("found-perhaps-internal", { chip: says })
-    : says;
+    ? diagnose("found-perhaps-internal", { chip: summary })
+    : summary;
 }
 
 const SUBSYSTEMS = [
   { subsystem: "iio", root: "/sys/bus/iio/devices", channelsOf: iioChannels },
   { subsystem: "hwmon", root: "/sys/class/hwmon", channelsOf: hwmonChannels },
 ] as const;
-/** The kernel's name for a chip on an I2C bus: bus 1, address 0x76. */
+/** Matches the kernel's name for an I2C chip, such as `1-0076` for address 0x76 on bus 1. */
 const I2C_CHIP = /^(\d+)-00([0-9a-f]{2})$/;
 
 /** A chip that a kernel driver reads. */
@@ -123,15 +134,15 @@ export interface KernelDevice {
   readonly folder: string;
   /** The chip's name. */
   readonly name: string;
-  /** Where the chip is connected, such as `i2c-1 0x76`. It stays the same. */
+  /** Where the chip is connected, such as `i2c-1 0x76`. This doesn't change between boots. */
   readonly place: string;
-  /** All names that the setting `device` can have for this one. */
+  /** All values of the `device` setting that select this chip. */
   readonly names: readonly string[];
   readonly channels: readonly KernelChannel[];
   readonly use: ChipUse;
 }
 
-/** All devices with a kind of reading. A chip in both IIO and hwmon counts once, as IIO. */
+/** Returns all chips that measure a supported kind. If a chip is in both subsystems, IIO wins. */
 export async function kernelDevices(files: SensorFiles): Promise<readonly KernelDevice[]> {
   const devices: KernelDevice[] = [];
   for (const { subsystem, root, channelsOf } of SUBSYSTEMS) {
@@ -140,13 +151,15 @@ export async function kernelDevices(files: SensorFiles): Promise<readonly Kernel
       const inFolder = await files.list(folder);
       const channels = channelsOf(inFolder);
       if (channels.length === 0) continue;
+
       const chip = await identify(files, folder, id);
       const isInBoth = devices.some(
         (other) => other.subsystem !== subsystem && other.name === chip.name,
       );
-      // The platform w1 reads the 1-Wire thermometers, which are in hwmon too.
+      // 1-Wire thermometers appear in hwmon too, but the `w1` platform already reads them.
       if (isInBoth || chip.name.startsWith("w1_")) continue;
-      const use = useOf(subsystem, chip.name, inFolder);
+
+      const use = decideChipUse(subsystem, chip.name, inFolder);
       devices.push({ subsystem, folder, ...chip, channels, use });
     }
   }
@@ -157,33 +170,40 @@ async function identify(files: SensorFiles, folder: string, id: string) {
   const reported = (await files.list(folder)).includes("name")
     ? await files.read(`${folder}/name`)
     : id;
+
   // The folder of the chip is above `iio:device0`, or above `hwmon/hwmon1`.
   const real = await files.resolve(folder);
   const chipFolder = dirname(real).replace(/\/hwmon$/, "");
   const chip = real === folder ? id : chipFolder.slice(chipFolder.lastIndexOf("/") + 1);
   const [, bus, address] = I2C_CHIP.exec(chip) ?? [];
   const place = bus === undefined ? chip : `i2c-${bus} 0x${address}`;
-  // Some drivers, such as si7020 and hdc100x, give the place as the name.
+
+  // Some drivers, such as si7020 and hdc100x, report the chip's bus and address as its name.
   const name =
     reported === chip ? await files.read(`${chipFolder}/name`).catch(() => reported) : reported;
   return { name, place, names: [reported, name, id, chip, place] };
 }
 
-/** The shortest text for the setting `device` that means only this device after each boot. */
-export function settingFor(device: KernelDevice, all: readonly KernelDevice[]): string {
-  const isUnique = all.filter(({ name }) => name === device.name).length === 1;
+/** Returns the simplest `device` setting that selects only this chip, even after a reboot. */
+export function settingFor(device: KernelDevice, devices: readonly KernelDevice[]): string {
+  const isUnique = devices.filter(({ name }) => name === device.name).length === 1;
   return isUnique ? device.name : device.place;
 }
 
-/** Finds the device `wanted`, or the only one for a room. Otherwise throws what there is. */
+/**
+ * Returns the device that matches the `wanted` setting. Without one, it looks for a room sensor, or
+ * else for any usable chip. Unless there is exactly one match, it throws an error that lists the
+ * available devices.
+ */
 export function chooseDevice(
   devices: readonly KernelDevice[],
   wanted: string | undefined,
 ): KernelDevice {
   const forRooms = devices.filter(({ use }) => use === "by itself");
   const offered = devices.filter(({ use }) => use !== "not");
-  const list = (some: readonly KernelDevice[]) =>
-    some.map((one) => settingFor(one, devices)).join(", ");
+  const list = (subset: readonly KernelDevice[]) =>
+    subset.map((device) => settingFor(device, devices)).join(", ");
+
   if (wanted !== undefined) {
     const [found, second] = devices.filter(({ names }) => names.includes(wanted));
     if (found === undefined) {
@@ -191,9 +211,10 @@ export function chooseDevice(
       throw new Error(diagnose("kernel-only-others", { name: wanted, found: list(devices) }));
     }
     if (second === undefined) return found;
-    const equal = list(devices.filter(({ names }) => names.includes(wanted)));
-    throw new Error(diagnose("kernel-same-name", { name: wanted, found: equal }));
+    const matches = list(devices.filter(({ names }) => names.includes(wanted)));
+    throw new Error(diagnose("kernel-same-name", { name: wanted, found: matches }));
   }
+
   const [first, second] = forRooms.length > 0 ? forRooms : offered;
   if (first === undefined) {
     throw new Error(diagnose("kernel-no-sensors"));
@@ -203,8 +224,8 @@ export function chooseDevice(
 }
 
 /**
- * Factors to our unit for IIO drivers that break the kernel's rules. Where versions of a driver
- * differ, only one of the factors gives a plausible value.
+ * Conversion factors for IIO drivers that don't use the kernel's standard units. If versions of a
+ * driver differ, all their factors are listed, and only one gives a plausible value.
  */
 const OTHER_UNITS: readonly (readonly [chips: RegExp, kind: Kind, factors: readonly number[]])[] = [
   [/^hp03$/, "temperature", [1e-2]],
@@ -214,18 +235,22 @@ const OTHER_UNITS: readonly (readonly [chips: RegExp, kind: Kind, factors: reado
   [/^mh-z19b$/, "co2", [1]],
 ];
 /**
- * No chip resolves a tenth of a thousandth of a degree or percent. A smaller scale leads to whole
- * ones, as in hts221, mpl3115, hp206c and older versions of hdc3020.
+ * IIO normally counts in thousandths of a degree or percent, and no chip can resolve a tenth of
+ * that. A smaller scale therefore means that the driver counts in whole units, as hts221, mpl3115,
+ * hp206c and older versions of hdc3020 do.
  */
 const MILLI_SCALE_MIN = 0.1;
-/** This driver gives the offset after scaling. Others give it in steps of the raw value. */
+/** This driver's offset is added after scaling. Other drivers' offsets apply to the raw value. */
 const OFFSET_IS_SCALED = /^icp101/;
 /** hwmon counts in thousandths. */
 const HWMON_FACTOR = 1e-3;
-/** In wet air some chips measure up to this, in percent. All ones give more. */
+/**
+ * In saturated air, some chips report up to this humidity, which we clamp to 100%. A failed read in
+ * which all bits are 1 gives a higher value, so it is still rejected.
+ */
 const WET_AIR_MAX = 115;
 
-/** Converts the numbers in the files of a channel to our unit. The result may be impossible. */
+/** Converts a channel's numbers to our unit. The caller must check that the result is plausible. */
 export function fromKernel(
   { subsystem, name }: KernelDevice,
   kind: Kind,
@@ -233,8 +258,8 @@ export function fromKernel(
 ): number {
   const reported = OFFSET_IS_SCALED.test(name) ? raw * scale + offset : (raw + offset) * scale;
   const usual = subsystem === "hwmon" ? HWMON_FACTOR : iioFactor(kind, scale);
-  const other = OTHER_UNITS.find(([chips, ofKind]) => ofKind === kind && chips.test(name));
-  const values = (other?.[2] ?? [usual])
+  const exception = OTHER_UNITS.find(([chips, ofKind]) => ofKind === kind && chips.test(name));
+  const values = (exception?.[2] ?? [usual])
     .map((factor) => reported * factor)
     .map((value) => (kind === "humidity" && value <= WET_AIR_MAX ? Math.min(100, value) : value));
   return values.find((value) => isPlausible(kind, value)) ?? values[0] ?? reported;

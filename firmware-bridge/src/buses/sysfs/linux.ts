@@ -1,3 +1,5 @@
+// Implements `SensorFiles` for this machine, with timeouts and a limit on concurrent reads.
+
 import { readdir, readFile, realpath } from "node:fs/promises";
 import { diagnose } from "#base/problems/diagnoses";
 import { withDeadline } from "#base/time/deadline";
@@ -6,27 +8,28 @@ import type { Timers } from "#base/time/timers";
 import { BlockingBudget } from "../blocking-budget.ts";
 import type { SensorFiles } from "./port.ts";
 
-/** A read with the slowest known driver, scd4x, takes 6 s. */
+/** The timeout for a read. The slowest known driver, scd4x, takes 6 s. */
 const FILE_MS_MAX = 10 * SECOND_MS;
-/** How long a read can wait for others: 40 thermometers on one wire take 0.75 s each. */
+/** How long a read may be queued. This allows for 40 1-Wire thermometers at 0.75 s each. */
 const TURN_MS_MAX = 30 * SECOND_MS;
-/** The part of the blocking budget for files. A slow wire must not block the buses. */
+/** Files only get part of the blocking budget, so that slow 1-Wire reads can't block I2C. */
 const FILES_COUNT_MAX = 2;
 
 export interface LinuxFilesOptions {
   readonly timers: Timers;
   readonly budget: BlockingBudget;
-  /** Tests replace this with a slow one. */
+  /** Reads a file. Tests replace this to simulate slow reads. */
   readonly readText?: (path: string) => Promise<string>;
 }
 
 /**
- * The files of this machine. Two readers of one file share one read, because sensors that start
- * together all look for their chip. So a file that hangs is not read again until it has returned.
+ * Concurrent reads of the same file share one system call, which helps when many sensors start
+ * together and look for their chips. It also means that a hanging file isn't read again until the
+ * first read has returned.
  */
 export class LinuxFiles implements SensorFiles {
   private readonly reading = new Map<string, Promise<string>>();
-  private readonly places = new BlockingBudget(FILES_COUNT_MAX);
+  private readonly slots = new BlockingBudget(FILES_COUNT_MAX);
 
   constructor(private readonly options: LinuxFilesOptions) {}
 
@@ -46,13 +49,14 @@ export class LinuxFiles implements SensorFiles {
   read(path: string): Promise<string> {
     const known = this.reading.get(path);
     if (known !== undefined) return known;
+
     const forget = () => this.reading.delete(path);
     const text = this.start(path, forget);
     this.reading.set(path, text);
     return text;
   }
 
-  /** Calls `forget` when the kernel has answered, also if that is after the time limit. */
+  /** Starts a read. Calls `forget` once the kernel responds, even if that is after the timeout. */
   private async start(path: string, forget: () => void): Promise<string> {
     const { timers, budget, readText = (file) => readFile(file, "utf8") } = this.options;
     let state: "waiting" | "given up" = "waiting";
@@ -60,7 +64,8 @@ export class LinuxFiles implements SensorFiles {
     const begun = new Promise<void>((resolve) => {
       begin = resolve;
     });
-    const work = this.places.run(() =>
+
+    const work = this.slots.run(() =>
       budget.run(async () => {
         if (state === "given up") throw new Error("given up");
         begin();
@@ -68,10 +73,12 @@ export class LinuxFiles implements SensorFiles {
       }),
     );
     work.then(forget, forget);
+
     await withDeadline(timers, TURN_MS_MAX, begun, () => {
       state = "given up";
       return diagnose("others-hang", { path });
     });
+
     const hangs = () => diagnose("file-hangs", { path, seconds: FILE_MS_MAX / SECOND_MS });
     return (await withDeadline(timers, FILE_MS_MAX, work, hangs)).trim();
   }

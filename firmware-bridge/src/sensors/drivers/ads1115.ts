@@ -1,3 +1,6 @@
+// The driver for the Texas Instruments ADS1115, a 16-bit analogue-to-digital converter with four
+// inputs. It connects analogue sensors, such as microphones, to a Pi's I2C bus.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type { Kind } from "#base/readings/kind";
 import { pause } from "#base/time/deadline";
@@ -12,20 +15,20 @@ const LOW_THRESHOLD = 0x02;
 const HIGH_THRESHOLD = 0x03;
 const START_ONCE = 0x8000;
 const IDLE = 0x8000;
-/** AIN0 against ground. The other inputs follow. */
+/** Selects input AIN0, measured against ground. The next three values select the other inputs. */
 const MUX_FIRST = 0b100;
 const MODE_ONCE = 0x0100;
 const COMPARATOR_OFF = 0x0003;
 const RATE_128_SPS = 0b100 << 5;
 const RATE_860_SPS = 0b111 << 5;
-/** A conversion at 128 samples a second, with the rate's tolerance of 10 %. */
+/** The duration of a conversion at 128 samples per second, plus the rate's tolerance of 10%. */
 const CONVERSION_MS: Millis = 9;
 const READY_POLLS_MAX = 5;
 const COUNTS = 32_768;
-/** Fewer samples say nothing about loudness. */
+/** The fewest samples that give a meaningful sound level. */
 const SAMPLES_COUNT_MIN = 16;
 const SAMPLES_COUNT_MAX = 4_096;
-/** Digital silence: 20 log10 of it is -120 dB, the end of the range. */
+/** The RMS that we use for complete silence. It equals -120 dB, the bottom of the range. */
 const RMS_MIN = 1e-6;
 
 interface Ads1115Config extends I2cPlace {
@@ -34,20 +37,22 @@ interface Ads1115Config extends I2cPlace {
   /** The full scale in volts. */
   readonly gain: (typeof ADS1115_GAINS)[number];
   readonly kind: Kind;
-  /** The value is the voltage times this, for example 1000 for a sensor with 1 mV per lux. */
+  /** The factor from volts to the reading, such as 1000 for a sensor that outputs 1 mV per lux. */
   readonly scale: number;
-  /** For `sound`: the value is the level of the RMS over this time. */
+  /** How long to sample for each sound level. Other kinds use a single sample. */
   readonly windowMs: Millis;
 }
 
-/** Texas Instruments ADS1115: four analog inputs with 16 bits. */
 export class Ads1115Driver implements PolledDriver {
   constructor(
     private readonly config: Ads1115Config,
     private readonly access: I2cAccess & { readonly clock: Pick<Clock, "monotonicMs"> },
   ) {}
 
-  /** Compares the thresholds with their defaults (8.1.4). Thermometers here have other values. */
+  /**
+   * Recognises the chip by the defaults of its threshold registers (datasheet, 8.1.4). Thermometers
+   * that use the same addresses have different values there.
+   */
   static async identify(
     { address }: I2cPlace,
     { bus }: I2cAccess,
@@ -68,26 +73,28 @@ export class Ads1115Driver implements PolledDriver {
     await this.configure(START_ONCE | MODE_ONCE | RATE_128_SPS);
     for (let poll = 0; poll < READY_POLLS_MAX; poll++) {
       await pause(this.access.timers, CONVERSION_MS);
-      if (((await this.readWord(CONFIG)) & IDLE) !== 0) return this.volts();
+      if (((await this.readWord(CONFIG)) & IDLE) !== 0) return this.readVolts();
     }
     throw new Error(diagnose("chip-unfinished", { chip: "ADS1115" }));
   }
 
-  /** The RMS of the alternating part in volts. A microphone's bias does not count. */
+  /** Returns the signal's root mean square (RMS) in volts, without the microphone's DC bias. */
   private async measureRms(): Promise<number> {
     const { clock, timers } = this.access;
     await this.configure(RATE_860_SPS);
     await pause(timers, CONVERSION_MS);
+
     const endMs = clock.monotonicMs() + this.config.windowMs;
     const samples: number[] = [];
     try {
       while (samples.length < SAMPLES_COUNT_MAX) {
         if (clock.monotonicMs() >= endMs && samples.length >= SAMPLES_COUNT_MIN) break;
-        samples.push(await this.volts());
+        samples.push(await this.readVolts());
       }
     } finally {
       await this.configure(MODE_ONCE | RATE_860_SPS);
     }
+
     const mean = samples.reduce((sum, volts) => sum + volts, 0) / samples.length;
     return Math.sqrt(samples.reduce((sum, volts) => sum + (volts - mean) ** 2, 0) / samples.length);
   }
@@ -99,7 +106,7 @@ export class Ads1115Driver implements PolledDriver {
     return this.access.bus.writeRegister(address, CONFIG, Uint8Array.of(word >> 8, word & 0xff));
   }
 
-  private async volts(): Promise<number> {
+  private async readVolts(): Promise<number> {
     const word = await this.readWord(CONVERSION);
     const counts = word >= COUNTS ? word - 2 * COUNTS : word;
     return (counts * this.config.gain) / COUNTS;
@@ -112,7 +119,7 @@ export class Ads1115Driver implements PolledDriver {
   }
 }
 
-/** Relative to 1 V times the scale. */
+/** Converts an RMS voltage, already multiplied by `scale`, to decibels relative to 1. */
 function decibels(rms: number): number {
   return 20 * Math.log10(Math.max(RMS_MIN, rms));
 }

@@ -1,3 +1,6 @@
+// The I2C driver for Aosong's temperature and humidity sensors: the AHT20, AHT21, AHT25, AHT30 and
+// DHT20.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
@@ -22,16 +25,16 @@ const FULL_SCALE = 2 ** 20;
 const BUSY = 0x80;
 const CALIBRATED = 0x08;
 
-/** Aosong AHT20, AHT21, AHT25, AHT30 and DHT20: temperature and humidity. */
 export class Aht20Driver implements PolledDriver {
   constructor(
     private readonly place: I2cPlace,
     private readonly access: I2cAccess,
   ) {}
 
-  /** The chip has no id, so a measurement with the right checksum proves it. */
+  /** The chip has no id, so we recognise it by a measurement that has a valid checksum. */
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
-    // A PCF8574A has this address too. It repeats one byte, and a command would switch its relays.
+    // First rule out a PCF8574A, which can have the same address, because a command would switch
+    // its relays. When read, that chip repeats a single byte.
     const bytes = await access.bus.read(place.address, ANSWER_BYTES);
     if (new Set(bytes).size === 1) return undefined;
 
@@ -52,14 +55,15 @@ export class Aht20Driver implements PolledDriver {
     for (let waits = 0; waits < WAITS_MAX; waits++) {
       await pause(timers, MEASURE_MS);
       const answer = await bus.read(address, ANSWER_BYTES);
-      if (((answer[0] ?? 0) & BUSY) === 0) return valuesOf(Buffer.from(checkedBytes(answer)));
+      if (((answer[0] ?? 0) & BUSY) === 0)
+        return decodeMeasurement(Buffer.from(checkedBytes(answer)));
     }
     throw new Error(diagnose("chip-unfinished", { chip: "AHT20" }));
   }
 }
 
-/** Datasheet, 6.1 and 6.2. */
-function valuesOf(answer: Buffer): readonly Measurement[] {
+/** Converts a response to °C and percent (datasheet, 6.1 and 6.2). */
+function decodeMeasurement(answer: Buffer): readonly Measurement[] {
   if ((answer.readUInt8() & CALIBRATED) === 0) {
     throw new Error(diagnose("aht20-uncalibrated"));
   }

@@ -1,3 +1,10 @@
+// The I2C driver for the Bosch BME280, which measures temperature, humidity and air pressure, and
+// for the BMP280, which lacks humidity.
+//
+// We only use the `bme280-sensor` package for its calculations. Its own setup measures
+// continuously, which warms the chip, and it also reads synchronously and prints to the console. We
+// give the package our bus, so that its transactions are queued and have a timeout.
+
 import type BME280 from "bme280-sensor";
 import type { PackageBus } from "bme280-sensor";
 import { diagnose } from "#base/problems/diagnoses";
@@ -20,19 +27,19 @@ const CONTROL = 0xf4;
 const DATA = { register: 0xf7, length: 8 } as const;
 
 const ID_BME280 = 0x60;
-/** The last one is on sale, the others are samples (BMP280 datasheet, 4.3.1). */
+/** Production chips have the id 0x58, and samples have the others (BMP280 datasheet, 4.3.1). */
 const IDS_BMP280 = [0x56, 0x57, 0x58];
-/** Bosch's chips at the same addresses, by id. `overlay` is for those with a kernel driver only. */
+/** Bosch's chips at the same addresses, by id. Those with an `overlay` need a kernel driver. */
 const CHIPS = new Map<number, { readonly chip: string; readonly overlay?: string }>([
   [0x55, { chip: "BMP180", overlay: "bmp180" }],
   [0x58, { chip: "BMP280" }],
   [0x60, { chip: "BME280" }],
   [0x61, { chip: "BME680 or BME688", overlay: "bme680" }],
 ]);
-/** Oversampling 4 for humidity, and for temperature and pressure in one "forced" measurement. */
+/** These select 4x oversampling for all values, and a single ("forced") measurement. */
 const HUMIDITY_X4 = 0b011;
 const FORCED_X4 = 0b011_011_01;
-/** 1.25 + 2.3 x 4 + (2.3 x 4 + 0.575) x 2 ms at most (datasheet, 9.1), rounded up. */
+/** A measurement takes up to 1.25 + 2.3 x 4 + (2.3 x 4 + 0.575) x 2 ms (datasheet, 9.1). */
 const MEASURE_MS: Millis = 32;
 const MEASURING = 0x08;
 const MEASURING_POLLS_MAX = 5;
@@ -51,13 +58,6 @@ interface Bme280Config extends I2cPlace {
   readonly altitude?: number;
 }
 
-/**
- * Bosch BME280 and BMP280.
- *
- * Only the calculations of the package `bme280-sensor` are used. Its own set-up measures all the
- * time, which warms the chip. It also reads synchronously and prints. The package gets our bus, so
- * that its transactions are queued and have a time limit.
- */
 export class Bme280Driver implements PolledDriver {
   private chip: { readonly sensor: BME280; readonly hasHumidity: boolean } | undefined;
 
@@ -85,23 +85,27 @@ export class Bme280Driver implements PolledDriver {
       await this.convert();
       const { temperature_C, humidity, pressure_hPa } = await sensor.readSensorData();
       if (this.access.air !== undefined) this.access.air.pressure = pressure_hPa;
+
       const pressure = atSeaLevel(pressure_hPa, this.config.altitude);
       const values: Measurement[] = [{ kind: "temperature", value: temperature_C }];
-      // The last digit in the datasheet. Further digits are calculation errors.
+      // Round to the datasheet's resolution, because further digits are only calculation noise.
       if (hasHumidity) values.push({ kind: "humidity", value: rounded(humidity, 2) });
       return [...values, { kind: "pressure", value: rounded(pressure, 2) }];
     } catch (error) {
-      // After a failure, another chip can be at this address.
+      // Set up again next time, because someone may have replaced the chip.
       this.chip = undefined;
       throw error;
     }
   }
 
+  /** Verifies the chip's id, and loads its factory calibration. */
   private async setUp() {
     const { address } = this.config;
     const { bus } = this.access;
     const [id = 0] = await bus.readRegister(address, CHIP_ID, 1);
-    if (id !== ID_BME280 && !IDS_BMP280.includes(id)) throw new Error(otherChip(address, id));
+    if (id !== ID_BME280 && !IDS_BMP280.includes(id))
+      throw new Error(describeWrongChip(address, id));
+
     const main = await bus.readRegister(address, CALIBRATION.register, CALIBRATION.length);
     const hasHumidity = id === ID_BME280;
     const humidity = new Uint8Array(1 + CALIBRATION_H2.length);
@@ -113,6 +117,7 @@ export class Bme280Driver implements PolledDriver {
     if (main.every((byte) => byte === main[0])) {
       throw new Error(diagnose("bme280-uncalibrated", { address: hexOf(address) }));
     }
+
     const sensor = await createPackageSensor(address, packageBus(bus, main, humidity));
     await new Promise<void>((resolve) => sensor.loadCalibration(resolve));
     fixSigns(sensor);
@@ -125,6 +130,7 @@ export class Bme280Driver implements PolledDriver {
     const { bus, timers } = this.access;
     await bus.writeRegister(address, CONTROL_HUMIDITY, Uint8Array.of(HUMIDITY_X4));
     await bus.writeRegister(address, CONTROL, Uint8Array.of(FORCED_X4));
+
     for (let poll = 0; poll < MEASURING_POLLS_MAX; poll++) {
       await pause(timers, MEASURE_MS);
       const [status = 0] = await bus.readRegister(address, STATUS, 1);
@@ -134,7 +140,7 @@ export class Bme280Driver implements PolledDriver {
   }
 }
 
-function otherChip(address: number, id: number): string {
+function describeWrongChip(address: number, id: number): string {
   if (id === 0x61) return diagnose("bme280-is-bme680", { address: hexOf(address) });
   return diagnose("bme280-other-chip", { address: hexOf(address), id: hexOf(id) });
 }
@@ -160,7 +166,7 @@ async function createPackageSensor(i2cAddress: number, i2cBus: PackageBus): Prom
   });
 }
 
-/** Our bus in the form that the package needs. The calibration was read before. */
+/** Adapts our bus for the package. Calibration reads are served from `main` and `humidity`. */
 function packageBus(bus: I2cBus, main: Uint8Array, humidity: Uint8Array): PackageBus {
   const byte = (register: number): number =>
     humidity[register === CALIBRATION_H1 ? 0 : 1 + register - CALIBRATION_H2.register] ?? 0;
@@ -169,7 +175,7 @@ function packageBus(bus: I2cBus, main: Uint8Array, humidity: Uint8Array): Packag
       if (register === CALIBRATION.register) return done(null, length, main);
       bus.readRegister(address, register, DATA.length).then(
         (bytes) => {
-          if (NEVER_MEASURED.every((value, at) => bytes[3 + at] === value)) {
+          if (NEVER_MEASURED.every((value, index) => bytes[3 + index] === value)) {
             return done(new Error(diagnose("bme280-empty")), 0, buffer);
           }
           done(null, bytes.length, bytes);
@@ -182,7 +188,7 @@ function packageBus(bus: I2cBus, main: Uint8Array, humidity: Uint8Array): Packag
   };
 }
 
-/** The package reads these numbers without their signs (datasheet, table 16). */
+/** These calibration values are signed (datasheet, table 16), but the package ignores that. */
 function fixSigns({ cal }: BME280): void {
   cal.dig_H2 = signed(cal.dig_H2, 16);
   cal.dig_H4 = signed(cal.dig_H4, 12);

@@ -1,3 +1,7 @@
+// The driver for the `door_counter` platform, which counts people with two light beams across a
+// doorway. It reports each "passage" of a person, and the node adds up the passages of all of a
+// room's doors.
+
 import type { Passage, PassageDirection } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
@@ -9,16 +13,11 @@ interface DoorCounterConfig extends BaseConfig {
   readonly pinInside: number;
   readonly chip?: string;
   readonly pull?: "up" | "down";
-  /** A broken beam gives a high level. Receivers with an open collector give a low one. */
+  /** Whether a broken beam gives a high level. Open-collector receivers give a low level. */
   readonly inverted: boolean;
 }
 
-/**
- * The platform `door_counter`: counts people with two light beams in a door.
- *
- * It reports each passage, and the node adds up the passages of all doors of a room. The count of
- * this sensor begins at its start and is never below 0.
- */
+/** Also reports the count for this door alone, which starts at 0 and never becomes negative. */
 export class DoorCounterDriver implements Sensor {
   readonly platform = "door_counter";
   readonly name: string;
@@ -41,6 +40,7 @@ export class DoorCounterDriver implements Sensor {
     this.emit = emit;
     this.reportPassage({ ins: 0, outs: 0 });
     for (const line of this.lines) line.start();
+
     const repeat = () => {
       this.cancelInterval = this.deps.timers.set(this.config.updateIntervalMs, repeat);
       if (this.lines.every((line) => line.isOpen)) this.reportCount();
@@ -53,8 +53,8 @@ export class DoorCounterDriver implements Sensor {
   }
 
   health(): SensorHealth {
-    const all = this.lines.map((line) => line.health());
-    return all.find(({ state }) => state === "failing") ?? { state: "ok" };
+    const healths = this.lines.map((line) => line.health());
+    return healths.find(({ state }) => state === "failing") ?? { state: "ok" };
   }
 
   async stop(): Promise<void> {
@@ -73,6 +73,7 @@ export class DoorCounterDriver implements Sensor {
         const state = (level === 1) === inverted ? "broken" : "whole";
         const passage = this.doorway.see(beam, state, clock.monotonicMs());
         if (passage === undefined) return;
+
         this.count = Math.max(0, this.count + (passage === "in" ? 1 : -1));
         this.reportPassage(passage === "in" ? { ins: 1, outs: 0 } : { ins: 0, outs: 1 });
         this.reportCount();
@@ -94,24 +95,26 @@ export class DoorCounterDriver implements Sensor {
 export type Beam = "outside" | "inside";
 
 /**
- * If one beam breaks alone and the other within this time, it is the same person: an arm can be
- * thinner than the distance of the beams. 0.3 m at a slow walk.
+ * If the two beams are broken separately within this time, we assume that it was the same person,
+ * because an arm can be thinner than the gap between the beams. This is the time for 0.3 m at a
+ * slow walk.
  */
 const STRIDE_MS: Millis = 600;
 
 /**
- * Finds the direction in which people pass two beams, one behind the other.
+ * Works out the direction in which people pass two consecutive beams.
  *
- * A passage begins when the first beam breaks and ends when both are whole again. If the beam that
- * broke first is also the last one to be whole, the person turned back.
+ * A passage begins when the first beam is broken, and ends when both are clear again. If the beam
+ * that was broken first is also the last to clear, the person turned back.
  */
 export class Doorway {
   private readonly broken = new Set<Beam>();
   private first: Beam | undefined;
   private firstMs: Millis = 0;
+  /** The last movement that began and ended at the same beam. It may be half of a passage. */
   private half: { readonly beam: Beam; readonly endedMs: Millis } | undefined;
 
-  /** Gets each change of a beam. Returns a passage when it is complete. */
+  /** Records a change of a beam. Returns the direction if that change completes a passage. */
   see(beam: Beam, state: "broken" | "whole", nowMs: Millis): PassageDirection | undefined {
     if (state === "broken") {
       if (this.first === undefined) {
@@ -121,19 +124,23 @@ export class Doorway {
       this.broken.add(beam);
       return undefined;
     }
+
     if (!this.broken.delete(beam) || this.broken.size > 0) return undefined;
+
     const { first, firstMs, half } = this;
     this.first = undefined;
     this.half = undefined;
+
     if (first !== beam) return first === "outside" ? "in" : "out";
     if (half !== undefined && half.beam !== beam && firstMs - half.endedMs <= STRIDE_MS) {
       return half.beam === "outside" ? "in" : "out";
     }
+
     this.half = { beam, endedMs: nowMs };
     return undefined;
   }
 
-  /** For a lost line: forgets the current passage. */
+  /** Forgets the passage in progress. Call this when a beam's GPIO line is lost. */
   reset(): void {
     this.broken.clear();
     this.first = undefined;

@@ -1,3 +1,5 @@
+// The driver for the `gpio` platform, which reads a motion, contact or leak sensor on one pin.
+
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
 import { type LineDeps, LineWatch } from "../../buses/gpio/line-watch.ts";
@@ -9,12 +11,12 @@ interface GpioConfig extends BaseConfig {
   readonly chip?: string;
   readonly pull?: "up" | "down";
   readonly kind: "motion" | "contact" | "leak";
-  /** A low level means yes. */
+  /** Whether a low level is reported as 1, and a high level as 0. */
   readonly inverted: boolean;
   readonly debounceMs: Millis;
 }
 
-/** The platform `gpio`: yes or no from one line, reported when it changes. */
+/** Reports each debounced change as 0 or 1, and repeats the value at the update interval. */
 export class GpioDriver implements Sensor {
   readonly platform = "gpio";
   readonly name: string;
@@ -35,8 +37,8 @@ export class GpioDriver implements Sensor {
     this.line = new LineWatch(config, deps, {
       name: config.name,
       level: (level) => {
-        const isYes = (level === 0) === config.inverted;
-        this.update(this.debounce.input(isYes ? 1 : 0, clock.monotonicMs()));
+        const isActive = (level === 0) === config.inverted;
+        this.update(this.debounce.input(isActive ? 1 : 0, clock.monotonicMs()));
       },
     });
   }
@@ -44,6 +46,7 @@ export class GpioDriver implements Sensor {
   start(emit: (reading: Reading) => void): void {
     this.emit = emit;
     this.line.start();
+
     // Repeats the value, so that the heartbeat filter knows that the line works.
     const repeat = () => {
       this.cancelInterval = this.deps.timers.set(this.config.updateIntervalMs, repeat);
@@ -63,6 +66,9 @@ export class GpioDriver implements Sensor {
     await this.line.stop();
   }
 
+  /**
+   * Reports the debounce filter's output, if there is any, and schedules the filter's next tick.
+   */
   private update(value: number | undefined): void {
     const { clock, timers } = this.deps;
     this.cancelDebounce?.();
@@ -73,6 +79,7 @@ export class GpioDriver implements Sensor {
         this.update(this.debounce.tick(clock.monotonicMs()));
       });
     }
+
     if (value !== undefined) this.last = value;
     this.report(value);
   }

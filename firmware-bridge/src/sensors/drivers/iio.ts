@@ -1,3 +1,6 @@
+// The driver for the `iio` platform, for chips that a Linux kernel driver already reads through the
+// IIO or hwmon subsystem. `buses/sysfs/devices.ts` finds the chips and converts their units.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type { Air } from "../../buses/i2c/driver.ts";
 import {
@@ -11,10 +14,10 @@ import type { SensorFiles } from "../../buses/sysfs/port.ts";
 import { rounded } from "../filters/filter-stages.ts";
 import type { Measurement, MissingKind, PolledDriver } from "../polled-sensor.ts";
 
-/** Further digits are rounding errors of the scaling. */
+/** Values are rounded to remove the floating-point noise that scaling adds. */
 const DECIMALS = 6;
 
-/** The platform `iio`: chips with a kernel driver, in IIO or hwmon. */
+/** `wanted` is the `device` setting. It can be undefined if there is only one suitable chip. */
 export class IioDriver implements PolledDriver {
   private device: KernelDevice | undefined;
   private faults: readonly MissingKind[] = [];
@@ -29,29 +32,32 @@ export class IioDriver implements PolledDriver {
     return this.faults;
   }
 
-  /** Gives the values that the chip measures well. Throws if there are none. */
+  /** Returns the values of the channels that work. Throws if all of them fail. */
   async measure(): Promise<readonly Measurement[]> {
-    // Searched again after a failure, because the number of a device can change.
+    // We look the device up again after a failure, because its number in sysfs can change.
     this.device ??= chooseDevice(await kernelDevices(this.files), this.wanted);
     const { name, channels } = this.device;
+
     const values: Measurement[] = [];
     const faults: MissingKind[] = [];
     for (const channel of channels) {
       const { kind } = channel;
-      const sameKind = channels.filter((one) => one.kind === kind);
+      const sameKind = channels.filter((other) => other.kind === kind);
       const part = sameKind.length > 1 ? { part: channel.id } : {};
       try {
-        const value = await this.value(this.device, channel);
+        const value = await this.readChannel(this.device, channel);
         if (typeof value === "string") faults.push({ kind, reason: value });
         else values.push({ kind, value, ...part });
       } catch (error) {
         faults.push({ kind, reason: explain(name, error) });
-        // A file that hangs has no error code. The others would hang too.
+        // An error without a code is a timeout. Stop here, because the other files would hang too.
         if ((error as NodeJS.ErrnoException).code === undefined) break;
       }
     }
+
     const pressure = values.find(({ kind }) => kind === "pressure")?.value;
     if (this.air !== undefined && pressure !== undefined) this.air.pressure = pressure;
+
     this.faults = faults;
     const [fault] = faults;
     if (values.length === 0 && fault !== undefined) {
@@ -61,18 +67,24 @@ export class IioDriver implements PolledDriver {
     return values;
   }
 
-  /** The value in our unit, or why there is none. */
-  private async value(device: KernelDevice, channel: KernelChannel): Promise<number | string> {
+  /** Returns a channel's value in our unit, or a message that says why there is none. */
+  private async readChannel(
+    device: KernelDevice,
+    channel: KernelChannel,
+  ): Promise<number | string> {
     const { kind, file, offsetFile, scaleFile, faultFiles } = channel;
     const { name } = device;
-    const read = (one: string) => this.files.read(`${device.folder}/${one}`);
+    const read = (fileName: string) => this.files.read(`${device.folder}/${fileName}`);
+
     for (const faultFile of faultFiles) {
       if ((await read(faultFile)) !== "0")
         return diagnose("kernel-fault", { name, file: faultFile });
     }
+
     const text = await read(file);
     const raw = text === "" ? Number.NaN : Number(text);
     if (!Number.isFinite(raw)) return diagnose("kernel-no-number", { name, file });
+
     const offset = offsetFile === undefined ? 0 : Number(await read(offsetFile));
     const scale = scaleFile === undefined ? 1 : Number(await read(scaleFile));
     if (scaleFile !== undefined && scale === 0)

@@ -1,3 +1,6 @@
+// The I2C driver for the Sensirion SCD40 and SCD41, which measure CO2, as well as the temperature
+// and humidity at the chip. Section and table numbers refer to the datasheet.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type { Millis } from "#base/time/time";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
@@ -16,25 +19,24 @@ const SET_SELF_CALIBRATION = 0x2416;
 const SET_PRESSURE = 0xe000;
 /** After a stop, the chip does not answer for this long (3.5.3). */
 const STOP_MS: Millis = 500;
-/** Between a command and its answer (table 9). */
+/** The wait between sending a command and reading its response (table 9). */
 const ANSWER_MS: Millis = 1;
 /** A scan only asks once, so it allows more time. */
 const IDENTIFY_MS: Millis = 10;
 
 interface Scd4xConfig extends I2cPlace {
-  /** Metres above the sea. CO2 depends on the air pressure. */
+  /** The altitude in metres, which lets the chip correct its CO2 reading for the air pressure. */
   readonly altitude?: number;
   /** How much warmer the chip is than the room, in degC. */
   readonly temperatureOffset?: number;
   readonly selfCalibration?: boolean | undefined;
 }
 
-/** Sensirion SCD40 and SCD41: CO2, and the temperature and humidity at the chip. */
 export class Scd4xDriver implements PolledDriver {
   private state: "unknown" | "measuring" = "unknown";
   private readonly chip: SensirionChip;
   private hasCo2 = true;
-  /** The air pressure that the chip knows, in hPa. */
+  /** The air pressure that we last sent to the chip, in hPa. */
   private pressure: number | undefined;
 
   constructor(
@@ -44,14 +46,14 @@ export class Scd4xDriver implements PolledDriver {
     this.chip = new SensirionChip(config.address, access, ANSWER_MS);
   }
 
-  /** The chip also answers this command while it measures (3.8.2). */
+  /** Uses `IS_READY`, because the chip responds to it even while it is measuring (3.8.2). */
   static async identify(place: I2cPlace, access: I2cAccess): Promise<IdentifiedChip | undefined> {
     await new SensirionChip(place.address, access, IDENTIFY_MS).readWords(IS_READY, 1);
     return { chip: "SCD40 or SCD41", match: "certain" };
   }
 
   missing(): readonly MissingKind[] {
-    // The lamp for CO2 needs more power than the rest of the chip.
+    // CO2 can fail on its own, because its lamp needs more power than the rest of the chip.
     return this.hasCo2 ? [] : [{ kind: "co2", reason: diagnose("scd4x-no-co2") }];
   }
 
@@ -59,10 +61,12 @@ export class Scd4xDriver implements PolledDriver {
     try {
       if (this.state === "unknown") await this.setUp();
       await this.setPressure();
+
       let [co2 = 0, temperature = 0, humidity = 0] = await this.sample();
-      // The first sample after a start can have no CO2.
+      // The first sample after starting may lack a CO2 value.
       if (co2 === 0) [co2 = 0, temperature = 0, humidity = 0] = await this.sample();
       this.hasCo2 = co2 > 0;
+
       // Datasheet, 3.5.2.
       return [
         ...(this.hasCo2 ? [{ kind: "co2", value: co2 } as const] : []),
@@ -82,8 +86,9 @@ export class Scd4xDriver implements PolledDriver {
   }
 
   private async setUp(): Promise<void> {
-    // After a restart it can still be measuring, and then accepts no other settings.
+    // After we restart, the chip may still be measuring, in which case it rejects these settings.
     await this.chip.send(STOP, STOP_MS);
+
     const { altitude, temperatureOffset, selfCalibration } = this.config;
     if (altitude !== undefined) await this.chip.set(SET_ALTITUDE, altitude);
     if (temperatureOffset !== undefined) {
@@ -91,6 +96,7 @@ export class Scd4xDriver implements PolledDriver {
     }
     if (selfCalibration !== undefined)
       await this.chip.set(SET_SELF_CALIBRATION, Number(selfCalibration));
+
     await this.chip.send(START, 0);
     this.pressure = undefined;
     this.state = "measuring";

@@ -1,3 +1,6 @@
+// The I2C driver for Sensirion's SHT30, SHT31 and SHT35 temperature and humidity sensors. Section
+// and table numbers refer to the datasheet.
+
 import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import {
@@ -11,16 +14,15 @@ import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
 /** One measurement with high repeatability, without clock stretching (table 9). */
 const MEASURE = Uint8Array.of(0x24, 0x00);
-/** It takes at most 15 ms (table 4). */
+/** A measurement takes at most 15 ms (table 4). */
 const MEASURE_MS: Millis = 20;
 const ANSWER_BYTES = 6;
-/** Table 18. */
+/** Reads the status register (table 18). */
 const READ_STATUS = Uint8Array.of(0xf3, 0x2d);
-/** Ends periodic measurements (4.8). In them the chip takes no other command. */
+/** Stops periodic measurements (4.8), during which the chip rejects our other commands. */
 const STOP = Uint8Array.of(0x30, 0x93);
 const STOP_MS: Millis = 1;
 
-/** Sensirion SHT30, SHT31 and SHT35: temperature and humidity. */
 export class Sht3xDriver implements PolledDriver {
   private state: "unknown" | "idle" = "unknown";
 
@@ -39,13 +41,15 @@ export class Sht3xDriver implements PolledDriver {
     const { bus, timers } = this.access;
     if (this.state === "unknown") {
       this.state = "idle";
-      // Another program can have started periodic measurements. A chip without them may refuse.
+      // Another program may have started periodic measurements. If not, this command may fail.
       await bus.write(address, STOP).catch(() => {});
       await pause(timers, STOP_MS);
     }
+
     await bus.write(address, MEASURE);
     await pause(timers, MEASURE_MS);
     const [temperature = 0, humidity = 0] = wordsOf(await bus.read(address, ANSWER_BYTES));
+
     // Datasheet, 4.13.
     return [
       { kind: "temperature", value: -45 + (175 * temperature) / 65_535 },

@@ -1,3 +1,5 @@
+// The I2C driver for Sensirion's SHT40, SHT41 and SHT45 temperature and humidity sensors.
+
 import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import {
@@ -11,12 +13,11 @@ import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
 /** One measurement with high precision, without the heater (datasheet, 4.5). */
 const MEASURE = Uint8Array.of(0xfd);
-/** It takes at most 8.3 ms. */
+/** A measurement takes at most 8.3 ms. */
 const MEASURE_MS: Millis = 12;
 const ANSWER_BYTES = 6;
 const READ_SERIAL_NUMBER = Uint8Array.of(0x89);
 
-/** Sensirion SHT40, SHT41 and SHT45: temperature and humidity. */
 export class Sht4xDriver implements PolledDriver {
   constructor(
     private readonly place: I2cPlace,

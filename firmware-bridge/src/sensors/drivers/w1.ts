@@ -1,3 +1,6 @@
+// The driver for the `w1` platform, which reads a 1-Wire thermometer, such as a DS18B20, through
+// the kernel's files.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type { SensorFiles } from "../../buses/sysfs/port.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
@@ -5,15 +8,15 @@ import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 const ROOT = "/sys/bus/w1/devices";
 /** The family codes of DS18S20, DS1822, DS18B20, DS1825, DS28EA00. */
 const THERMOMETER = /^(10|22|28|3b|42)-[0-9a-f]{12}$/;
-/** A DS18x20 gives 85 degC before its first measurement (datasheet). */
+/** A DS18x20 reports 85 °C between powering on and its first measurement (datasheet). */
 const POWER_ON_MILLI = 85_000;
 
-/** The ids of the 1-Wire thermometers that the kernel has found. */
+/** Returns the ids of the 1-Wire thermometers that the kernel has found. */
 export async function w1Thermometers(files: SensorFiles): Promise<readonly string[]> {
   return (await files.list(ROOT)).filter((id) => THERMOMETER.test(id));
 }
 
-/** The platform `w1`: a DS18B20 or a similar thermometer. */
+/** `wanted` is the thermometer's id. It can be undefined if only one is connected. */
 export class W1Driver implements PolledDriver {
   constructor(
     private readonly files: SensorFiles,
@@ -21,10 +24,11 @@ export class W1Driver implements PolledDriver {
   ) {}
 
   async measure(): Promise<readonly Measurement[]> {
-    const id = this.wanted ?? (await this.onlyOne());
+    const id = this.wanted ?? (await this.findOnlyThermometer());
     const text = await this.files.read(`${ROOT}/${id}/w1_slave`).catch((error: unknown) => {
       throw new Error(explain(id, error));
     });
+
     const milli = parse(id, text);
     if (milli === POWER_ON_MILLI) {
       throw new Error(diagnose("w1-lost-power", { id }));
@@ -32,7 +36,7 @@ export class W1Driver implements PolledDriver {
     return [{ kind: "temperature", value: milli / 1_000 }];
   }
 
-  private async onlyOne(): Promise<string> {
+  private async findOnlyThermometer(): Promise<string> {
     const found = await w1Thermometers(this.files);
     const [first, second] = found;
     if (first === undefined) {
@@ -45,10 +49,11 @@ export class W1Driver implements PolledDriver {
   }
 }
 
+/** Returns the temperature in a `w1_slave` file, in thousandths of a °C. Throws if it's corrupt. */
 function parse(id: string, text: string): number {
   const check = /crc=[0-9a-f]{2} (YES|NO)/.exec(text)?.[1];
   const milli = /t=(-?\d+)/.exec(text)?.[1];
-  // All zeros have a valid checksum, but mean a wire to ground and not 0 degC.
+  // A response of all zeros has a valid checksum, but means a short to ground rather than 0 °C.
   const isBlank = /^(00 ){9}/.test(text);
   if (check !== "YES" || milli === undefined || isBlank) {
     throw new Error(diagnose("w1-checksum", { id }));

@@ -1,14 +1,14 @@
-/** Magnus coefficients over water, -45 to 60 degC (Sonntag 1990). */
+// Corrects the humidity of a sensor that is warmer or colder than its room. For example, a sensor
+// that is warmed by its Pi reads too low. The dew point doesn't depend on the temperature, so we
+// can use it to calculate the true humidity.
+
+/** The Magnus coefficients over water, valid from -45 to 60 °C (Sonntag 1990). */
 const A = 17.62;
 const B_DEGC = 243.12;
 
-/**
- * The relative humidity in percent of the same air at another temperature, at most 100.
- *
- * A sensor that is warmed by its Pi measures a humidity that is too low. The dew point does not
- * change with the temperature, so it gives the humidity at the true temperature.
- */
-export function humidityAt(humidity: number, measuredAt: number, trueAt: number): number {
-  const exponent = (A * measuredAt) / (B_DEGC + measuredAt) - (A * trueAt) / (B_DEGC + trueAt);
+/** Converts a relative humidity, from 0 to 100 percent, from one air temperature to another. */
+export function humidityAt(humidity: number, measuredDegC: number, trueDegC: number): number {
+  const exponent =
+    (A * measuredDegC) / (B_DEGC + measuredDegC) - (A * trueDegC) / (B_DEGC + trueDegC);
   return Math.min(100, Math.max(0, humidity * Math.exp(exponent)));
 }

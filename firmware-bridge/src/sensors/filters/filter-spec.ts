@@ -1,3 +1,6 @@
+// The schema for the filters in a sensor's settings, such as `temperature: { filters: [{ median: 5
+// }] }`. `filters.ts` turns the validated settings, or "specs", into running filters.
+
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
 import { HEARTBEAT_MS } from "#base/readings/validity";
@@ -14,13 +17,13 @@ import {
 import { nearest } from "#base/text/nearest";
 import type { Millis } from "#base/time/time";
 
-/** A change by this share (0.05 is 5 %) of the last value, and by at least `min_value`. */
+/** A threshold as a fraction of the last value (0.05 is 5%), which is at least `min_value`. */
 export interface DeltaShare {
   readonly share: number;
   readonly min_value?: number;
 }
 
-/** An hour of values, one a second. */
+/** The largest window for a median, which holds an hour of values at one per second. */
 const WINDOW_COUNT_MAX = 3_600;
 
 const SHARE_ALLOWED = suchAs("a number, or a percentage of the last value", "5%");
@@ -33,7 +36,7 @@ const share = v.pipe(
 const DATAPOINT_PATTERN = /^\s*(-?\d{1,9}(?:\.\d{1,9})?)\s*->\s*(-?\d{1,9}(?:\.\d{1,9})?)\s*$/;
 const DATAPOINTS_ALLOWED =
   'at least two points such as "20.5 -> 19.0", each with a different measured value';
-/** `20.5 -> 19.0`: the measured value and the true value. */
+/** Parses a calibration point such as `20.5 -> 19.0` into the measured and the true value. */
 const datapoint = v.pipe(
   v.string(DATAPOINTS_ALLOWED),
   v.regex(DATAPOINT_PATTERN, DATAPOINTS_ALLOWED),
@@ -44,9 +47,9 @@ const datapoint = v.pipe(
 );
 const datapoints = v.pipe(
   list(datapoint),
-  v.check((all) => {
-    const measured = new Set(all.map(([from]) => from));
-    return all.length >= 2 && measured.size === all.length;
+  v.check((points) => {
+    const measured = new Set(points.map(([from]) => from));
+    return points.length >= 2 && measured.size === points.length;
   }, DATAPOINTS_ALLOWED),
   v.description(
     "Corrects readings using two or more calibration points. Write each point as the " +
@@ -112,7 +115,7 @@ export type FilterSpec = v.InferOutput<typeof anyFilter>;
 /** Filters by kind, as configured. A kind without filters has the default ones. */
 export type FiltersByKind = { readonly [K in Kind]?: readonly FilterSpec[] };
 
-/** Gives one message. The union would give one for each of its filters. */
+/** Always fails with one helpful message, whereas `anyFilter` would give one for each filter. */
 const unknownFilter = v.custom<never>(
   () => false,
   ({ input }) => {
@@ -130,6 +133,7 @@ const unknownFilter = v.custom<never>(
 const filter = v.lazy((input): typeof anyFilter => {
   // The generator of the JSON Schema calls this without a value.
   if (input === undefined) return anyFilter;
+
   const [name, ...more] = input === null || typeof input !== "object" ? [] : Object.keys(input);
   const isKnown = name !== undefined && more.length === 0 && Object.hasOwn(FILTERS, name);
   if (!isKnown) return unknownFilter;
@@ -146,14 +150,17 @@ const flagOrFilters = v.union([flag, filterSettings]);
 /** The settings for one kind of a sensor's readings. `no` leaves the kind out. */
 export const kindSettings = v.exactOptional({
   ...flagOrFilters,
-  // The union would give one message for both, without the place of the mistake.
+  // Choose the branch ourselves, because the union's error wouldn't say where the mistake is.
   "~run": (...[dataset, config]: Parameters<(typeof flagOrFilters)["~run"]>) => {
     const chosen = v.is(flag, dataset.value) ? flag : filterSettings;
     return chosen["~run"](dataset, config);
   },
 } as typeof flagOrFilters);
 
-/** All filters have a heartbeat. Otherwise a steady value would look like a dead sensor. */
+/**
+ * Returns the interval at which an unchanged value is reported again. Every channel has such a
+ * heartbeat, because a steady value would otherwise look like a dead sensor.
+ */
 export function heartbeatOf(specs: readonly FilterSpec[]): Millis {
   return specs.find((spec) => "heartbeat" in spec)?.heartbeat ?? HEARTBEAT_MS;
 }

@@ -1,7 +1,10 @@
+// The individual sensor filters, which are modelled on those of ESPHome. `filters.ts` connects them
+// into a chain.
+
 import type { Millis } from "#base/time/time";
 import type { DeltaShare } from "./filter-spec.ts";
 
-/** `heartbeat`: nothing was reported for so long that a value is wanted, changed or not. */
+/** "heartbeat" means that a report is due, so a stage should return even an unchanged value. */
 type Wanted = "change" | "heartbeat";
 
 /** One filter of a chain. Each call returns the value for the next filter, or undefined. */
@@ -13,24 +16,26 @@ export interface FilterStage {
   dueMs?(): Millis | undefined;
 }
 
-/** ESPHome's `median`: of the newest `size` values, or of fewer at the start. */
+/** Outputs the median of the last `size` values, or of all values until there are that many. */
 export function median(size: number): FilterStage {
   const window: number[] = [];
   return {
     accept: (value) => {
       if (window.push(value) > size) window.shift();
+
       const sorted = [...window].sort((left, right) => left - right);
       const middle = sorted.length >> 1;
       const high = sorted[middle] as number;
       if (sorted.length % 2 === 1) return high;
+
       const low = sorted[middle - 1] as number;
-      // Kept between the two, because a sum of doubles can overflow or be rounded.
+      // Clamp the mean, because a floating-point sum can overflow or be rounded.
       return Math.min(high, Math.max(low, (low + high) / 2));
     },
   };
 }
 
-/** ESPHome's `delta`: only values that differ enough from the last one that passed. */
+/** Only passes values that differ enough from the last value that it passed. */
 export function delta(spec: number | DeltaShare): FilterStage {
   let last: number | undefined;
   return {
@@ -50,7 +55,7 @@ function threshold(spec: number | DeltaShare, last: number): number {
   return Math.max(spec.share * Math.abs(last), spec.min_value ?? 0);
 }
 
-/** ESPHome's `calibrate_linear`: the straight line that fits measured and true values best. */
+/** Returns the least-squares line through the points, as a function from measured to true value. */
 export function calibrateLinear(
   points: readonly (readonly [from: number, to: number])[],
 ): (value: number) => number {
@@ -61,19 +66,20 @@ export function calibrateLinear(
   return (value) => meanY + (covariance / variance) * (value - meanX);
 }
 
+/** Rounds to a number of decimal places. A value that is too large for that is left unchanged. */
 export function rounded(value: number, decimals: number): number {
   const scale = 10 ** decimals;
   const scaled = value * scale;
   return Number.isSafeInteger(Math.round(scaled)) ? Math.round(scaled) / scale : value;
 }
 
-/** How long yes (on) and no (off) must last before they are reported. */
+/** How long the on and off states must last before they are reported. */
 export interface Delays {
   readonly onMs: Millis;
   readonly offMs: Millis;
 }
 
-/** ESPHome's `delayed_on` and `delayed_off`. */
+/** Reports a change only once it has lasted, for the `delayed_on` and `delayed_off` filters. */
 export function delayed({ onMs, offMs }: Delays): FilterStage {
   let reported: number | undefined;
   let pending: { readonly value: number; readonly dueMs: Millis } | undefined;
@@ -82,12 +88,15 @@ export function delayed({ onMs, offMs }: Delays): FilterStage {
     pending = undefined;
     return value;
   };
+
   return {
     accept: (value, nowMs, wanted) => {
       if (value === reported) return pass(value);
+
       const spanMs = value === 0 ? offMs : onMs;
-      // A first no is not delayed, because there is no yes to hold.
+      // An initial "off" isn't delayed, because there is no "on" to prolong.
       if (spanMs === 0 || (value === 0 && reported === undefined)) return pass(value);
+
       if (pending?.value !== value) pending = { value, dueMs: nowMs + spanMs };
       if (nowMs >= pending.dueMs) return pass(value);
       return wanted === "heartbeat" ? reported : undefined;
@@ -99,22 +108,26 @@ export function delayed({ onMs, offMs }: Delays): FilterStage {
 }
 
 /**
- * ESPHome's `settle`: reports a change at once, and the next one only after the value was steady
- * for a time. A bouncing switch is as fast as a clean one, with at most two reports in that time.
+ * Reports a change immediately, but the next change only after the value has been steady for
+ * `spanMs`. A bouncing switch is therefore reported as quickly as a clean one, with at most two
+ * reports in that time.
  */
 export function settle(spanMs: Millis): FilterStage {
   let seen: number | undefined;
   let reported: number | undefined;
   let unsteadyUntilMs: Millis | undefined;
+
   return {
     accept: (value, nowMs, wanted) => {
       const isChange = value !== seen;
       seen = value;
+
       const isSteady = unsteadyUntilMs === undefined || nowMs >= unsteadyUntilMs;
       if (!isSteady) {
         if (isChange) unsteadyUntilMs = nowMs + spanMs;
         return wanted === "heartbeat" ? reported : undefined;
       }
+
       unsteadyUntilMs = value === reported ? undefined : nowMs + spanMs;
       reported = value;
       return value;

@@ -1,3 +1,6 @@
+// Connects the filters from a sensor's settings into a chain. A chain has no timers of its own, so
+// its owner has to call `tick` to collect delayed values.
+
 import type { Millis } from "#base/time/time";
 import { type FilterSpec, heartbeatOf } from "./filter-spec.ts";
 import * as stages from "./filter-stages.ts";
@@ -9,20 +12,22 @@ export interface FilterChain {
   input(value: number, nowMs: Millis): number | undefined;
   /** Call it at `dueMs`. Returns the value to report, if there is one. */
   tick(nowMs: Millis): number | undefined;
-  /** When `tick` can next return a value. Undefined: not before the next input. */
+  /** Returns when `tick` should next be called, or undefined if no value is waiting. */
   dueMs(): Millis | undefined;
 }
 
 /**
- * Applies the filters in the order of the list, to values that come every `intervalMs`.
+ * Creates a chain that applies the filters in order, to values that arrive every `intervalMs`.
  *
- * The heartbeat is the measurement nearest to its time, never a timer: a dead sensor must not
- * repeat its last value. Unlike ESPHome's, it drops no values between two beats.
+ * The heartbeat passes on the measurement that is closest to its due time. It never uses a timer,
+ * because a dead sensor must not repeat its last value. Unlike ESPHome's heartbeat, it doesn't drop
+ * the values between two beats.
  */
 export function createFilterChain(specs: readonly FilterSpec[], intervalMs = 0): FilterChain {
-  const chain = specs.map(stageOf);
+  const chain = specs.map(createStage);
   const quietMs = heartbeatOf(specs) - intervalMs / 2;
   let reportedMs = Number.NEGATIVE_INFINITY;
+
   const run = (value: number | undefined, nowMs: Millis) => {
     const wanted = nowMs - reportedMs < quietMs ? "change" : "heartbeat";
     let carried = value;
@@ -33,28 +38,29 @@ export function createFilterChain(specs: readonly FilterSpec[], intervalMs = 0):
     if (carried !== undefined) reportedMs = nowMs;
     return carried;
   };
+
   return {
     input: (value, nowMs) => {
       const clean = finite(value);
       return clean === undefined ? undefined : run(clean, nowMs);
     },
     tick: (nowMs) => run(undefined, nowMs),
-    dueMs: () => earliest(chain),
+    dueMs: () => earliestDueMs(chain),
   };
 }
 
-/** Removes the sign of zero. Undefined for NaN and infinities. */
+/** Returns undefined for NaN and infinities, and turns -0 into 0. */
 function finite(value: number | undefined): number | undefined {
   if (value === undefined || !Number.isFinite(value)) return undefined;
   return value === 0 ? 0 : value;
 }
 
-function earliest(chain: readonly FilterStage[]): Millis | undefined {
+function earliestDueMs(chain: readonly FilterStage[]): Millis | undefined {
   const times = chain.flatMap((stage) => stage.dueMs?.() ?? []);
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
-/** Applies only the calibrating filters of a list. */
+/** Applies only the calibration filters, which are `offset`, `multiply` and `calibrate_linear`. */
 export function calibrated(specs: readonly FilterSpec[], value: number): number {
   return specs.reduce((carried, spec) => calibrationOf(spec)?.(carried) ?? carried, value);
 }
@@ -65,7 +71,7 @@ function calibrationOf(spec: FilterSpec): ((value: number) => number) | undefine
   return "calibrate_linear" in spec ? stages.calibrateLinear(spec.calibrate_linear) : undefined;
 }
 
-function stageOf(spec: FilterSpec): FilterStage {
+function createStage(spec: FilterSpec): FilterStage {
   const calibration = calibrationOf(spec);
   if (calibration !== undefined) return { accept: calibration };
   if ("delayed_on" in spec) return delayed({ onMs: spec.delayed_on, offMs: 0 });

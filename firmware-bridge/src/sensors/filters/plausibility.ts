@@ -1,8 +1,11 @@
+// Detects readings that can't be trusted: impossible values, sudden spikes, and values that never
+// change. `FilteredSensor` runs these checks before the filters.
+
 import { type Fault, fault } from "#base/problems/fault";
 import { isPlausible, KINDS, type Kind, UNITS } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** Says why no room can have this value. Undefined if one can. */
+/** Returns an explanation if the value is outside its kind's range, or undefined if it's inside. */
 export function whyImpossible(kind: Kind, value: number): string | undefined {
   if (isPlausible(kind, value)) return undefined;
   const { min, max, unit } = KINDS[kind];
@@ -11,9 +14,11 @@ export function whyImpossible(kind: Kind, value: number): string | undefined {
 }
 
 /**
- * `memoryMs`: after this time without a reading, every value is believed. A wireless sensor may
- * send only hourly. `echoMs`: it also sends one measurement several times, as pvvx's firmware does
- * for 7.5 s.
+ * The timing of the spike check for each type of source.
+ * - `memoryMs`: after this long without a reading, any value is accepted. A wireless sensor may
+ *   only send once an hour.
+ * - `echoMs`: an identical value within this time counts as the same measurement. The pvvx
+ *   firmware, for example, repeats each measurement for 7.5 s.
  */
 const SPIKE_TIMES = {
   chip: { memoryMs: 10 * MINUTE_MS, echoMs: 0 },
@@ -21,18 +26,21 @@ const SPIKE_TIMES = {
   program: { memoryMs: 3 * HOUR_MS, echoMs: 0 },
 };
 
-/** "echo": the same measurement as the spike before it. */
-type SpikeVerdict = "believed" | "spike" | "echo";
+/** An "echo" is a retransmission of the preceding spike, so it doesn't confirm that spike. */
+type SpikeResult = "believed" | "spike" | "echo";
 
 /**
- * Refuses a single value that jumps. Two similar values in a row are believed, and so is a
- * temperature that keeps climbing. Except for a chip, it checks only the temperature, because other
- * values do jump between rare messages. `ageMs` is the age of a value that comes from a cache.
+ * Returns a function that checks each of a channel's values for a sudden jump. A jump is believed
+ * once a second, similar value confirms it, or if a temperature keeps climbing. Pass `ageMs` for a
+ * value that comes from a cache.
+ *
+ * For sources other than chips, only the temperature is checked, because other values really do
+ * jump between infrequent messages.
  */
 export function createSpikeGate(
   kind: Kind,
   source: keyof typeof SPIKE_TIMES,
-): (value: number, nowMs: Millis, ageMs?: Millis) => SpikeVerdict {
+): (value: number, nowMs: Millis, ageMs?: Millis) => SpikeResult {
   const { jumpMax } = KINDS[kind];
   const isChecked = source === "chip" || kind === "temperature";
   if (!isChecked || jumpMax === undefined) return () => "believed";
@@ -40,9 +48,11 @@ export function createSpikeGate(
   const { memoryMs, echoMs } = SPIKE_TIMES[source];
   let last: { readonly value: number; readonly atMs: Millis } | undefined;
   let suspect: typeof last;
+
   return (value, nowMs, ageMs = 0) => {
     const isFresh = last !== undefined && nowMs - last.atMs < memoryMs;
-    // A cached value may also be a steady one. In doubt a rise counts, because it stops heaters.
+    // A value that looks cached may simply be steady. For a rise, we assume that it was measured
+    // again, because that errs on the side of stopping heaters.
     const measuredMs = isFresh && value < Number(last?.value) ? nowMs - ageMs : nowMs;
     if (value === suspect?.value && Math.max(0, measuredMs - suspect.atMs) < echoMs) return "echo";
 
@@ -60,7 +70,7 @@ export function createSpikeGate(
   };
 }
 
-/** Within a day, the value in a room must change. */
+/** A real room's values always change within this time. */
 export const STUCK_MS = 24 * HOUR_MS;
 
 export function stuckFault(kind: Kind, value: number): Fault {

@@ -1,3 +1,7 @@
+// Discovers the sensors that are wired to this Pi: chips with a kernel driver, 1-Wire thermometers,
+// I2C chips and USB serial ports. The scan is deliberately cautious, because a command sent to the
+// wrong chip could switch a relay. See "Drivers" in docs/internals/devices.md.
+
 import { diagnose } from "#base/problems/diagnoses";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import { messageOf, pause } from "#base/time/deadline";
@@ -6,7 +10,7 @@ import type { Timers } from "#base/time/timers";
 import type { Hardware } from "../../buses/hardware.ts";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import { hexOf, type I2cBus, I2cError } from "../../buses/i2c/port.ts";
-import { i2cBuses, whyI2cIsOff, withoutCopies } from "../../buses/i2c-buses.ts";
+import { i2cBuses, removeMultiplexerDuplicates, whyI2cIsOff } from "../../buses/i2c-buses.ts";
 import {
   type ChipUse,
   describeChip,
@@ -30,17 +34,17 @@ import type { Measurement } from "../polled-sensor.ts";
 export interface ScannedDevice {
   /** For example `i2c-1 0x76` or `spi0.1`. */
   readonly where: string;
-  /** Without settings, it also says what to do. */
+  /** A description for the user. If there are no `settings`, it also says what to do. */
   readonly what: string;
-  /** The settings of a device for it, without `pi`. Missing if there is no driver. */
+  /** The settings for adding it as a device, except `pi`. Omitted if there is no driver for it. */
   readonly settings?: Readonly<Record<string, string | number>>;
-  /** All names that the settings `device` or `path` can have for it. */
+  /** All values of the `device` or `path` setting that refer to this hardware. */
   readonly names?: readonly string[];
-  /** `by itself`: it is certainly a sensor and needs no choice. */
+  /** "by itself" means that it is added automatically, because it needs no decision by the user. */
   readonly use: ChipUse;
   /**
-   * Whether `measureOnce` is harmless. A chip that only has the address of a sensor may switch
-   * relays, and opening a serial port restarts many boards.
+   * Whether it is safe to call `measureOnce`. A chip that merely has a sensor's address may really
+   * switch relays, and many boards restart when their serial port is opened.
    */
   readonly isCertain?: boolean;
   /** The kinds that a kernel driver reports. For other chips, they follow from the platform. */
@@ -48,8 +52,8 @@ export interface ScannedDevice {
 }
 
 /**
- * Finds the sensors of this machine, those with a kernel driver first. I2C chips in use are not
- * asked and not listed.
+ * Returns this machine's sensors, starting with those that have a kernel driver. The I2C chips in
+ * `inUse` are neither contacted nor listed.
  */
 export async function scanSensors(
   hardware: Hardware,
@@ -58,22 +62,27 @@ export async function scanSensors(
 ): Promise<readonly ScannedDevice[]> {
   const { files } = hardware;
   const found: ScannedDevice[] = [];
+
   const devices = await kernelDevices(files);
   for (const device of devices) {
     const { place, names, channels, use } = device;
     if (use === "not") continue;
+
     const name = settingFor(device, devices).slice(0, DEVICE_NAME_LENGTH_MAX);
     const settings = { platform: "iio", name, device: place };
     const what = describeChip(device.name, channels, use);
     const kinds = channels.map(({ kind }) => kind);
     found.push({ where: place, what, settings, names, kinds, use, isCertain: true });
   }
+
   for (const id of await w1Thermometers(files)) {
     const settings = { platform: "w1", name: id, id };
     const what = diagnose("found-w1");
     found.push({ where: `w1 ${id}`, what, settings, use: "by itself", isCertain: true });
   }
+
   found.push(...(await scanBuses(hardware, timers, inUse)));
+
   for (const { path, names } of await serialPorts(files)) {
     const settings = { platform: "serial", name: "Serial board", path };
     found.push({
@@ -90,7 +99,7 @@ export async function scanSensors(
 /** The slowest chip, the SCD4x, has its first value after 5 s. */
 const MEASURE_TRIES = 8;
 
-/** Opens a chip, reads it and closes it. No values if that fails. Never rejects. */
+/** Opens a chip, reads it once and closes it. Returns an empty list instead of rejecting. */
 export async function measureOnce(
   config: SensorConfig,
   deps: PlatformDeps,
@@ -98,20 +107,23 @@ export async function measureOnce(
   const platform: Platform = SENSOR_PLATFORMS[config.platform];
   const driver = await platform.create(config, deps).catch(() => undefined);
   if (driver === undefined || !("measure" in driver)) return [];
+
   let values: readonly Measurement[] | undefined = [];
   for (let tries = 0; values?.length === 0 && tries < MEASURE_TRIES; tries++) {
     if (tries > 0) await pause(deps.timers, SECOND_MS);
     values = await driver.measure().catch(() => undefined);
   }
+
   await driver.close?.().catch(() => {});
   return values ?? [];
 }
 
 async function scanBuses({ files, i2c }: Hardware, timers: Timers, inUse: readonly I2cPlace[]) {
   const buses = await i2cBuses(files);
-  const off = await whyI2cIsOff(files);
+  const offReason = await whyI2cIsOff(files);
   const found: ScannedDevice[] =
-    off === undefined ? [] : [{ where: "i2c-1", what: off, use: "not" }];
+    offReason === undefined ? [] : [{ where: "i2c-1", what: offReason, use: "not" }];
+
   const chips = new Map<number, readonly ScannedI2cChip[]>();
   for (const { number, parent } of buses) {
     // A multiplexer connects its channels to the bus that it is on.
@@ -124,23 +136,29 @@ async function scanBuses({ files, i2c }: Hardware, timers: Timers, inUse: readon
       found.push({ where: `i2c-${number}`, what: messageOf(error), use: "not" });
     }
   }
-  for (const [bus, own] of withoutCopies(buses, chips)) {
+
+  for (const [bus, busChips] of removeMultiplexerDuplicates(buses, chips)) {
     const hasChannels = buses.some(({ parent }) => parent === bus);
-    for (const chip of own) {
-      const device = deviceOf(bus, chip);
-      found.push(hasChannels && device.settings !== undefined ? withDoubt(device) : device);
+    for (const chip of busChips) {
+      const device = toScannedDevice(bus, chip);
+      found.push(hasChannels && device.settings !== undefined ? markAsUncertain(device) : device);
     }
   }
   return found;
 }
 
-/** A bus also shows the chips of the channel that was used last. */
-function withDoubt(device: ScannedDevice): ScannedDevice {
+/**
+ * Marks a chip on a multiplexer's parent bus, because it may really be on the last used channel.
+ */
+function markAsUncertain(device: ScannedDevice): ScannedDevice {
   const what = diagnose("found-multiplexed", { chip: device.what });
   return { ...device, what, use: "once configured", isCertain: false };
 }
 
-function deviceOf(bus: number, { address, chip, known, overlay }: ScannedI2cChip): ScannedDevice {
+function toScannedDevice(
+  bus: number,
+  { address, chip, known, overlay }: ScannedI2cChip,
+): ScannedDevice {
   const where = `i2c-${bus} ${hexOf(address)}`;
   if (overlay !== undefined) {
     const line = `dtoverlay=i2c-sensor,${overlay}`;
@@ -148,6 +166,7 @@ function deviceOf(bus: number, { address, chip, known, overlay }: ScannedI2cChip
     return { where, what, use: "not" };
   }
   if (known === undefined) return { where, what: chip, use: "not" };
+
   const { platform, match } = known;
   const { i2c }: Platform = SENSOR_PLATFORMS[platform];
   const isUsual = bus === I2C_BUS_DEFAULT && address === i2c?.addresses[0];
@@ -164,17 +183,20 @@ interface ScannedI2cChip {
   readonly chip: string;
   /** The platform that recognised it. */
   readonly known?: { readonly platform: PlatformName; readonly match: "certain" | "likely" };
-  /** For a chip without a platform: its part of the line `dtoverlay=i2c-sensor,...`. */
+  /** For a chip that needs a kernel driver, its part of the `dtoverlay=i2c-sensor,...` line. */
   readonly overlay?: string;
 }
 
-/** No chip may answer at these addresses (I2C specification, 3.1.12). Own circuits use 0x04. */
+/**
+ * No chip may respond at these reserved addresses (I2C specification, 3.1.12). We leave out 0x04,
+ * because home-made circuits use it anyway.
+ */
 const RESERVED = [0x07, 0x06, 0x05] as const;
 
 /** Three common humidity sensors share this address, and each needs a different overlay. */
 const HUMIDITY_ADDRESS = 0x40;
 
-/** Sensors without an id that could be read safely, by the address that they always have. */
+/** Sensors that we can only guess from their fixed address, because no id can be read safely. */
 const BY_ADDRESS = new Map<number, { readonly chip: string; readonly overlay: string }>([
   [0x18, { chip: "MCP9808", overlay: "jc42" }],
   [0x38, { chip: diagnose("found-aht"), overlay: "aht10" }],
@@ -182,8 +204,8 @@ const BY_ADDRESS = new Map<number, { readonly chip: string; readonly overlay: st
 ]);
 
 /**
- * Finds the chips on a bus. It skips addresses in use, because a question from here would disturb
- * their drivers. Rejects with one line if the bus can't be used or hangs.
+ * Returns the chips on a bus. It skips the addresses in use, so that it doesn't disturb their
+ * drivers. Rejects with a one-line message if the bus is unavailable or hangs.
  */
 async function scanI2c(
   i2cBus: number,
@@ -192,21 +214,24 @@ async function scanI2c(
 ): Promise<readonly ScannedI2cChip[]> {
   const found: ScannedI2cChip[] = [];
   const { bus } = access;
-  const canProbe = await isProbeTrue(bus);
+  const canProbe = await isProbeReliable(bus);
   const ask = canProbe
     ? (address: number) => bus.probe(address)
     : (address: number) => bus.read(address, 1);
   if (!canProbe && (await answersAtReserved(ask))) {
     throw new Error(diagnose("i2c-answers-everywhere", { bus: i2cBus }));
   }
+
   for (let address = I2C_ADDRESS_MIN; address <= I2C_ADDRESS_MAX; address++) {
     if (inUse.has(address)) continue;
-    const state = await stateOf(() => ask(address));
-    // A kernel driver has it. If it is a sensor, it is found through that driver.
+
+    const state = await classifyResponse(() => ask(address));
+    // A kernel driver owns this address. If it is a sensor, `kernelDevices` finds it.
     if (state === "in use") continue;
     if (state === "no answer" && canProbe) continue;
+
     const chip = await identify({ i2cBus, address }, access);
-    // Sensirion's chips refuse to be read before a command, and then answer the right one.
+    // Sensirion chips don't respond to a plain read, but do respond to their own commands.
     const isSure = chip !== undefined && chip.known?.match !== "likely";
     if (state === "present" || isSure) found.push(chip ?? unknownChip(address));
   }
@@ -214,14 +239,15 @@ async function scanI2c(
 }
 
 /**
- * Whether an empty write shows if there is a chip. The Pi's HDMI ports always report success, and
- * some adapters can't send one: the Pi 5's without the Pi's own kernel, and the MCP2221.
+ * Whether an empty write reliably detects chips on this bus. The Pi's HDMI ports always report
+ * success. Some adapters can't send an empty write at all, such as the MCP2221, and the Pi 5's
+ * adapter without the Raspberry Pi kernel.
  */
-async function isProbeTrue(bus: I2cBus): Promise<boolean> {
+async function isProbeReliable(bus: I2cBus): Promise<boolean> {
   try {
     return !(await answersAtReserved((address) => bus.probe(address)));
   } catch (error) {
-    // The adapter can't do it. If the bus has another problem, the first read reports it.
+    // Assume that the adapter can't probe. The first read will reveal any other problem.
     if (error instanceof I2cError && error.reason === "other") return false;
     throw error;
   }
@@ -229,12 +255,14 @@ async function isProbeTrue(bus: I2cBus): Promise<boolean> {
 
 async function answersAtReserved(ask: (address: number) => Promise<unknown>): Promise<boolean> {
   for (const address of RESERVED) {
-    if ((await stateOf(() => ask(address))) !== "present") return false;
+    if ((await classifyResponse(() => ask(address))) !== "present") return false;
   }
   return true;
 }
 
-async function stateOf(ask: () => Promise<unknown>): Promise<"present" | "no answer" | "in use"> {
+async function classifyResponse(
+  ask: () => Promise<unknown>,
+): Promise<"present" | "no answer" | "in use"> {
   try {
     await ask();
     return "present";
@@ -245,7 +273,7 @@ async function stateOf(ask: () => Promise<unknown>): Promise<"present" | "no ans
   }
 }
 
-/** Asks only the drivers whose chips can have this address. */
+/** Identifies a chip, trying only the drivers whose chips can have this address. */
 async function identify(place: I2cPlace, access: I2cAccess): Promise<ScannedI2cChip | undefined> {
   const { address } = place;
   for (const [platform, { i2c }] of PLATFORM_LIST) {
@@ -255,7 +283,7 @@ async function identify(place: I2cPlace, access: I2cAccess): Promise<ScannedI2cC
       const found = await driver.identify(place, access);
       if (found !== undefined) return describe(address, platform, found);
     } catch (error) {
-      // Another chip, which does not answer this question. The caller reports a bus that fails.
+      // A missing or invalid response means a different chip, so only pass bus failures on.
       if (error instanceof I2cError && error.reason !== "no answer") throw error;
     }
   }
@@ -282,15 +310,16 @@ const BY_PATH = "/dev/serial/by-path";
 const USB = /-usb/;
 
 interface SerialPort {
-  /** A path that means this port after each boot. */
+  /** A path that refers to the same port after a reboot. */
   readonly path: string;
   /** All paths of the port. */
   readonly names: readonly string[];
 }
 
 /**
- * The serial ports on USB. Equal adapters without a serial number share one name in by-id, and only
- * the last one has it. So all ports are named by their USB socket if one has no name in by-id.
+ * Returns the USB serial ports, normally with their paths in `by-id`. Identical adapters without a
+ * serial number share one such path, which points to the last of them. If any port lacks its own
+ * path there, we therefore name all ports after their USB socket, using `by-path`.
  */
 async function serialPorts(files: SensorFiles): Promise<readonly SerialPort[]> {
   const byId = await linksIn(files, BY_ID);
@@ -299,11 +328,11 @@ async function serialPorts(files: SensorFiles): Promise<readonly SerialPort[]> {
   const chosen = isShared ? new Map([...byId, ...byPath]) : byId;
   return [...chosen].map(([device, path]) => {
     const others = [byId.get(device), byPath.get(device)];
-    return { path, names: [device, path, ...others.filter((one) => one !== undefined)] };
+    return { path, names: [device, path, ...others.filter((link) => link !== undefined)] };
   });
 }
 
-/** The first link to each device. */
+/** Maps each device file to the first symbolic link in `folder` that points to it. */
 async function linksIn(files: SensorFiles, folder: string): Promise<Map<string, string>> {
   const links = new Map<string, string>();
   for (const name of await files.list(folder)) {

@@ -1,3 +1,6 @@
+// Collects the values in one column of a file of readings, such as a CSV file that is being
+// imported.
+
 import type { Millis } from "../../time/time.ts";
 import { isBooleanKind, type Kind } from "../kind.ts";
 import { isNoValue, isYesOrNo, readValue } from "../written.ts";
@@ -6,13 +9,19 @@ import { Notation } from "./notation.ts";
 import { NumberList, PointList, type TimedValues } from "./points.ts";
 import { SkipList } from "./reasons.ts";
 
-/** Most cells need no closer look. Three digits after a point do, as they can be thousands. */
+/**
+ * The fast path for unambiguous numbers, which fill most cells. It excludes numbers such as
+ * "1.234", where the point could be a thousands separator.
+ */
 const PLAIN_NUMBER = /^-?\d+(?:\.(?:\d\d?|\d{4,}))?$/;
 
 export interface RowTime {
   readonly line: number;
   readonly atMs: Millis;
-  /** How much later the clocks showed this time again, when summer time ended. Usually 0. */
+  /**
+   * If this local time occurred twice because summer time ended, the interval between the two
+   * occurrences. Otherwise 0.
+   */
   readonly repeatMs: Millis;
 }
 
@@ -24,10 +33,11 @@ export class ColumnValues {
   readonly skipped: SkipList;
   readonly notation = new Notation();
   readonly lines = new NumberList();
-  /** Each unit that the cells name, or "", applies from its index until the next one. */
+  /** The units written in the cells ("" for none). Each applies from its index until the next. */
   readonly units = [{ from: 0, unit: "" }];
 
   private readonly points = new PointList();
+  /** The rows whose local time is ambiguous, because it occurred twice. */
   private readonly repeated: (RowTime & { readonly index: number })[] = [];
   private unit = "";
   private isState: boolean;
@@ -47,7 +57,10 @@ export class ColumnValues {
     this.lines.add(time.line);
   }
 
-  /** Returns the points in the file's order, with the repeated hours of autumn told apart. */
+  /**
+   * Returns the points in the file's order. When the clocks go back in autumn, an hour occurs
+   * twice, so the points of its second pass are moved to the later time.
+   */
   finish(): TimedValues {
     const points = this.points.view();
     const { times } = points;
@@ -57,10 +70,10 @@ export class ColumnValues {
 
     while (rest[0] !== undefined) {
       const { atMs, repeatMs } = rest[0];
-      const isSameNight = (one: RowTime) => Math.abs(one.atMs - atMs) < repeatMs;
+      const isSameNight = (row: RowTime) => Math.abs(row.atMs - atMs) < repeatMs;
       const night = rest.filter(isSameNight);
-      for (const one of night.slice(findSecondPass(night))) times[one.index] = one.atMs + repeatMs;
-      rest = rest.filter((one) => !isSameNight(one));
+      for (const row of night.slice(findSecondPass(night))) times[row.index] = row.atMs + repeatMs;
+      rest = rest.filter((row) => !isSameNight(row));
     }
     return points;
   }
@@ -102,10 +115,13 @@ export class ColumnValues {
   }
 }
 
-/** The index at which the clock went back. An hourly log just has the same time twice. */
+/**
+ * Returns the index of the first row after the clocks went back. In an hourly log, the time never
+ * decreases, but the same time appears twice.
+ */
 function findSecondPass(night: readonly RowTime[]): number {
-  const back = night.findIndex(({ atMs }, at) => atMs < (night[at - 1]?.atMs ?? 0));
-  if (back >= 0) return back;
+  const jumpIndex = night.findIndex(({ atMs }, index) => atMs < (night[index - 1]?.atMs ?? 0));
+  if (jumpIndex >= 0) return jumpIndex;
 
   const isHourly = night.every(({ atMs }) => atMs === night[0]?.atMs);
   return isHourly ? Math.ceil(night.length / 2) : night.length;

@@ -1,4 +1,5 @@
-// The options such as `--column`, which correct how a file is understood.
+// Handles options such as `--column`, with which the user corrects how a file of readings is
+// interpreted.
 
 import { unknownName } from "../../text/nearest.ts";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "../../text/room-name.ts";
@@ -13,10 +14,10 @@ export interface ColumnFields {
   readonly room?: string;
   readonly kind?: Kind;
   readonly unit?: string;
-  /** The unit of a pattern with a star. It only applies to kinds that can have this unit. */
+  /** The unit given with a wildcard pattern. It only applies to kinds that can have this unit. */
   readonly commonUnit?: string;
   readonly isIgnored?: boolean;
-  /** Whether a correction names this very column, without a star. */
+  /** Whether a correction names this column exactly, without a wildcard. */
   readonly isNamed?: true;
 }
 
@@ -29,7 +30,7 @@ interface ColumnCorrection {
 export interface Corrections {
   readonly columns: readonly ColumnCorrection[];
   readonly dateOrder: DateOrder | undefined;
-  /** The IANA zone of the times that name none. */
+  /** The IANA time zone for timestamps that don't specify one. */
   readonly timeZone: string;
   /** The dashboard's corrections, by the position of a column in the explanation. */
   readonly byIndex?: Readonly<Record<number, ColumnFields>>;
@@ -63,13 +64,13 @@ export function parseCorrection(text: string): ColumnCorrection {
   return { pattern, fields: { ...named, ...(unit && { unit }), isNamed: true, isIgnored: false } };
 }
 
-/** All corrections of one column. Later ones win. */
+/** Merges all the corrections that match a column. Later corrections override earlier ones. */
 export function correctionOf({ columns }: Corrections, file: string, name: string): ColumnFields {
   const matching = columns.filter(({ pattern }) => matches(pattern, file, name));
   return Object.assign({}, ...matching.map(({ fields }) => fields));
 }
 
-/** Throws if a correction names no column, because a typing mistake would otherwise go unseen. */
+/** Throws if a correction matches no column, because a typo would otherwise go unnoticed. */
 export function checkAllApply(
   corrections: Corrections,
   files: readonly { readonly file: string; readonly columns: readonly { name: string }[] }[],
@@ -88,6 +89,6 @@ export function checkAllApply(
 function matches(pattern: string, file: string, name: string): boolean {
   const escaped = pattern.replace(/[.+?^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*");
   const expression = new RegExp(`^${escaped}$`, "i");
-  const isOfFile = /\.\w+\//.test(pattern);
-  return expression.test(isOfFile ? `${file.split("/").pop()}/${name}` : name);
+  const includesFileName = /\.\w+\//.test(pattern);
+  return expression.test(includesFileName ? `${file.split("/").pop()}/${name}` : name);
 }

@@ -1,3 +1,6 @@
+// Describes how a file of readings was interpreted, so that the user can check the rooms, units and
+// times.
+
 import type { LanguageCode } from "../../language/languages.ts";
 import { textsIn } from "../../language/translate.ts";
 import { zonedText } from "../../time/zoned-text.ts";
@@ -14,10 +17,12 @@ const SOURCES: Readonly<Record<UnitSource, string>> = {
   assumed: "assumed",
 };
 
-/** A table for each file, and how to correct them. */
+/** Returns a table of each file's columns for the terminal, followed by how to correct them. */
 export function explanationText(files: readonly Explanation[]): string {
   const columns = files.flatMap((file) => file.columns);
-  const isAssumed = columns.some((one) => "unit_from" in one && one.unit_from === "assumed");
+  const isAssumed = columns.some(
+    (column) => "unit_from" in column && column.unit_from === "assumed",
+  );
   const assumed = isAssumed
     ? `The file doesn't specify the units marked "assumed". Check that they match the values.\n`
     : "";
@@ -36,7 +41,7 @@ export function timesText({ time }: Explanation, language: LanguageCode): string
 
 /** Says which rows and values were skipped or combined. */
 export function listWarnings({ skipped, combined }: Explanation, language: LanguageCode): string[] {
-  const warnings = skipped.map((one) => skippedText(one, language));
+  const warnings = skipped.map((skip) => skippedText(skip, language));
   if (combined > 0) warnings.push(textsIn(language, "import")("combined", { count: combined }));
   return warnings;
 }
@@ -45,10 +50,12 @@ function fileText(explanation: Explanation): string {
   const { file, columns } = explanation;
   const rows = [HEADINGS, ...columns.map(cellsOf)];
   // A row's last cell is not padded, so a long reason does not widen the table.
-  const widths = HEADINGS.map((_, at) =>
-    rows.reduce((most, row) => Math.max(most, row.slice(0, -1)[at]?.length ?? 0), 0),
+  const widths = HEADINGS.map((_, index) =>
+    rows.reduce((most, row) => Math.max(most, row.slice(0, -1)[index]?.length ?? 0), 0),
   );
-  const table = rows.map((row) => row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join("  "));
+  const table = rows.map((row) =>
+    row.map((cell, index) => cell.padEnd(widths[index] ?? 0)).join("  "),
+  );
 
   const warnings = listWarnings(explanation, "en");
   const lines = [timesText(explanation, "en"), ...table, ...warnings].map(

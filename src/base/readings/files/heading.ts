@@ -1,5 +1,8 @@
-// Reads the kind, the unit and the room out of a name such as "RH_1", "Temperature(°F)" or
-// "sensor.kitchen_co2".
+// Guesses the kind of reading, the unit and the room from a column heading in an imported file,
+// such as "RH_1", "Temperature(°F)" or "sensor.kitchen_co2".
+//
+// The heading is split into words. After the names of kinds, units and sensor chips and any filler
+// words have been removed, the remaining words usually name the room.
 
 import { isRoomName, nameOfRoomKey, ROOM_NAME_LENGTH_MAX } from "../../text/room-name.ts";
 import { conversionOf } from "../convert-unit.ts";
@@ -8,7 +11,10 @@ import { kindOfName } from "../written.ts";
 import type { FileReasonCode } from "./reasons.ts";
 import { hasUnit } from "./units.ts";
 
-/** Zigbee2MQTT names a new device after its address, such as 0x00158d0001a2b3c4. */
+/**
+ * Matches one word. An address such as 0x00158d0001a2b3c4 stays in one piece, because Zigbee2MQTT
+ * uses it as the name of a new device.
+ */
 const WORD = /0x[\da-f]+|[\p{L}\p{M}]+|\d+|%/gu;
 /** The most words in the name of a kind or a unit: "sound pressure level", "mm hg". */
 const PHRASE_WORDS_MAX = 3;
@@ -78,16 +84,16 @@ const OTHER_SUBJECTS: readonly (readonly [RegExp, FileReasonCode])[] = [
 
 export interface Heading {
   readonly kind: Kind | undefined;
-  /** As written, or "". */
+  /** The unit as it is written in the heading, or an empty string if there is none. */
   readonly unit: string;
   /** The remaining words, which usually name the room. It can be "". */
   readonly place: string;
-  /** The reason why such a column is not used unless the user asks for it. */
+  /** If set, the reason why the column is ignored unless the user asks for it. */
   readonly doubt: FileReasonCode | undefined;
 }
 
-/** Takes a name apart. If the kind is already `known`, its units are looked for. */
-export function readHeading(name: string, known: Kind | undefined): Heading {
+/** Parses a column heading. Pass `knownKind` if the kind doesn't have to be guessed. */
+export function readHeading(name: string, knownKind: Kind | undefined): Heading {
   // Portuguese keyboards have the ordinal sign instead of the degree sign, and a wrong encoding
   // can damage either of them.
   const text = name
@@ -96,13 +102,14 @@ export function readHeading(name: string, known: Kind | undefined): Heading {
     .replace(TAG_NAME, "{")
     .replace(JOINED_KIND, " $&")
     .normalize("NFKC");
+
   const { kinds, before, after } = splitAtKinds(wordsIn(text));
   const byUnit = KIND_BY_UNIT.find(([unit]) => unit.test(text))?.[1];
   // In "motion_sensor_temperature", the last kind is the measured one.
-  const kind = known ?? byUnit ?? kinds.at(-1);
+  const kind = knownKind ?? byUnit ?? kinds.at(-1);
   if (kind === undefined) {
     const words = [...before, ...after];
-    return { kind, unit: "", place: placeOf(words), doubt: doubtAbout(words, kind) };
+    return { kind, unit: "", place: extractPlace(words), doubt: findReasonToIgnore(words, kind) };
   }
 
   const bracket = [...text.matchAll(BRACKETS)].find(
@@ -111,17 +118,18 @@ export function readHeading(name: string, known: Kind | undefined): Heading {
   const rest = splitAtKinds(wordsIn(text.replace(bracket?.[0] ?? "", " ")));
   const tail = splitAtUnit(kind, rest.after);
   const words = [...rest.before, ...tail.words];
+
   const isOpen = kind === "contact" && OPEN.test(words.join(" "));
   const unit = isOpen ? "open" : (bracket?.[1] ?? (tail.unit || findIndexUnit(text)));
-  return { kind, unit, place: placeOf(words), doubt: doubtAbout(words, kind) };
+  return { kind, unit, place: extractPlace(words), doubt: findReasonToIgnore(words, kind) };
 }
 
-/** The name of a file without its folder and its extensions: "lab" for logs/lab.csv.gz. */
+/** Returns a file's name without its folder and extensions: "lab" for logs/lab.csv.gz. */
 function stemOfFile(path: string): string {
   return path.replace(/^.*[/\\]/, "").replace(/\.\w+(\.gz)?$/i, "");
 }
 
-/** The room that a file is named after: "Meeting room" for meeting_room_export_20260324.csv. */
+/** Guesses a room from a file's name: "Meeting room" for meeting_room_export_20260324.csv. */
 export function roomOfFile(path: string): string {
   const name = stemOfFile(path).replace(COPY_SUFFIX, "");
   const undated = name.replace(/(?<!\d)20\d\d(-?\d\d){1,2}(T[\d_:+-]+|\d{4,6})?(?!\d)/g, " ");
@@ -129,7 +137,7 @@ export function roomOfFile(path: string): string {
   return roomNamed(words.join(" ")) ?? roomNamed(name) ?? "Room";
 }
 
-/** Makes a room's name from the words of a heading. Undefined if they can't be one. */
+/** Turns words from a heading into a room name. Returns undefined if the name would be invalid. */
 export function roomNamed(place: string): string | undefined {
   const words = place.trim().replace(/^\d+$/, "Room $&").slice(0, ROOM_NAME_LENGTH_MAX);
   const name = nameOfRoomKey(words).trim();
@@ -145,51 +153,55 @@ function wordsIn(text: string): readonly string[] {
   return text.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2").match(WORD) ?? [];
 }
 
-/** Takes the names of kinds out. `after` has the words that follow the last one. */
+/**
+ * Extracts the names of kinds from a list of words. The other words are returned in `before` and
+ * `after`, depending on which side of the last kind they are on.
+ */
 function splitAtKinds(words: readonly string[]) {
   const kinds: Kind[] = [];
   const before: string[] = [];
   let after: string[] = [];
-  for (let at = 0; at < words.length; ) {
-    const phrase = phrasesOf(words.slice(at), (all, length) => all.slice(0, length)).find(
-      (one) => !one.includes("%") && kindOfName(one.join("")),
-    );
+  for (let index = 0; index < words.length; ) {
+    const phrase = phrasesOf(words.slice(index), (remaining, length) =>
+      remaining.slice(0, length),
+    ).find((candidate) => !candidate.includes("%") && kindOfName(candidate.join("")));
     const kind = kindOfName(phrase?.join("") ?? "");
     if (kind === undefined) {
-      after.push(words[at] ?? "");
+      after.push(words[index] ?? "");
     } else {
       kinds.push(kind);
       before.push(...after);
       after = [];
     }
-    at += phrase?.length ?? 1;
+    index += phrase?.length ?? 1;
   }
   return { kinds, before, after };
 }
 
-/** "VOC index" is the name of a kind, and also states its unit. */
+/** Returns the unit "index" for "VOC index", which names both a kind and its unit. */
 function findIndexUnit(text: string): string {
   return /voc[ _-]?index/i.test(text) ? "index" : "";
 }
 
+/** Splits a trailing unit off a list of words. The unit is empty if there is none. */
 function splitAtUnit(kind: Kind, words: readonly string[]) {
-  const phrase = phrasesOf(words, (all, length) => all.slice(-length)).find(
-    (one) => isUnitOf(kind, one.join("")) || RAW_UNIT.test(one.join("")),
+  const phrase = phrasesOf(words, (remaining, length) => remaining.slice(-length)).find(
+    (candidate) => isUnitOf(kind, candidate.join("")) || RAW_UNIT.test(candidate.join("")),
   );
-  // "Temperature room C" names a room.
+  // In "Temperature room C", the "C" is part of the room's name, and doesn't mean Celsius.
   if (phrase === undefined || /^room \w$/i.test(words.slice(-2).join(" "))) {
     return { words, unit: "" };
   }
   return { words: words.slice(0, -phrase.length), unit: phrase.join("") };
 }
 
-/** The phrases that `cut` takes from one end of the words, the longest first. */
+/** Returns the phrases that `cut` takes from one end of the words, with the longest first. */
 function phrasesOf(
   words: readonly string[],
   cut: (words: readonly string[], length: number) => readonly string[],
 ): readonly (readonly string[])[] {
   const longest = Math.min(PHRASE_WORDS_MAX, words.length);
-  return Array.from({ length: longest }, (_, at) => cut(words, longest - at));
+  return Array.from({ length: longest }, (_, index) => cut(words, longest - index));
 }
 
 /** Whether a text names a unit that values of this kind can be converted from. */
@@ -197,7 +209,7 @@ export function isUnitOf(kind: Kind, text: string): boolean {
   return hasUnit(kind) && text.trim() !== "" && conversionOf(kind, text) !== undefined;
 }
 
-function placeOf(words: readonly string[]): string {
+function extractPlace(words: readonly string[]): string {
   const named = words.filter((word) => !FILLER.test(word) && word !== "%").join(" ");
   // In "Temperatura da sala de reuniões", only the first preposition is not part of the name.
   const place = named
@@ -209,7 +221,10 @@ function placeOf(words: readonly string[]): string {
   return /^(room|(s|column|field) \d+)$/i.test(place) ? "" : place;
 }
 
-function doubtAbout(words: readonly string[], kind: Kind | undefined): FileReasonCode | undefined {
+function findReasonToIgnore(
+  words: readonly string[],
+  kind: Kind | undefined,
+): FileReasonCode | undefined {
   const subject = OTHER_SUBJECTS.find(([list]) => words.some((word) => list.test(word)));
   if (subject !== undefined) return subject[1];
   if (kind === undefined || (isRoomKind(kind) && kind !== "voltage")) return undefined;

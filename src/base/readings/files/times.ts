@@ -1,3 +1,9 @@
+// Parses the timestamps in files of readings, in the many formats that other programs write.
+//
+// Two things can be ambiguous. A date such as 11/04/26 doesn't reveal the order of its parts, so
+// `DateOrderFinder` looks for clues in the rest of the file. And a local time occurs twice when
+// summer time ends, which `TimeReader` reports for its caller to resolve.
+
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../time/time.ts";
 import { zonedText } from "../../time/zoned-text.ts";
 
@@ -15,10 +21,10 @@ const OTHER_ZONES_IN_HEADING = [
   /(?<=[ _([])(?:(?:A[CEKW]?|NZ|SA|[BHIJKN])[SD]T|[ECMP]T|BRT|HKT|SGT|MSK|WIB)(?![A-Za-z])/,
 ];
 const MONTHS = "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ");
-/** Clocks only change at a whole quarter of an hour. */
+/** UTC offsets only change on a quarter of an hour, so they can be cached for that long. */
 const QUARTER_MS = 15 * MINUTE_MS;
 
-/** Hours ahead of UTC. Names that stand for several zones, such as CST and IST, are missing. */
+/** Each zone's hours ahead of UTC. Ambiguous abbreviations, such as CST and IST, are left out. */
 const ZONE_HOURS: Readonly<Record<string, number>> = {
   Z: 0,
   UTC: 0,
@@ -46,7 +52,7 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [/^(20\d\d)(\d\d)(\d\d)[T _-]?(\d\d):?(\d\d):?(\d\d)(Z?)$/, "$1-$2-$3 $4:$5:$6$7"],
 ];
 
-const CLEAR_FORMS = [
+const UNAMBIGUOUS_FORMS = [
   /^(?<year>\d{4})[-/.](?<month>\d\d?|[A-Z]+)[-/.](?<day>\d\d?)$/,
   /^(?<day>\d\d?)[ /-](?<month>[A-Z]+)[ /-](?<year>\d{4}|\d\d)$/,
   /^(?<month>[A-Z]+)\.? (?<day>\d\d?),? (?<year>\d{4})$/,
@@ -62,11 +68,11 @@ export type DateOrder = keyof typeof ORDERED_FORMS;
 export const DATE_ORDERS = Object.keys(ORDERED_FORMS) as readonly DateOrder[];
 
 /**
- * Finds the order that a file shows, by a day above 12, by dots as in 3.4.2026, or by a heading
- * such as "Time(dd/mm/yyyy)".
+ * Detects a file's date order from clues: a day above 12, dots as in 3.4.2026, or a heading such as
+ * "Time(dd/mm/yyyy)".
  */
 export class DateOrderFinder {
-  /** Undefined while the file shows none. */
+  /** The most likely order so far, or undefined if there has been no clue yet. */
   order: DateOrder | undefined;
   private previous = "";
 
@@ -75,7 +81,7 @@ export class DateOrderFinder {
     this.order = DATE_ORDERS.find((order) => order === letters?.slice(1).join(""));
   }
 
-  /** Takes the next time of the file. Returns true once further times are no longer needed. */
+  /** Examines the file's next timestamp. Returns true once the order is certain. */
   add(time: string): boolean {
     const { previous } = this;
     const date = splitTime(time)?.[1] ?? "";
@@ -90,7 +96,9 @@ export class DateOrderFinder {
     }
 
     if (date.includes(".")) this.order ??= "dmy";
-    const fitting = (["dmy", "mdy"] as const).filter((one) => parseDate(date, one) !== undefined);
+    const fitting = (["dmy", "mdy"] as const).filter(
+      (order) => parseDate(date, order) !== undefined,
+    );
     if (fitting.length !== 1 || this.order === "ymd") return false;
 
     this.order = fitting[0];
@@ -100,7 +108,10 @@ export class DateOrderFinder {
 
 /** Reads the times of one file. It remembers the last date, because most rows repeat it. */
 export class TimeReader {
-  /** How much later the clocks showed the last time again, when summer time ended. Usually 0. */
+  /**
+   * If the time that was just read occurred twice because summer time ended, the interval between
+   * the two occurrences. Otherwise 0.
+   */
   repeatMs: Millis = 0;
   /** Whether any time so far depended on `zone`. */
   usesZone = false;
@@ -111,11 +122,12 @@ export class TimeReader {
   private dayMs: Millis | undefined;
   private rowZone = "";
   private readonly offsets = new Map<number, Millis>();
-  /** Each zone that the file names has its own offsets. Null marks an unknown name. */
+  /** A reader for each zone that the file names, or null if the name is unknown. */
   private readonly namedZones = new Map<string, TimeReader | null>();
 
   /**
-   * A time without a zone is in the zone of its heading, of its row, or else in the IANA `zone`.
+   * If a timestamp has no zone, the reader uses the zone in the column's heading, then the zone in
+   * the row, and finally the IANA `zone`.
    */
   constructor(
     readonly order: DateOrder | undefined,
@@ -124,8 +136,9 @@ export class TimeReader {
   ) {}
 
   /**
-   * Reads a date with a time, or Unix time from seconds to nanoseconds, to the whole second.
-   * Undefined if there is no such time, or if it needs the missing `order`.
+   * Parses a date and time, or a Unix timestamp in any unit from seconds to nanoseconds. Fractions
+   * of a second are dropped. Returns undefined if the text is invalid, or if it is ambiguous and
+   * `order` is unknown.
    */
   read(text: string, rowZone = ""): Millis | undefined {
     if (text !== this.text || rowZone !== this.rowZone) {
@@ -174,13 +187,19 @@ export class TimeReader {
     return atMs;
   }
 
-  /** Returns the first occurrence of a repeated time. A skipped time counts as winter time. */
+  /**
+   * Converts a local time to Unix time. If the time occurred twice, it returns the first
+   * occurrence. A time that the clocks skipped is read as winter time.
+   */
   private placeInZone(dayMs: Millis, sinceMidnightMs: Millis): Millis {
     this.usesZone = true;
     const localMs = dayMs + sinceMidnightMs;
     const beforeMs = this.lookUpOffset(dayMs - DAY_MS);
     const afterMs = this.lookUpOffset(dayMs + 2 * DAY_MS);
+
     if (beforeMs === afterMs) return localMs - beforeMs;
+
+    // The offset changes around this day. Check which of the two offsets fits this time.
     if (this.lookUpOffset(localMs - afterMs) !== afterMs) return localMs - beforeMs;
     if (this.lookUpOffset(localMs - beforeMs) !== beforeMs) return localMs - afterMs;
 
@@ -202,7 +221,7 @@ export class TimeReader {
   }
 }
 
-/** The zone that a heading such as "Time (UTC)" or "Date, GMT-5" names, or "". */
+/** Returns the zone in a heading such as "Time (UTC)" or "Date, GMT-5", or "" if there is none. */
 export function zoneOfHeading(heading: string): string {
   const match = ZONE_IN_HEADING.exec(heading);
   if (match !== null) return match[1] ?? "Z";
@@ -215,7 +234,7 @@ export function isTime(text: string): boolean {
   return isTimeIn("", text);
 }
 
-/** The same for a time that is in the given zone, unless it names its own. */
+/** Like `isTime`, but uses `zone` for a time that doesn't name its own. */
 export function isTimeIn(zone: string, text: string): boolean {
   return DATE_ORDERS.some((order) => new TimeReader(order, "UTC", zone).read(text) !== undefined);
 }
@@ -234,12 +253,14 @@ function splitTime(text: string): RegExpExecArray | null {
   return DATE_AND_CLOCK.exec(rewritten);
 }
 
-/** The start of a day in UTC. */
+/** Returns midnight UTC on the given date, or undefined if the date is invalid. */
 function parseDate(text: string, order: DateOrder | undefined): Millis | undefined {
-  const form = CLEAR_FORMS.find((one) => one.test(text)) ?? (order && ORDERED_FORMS[order]);
+  const form =
+    UNAMBIGUOUS_FORMS.find((candidate) => candidate.test(text)) ?? (order && ORDERED_FORMS[order]);
   const { year = "", month = "", day = "" } = form?.exec(text)?.groups ?? {};
   const monthNumber = String(Number(month) || MONTHS.indexOf(month.slice(0, 3)) + 1);
   const iso = `${year.padStart(4, "20")}-${monthNumber.padStart(2, "0")}-${day.padStart(2, "0")}`;
+
   const date = new Date(iso);
   // JavaScript turns 30 February into a day in March.
   const exists = date.getUTCDate() === Number(day);

@@ -1,11 +1,15 @@
-// Suggests the unit of a column that names none. The preview always marks it as assumed.
+// Guesses the unit of an imported column that doesn't state one. The preview always marks such a
+// unit as assumed.
 
 import { isBooleanKind, type Kind, UNITS, unitOf } from "../kind.ts";
 
 type UsualRange = readonly [unit: string, low: number, high: number];
 
-/** The medians that are usual in each unit. They don't overlap, and a median between is unclear. */
-const USUAL: { readonly [K in Kind]?: readonly UsualRange[] } = {
+/**
+ * The typical range of a column's median in each unit. The ranges don't overlap, and no unit is
+ * guessed for a median that falls between them.
+ */
+const USUAL_RANGES: { readonly [K in Kind]?: readonly UsualRange[] } = {
   temperature: [
     ["°C", -35, 40],
     ["°F", 50, 110],
@@ -21,7 +25,7 @@ const USUAL: { readonly [K in Kind]?: readonly UsualRange[] } = {
   ],
   co2: [["ppm", 300, 20_000]],
   sound: [["dB", 15, 120]],
-  // The index has the same range as usual values in ppb or µg/m³.
+  // The VOC index can't be recognised, because values in ppb or µg/m³ have the same range.
   voc: [],
 };
 
@@ -30,18 +34,18 @@ export function hasUnit(kind: Kind): boolean {
   return !isBooleanKind(kind) && kind !== "count";
 }
 
-/** The units that the dashboard offers for a kind. A contact's unit says what 1 means. */
+/** Returns the units that the dashboard offers for a kind. A contact's "unit" says what 1 means. */
 export function listUnits(kind: Kind): readonly string[] {
   if (kind === "contact") return ["closed", "open"];
   if (kind === "voc") return ["index"];
   if (!hasUnit(kind)) return [];
 
-  return USUAL[kind]?.map(([unit]) => unit) ?? [UNITS[unitOf(kind)].symbol || "index"];
+  return USUAL_RANGES[kind]?.map(([unit]) => unit) ?? [UNITS[unitOf(kind)].symbol || "index"];
 }
 
-/** The only unit in which a value is usual. Undefined if there is none. */
+/** Returns the unit in which this value is typical, or undefined if there is none. */
 export function likelyUnit(kind: Kind, value: number): string | undefined {
-  const ranges = USUAL[kind];
+  const ranges = USUAL_RANGES[kind];
   if (ranges === undefined) return UNITS[unitOf(kind)].symbol || "index";
   return ranges.find((range) => value >= range[1] && value <= range[2])?.[0];
 }

@@ -1,3 +1,5 @@
+// Parses a line of text for a sensor driver, such as a line from a board on a serial port.
+
 import { ok, type Result } from "../../result.ts";
 import type { Millis } from "../../time/time.ts";
 import { DELAY_MS_MAX, valueAndAge } from "../measurement.ts";
@@ -12,17 +14,20 @@ export interface CurrentReading {
   readonly ageMs: Millis;
 }
 
-/** Reads a line for a driver. Drivers only report current values, so an old line is refused. */
+/**
+ * Returns a line's readings in standard units. Drivers only report current values, so it fails if
+ * the line's timestamp is older than `DELAY_MS_MAX`.
+ */
 export function readCurrentLine(
   line: string,
   options: LineOptions,
   nowWallMs: Millis,
 ): Result<readonly CurrentReading[], LineError> {
-  const read = readLine(line, options, nowWallMs);
-  if (!read.ok) return read;
+  const parsed = readLine(line, options, nowWallMs);
+  if (!parsed.ok) return parsed;
 
   const readings: CurrentReading[] = [];
-  for (const written of read.value) {
+  for (const written of parsed.value) {
     const measured = valueAndAge(written, nowWallMs);
     if (!measured.ok) return refuse("line-bad-time");
 

@@ -1,3 +1,5 @@
+// The errors that explain why a line of text couldn't be parsed into readings.
+
 import { type DiagnosisCode, diagnose, kindName } from "../../problems/diagnoses.ts";
 import { err, type Result } from "../../result.ts";
 import { type Kind, UNITS, unitOf } from "../kind.ts";
@@ -20,11 +22,15 @@ export function explainLine(code: DiagnosisCode, text: string, kind?: Kind): str
   });
 }
 
+/** Returns a failed result whose message quotes the offending `text`. */
 export function refuse(code: DiagnosisCode, text = "", kind?: Kind): Result<never, LineError> {
   return err({ code, message: explainLine(code, text, kind), kind });
 }
 
-/** Whether a line is about something else, such as a board's greeting or the altitude. */
+/**
+ * Whether the error only means that the line has no readings for us, for example because it is a
+ * board's start-up message or reports the altitude.
+ */
 export function isOtherText({ code }: LineError): boolean {
   return ["line-no-readings", "line-unknown-labels", "line-no-field"].includes(code);
 }

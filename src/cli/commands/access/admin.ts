@@ -1,3 +1,5 @@
+// The commands that manage administrators, their passwords and their sessions.
+
 import * as v from "valibot";
 import { administratorSchema, sessionSchema } from "#office/access/schemas";
 import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
@@ -5,7 +7,7 @@ import type { Cli } from "../../cli.ts";
 import { localTime, section } from "../../format.ts";
 import { apiAction, type CommandFile } from "../../options.ts";
 import { confirm } from "../../prompt.ts";
-import { named } from "../devices/named.ts";
+import { findByNameOrId } from "../devices/named.ts";
 import { describeItem, fetchFullAccess, formatFullAccess, reviewAfter } from "./full-access.ts";
 import { PASSWORD_STDIN, type PasswordOptions, readNewPassword, readPassword } from "./password.ts";
 import {
@@ -69,22 +71,22 @@ export const commands = {
 
 const PATH = "/v1/administrators";
 
-const administratorsOf = (cli: Cli) => cli.api.get(PATH, v.array(administratorSchema));
+const fetchAdministrators = (cli: Cli) => cli.api.get(PATH, v.array(administratorSchema));
 
 async function find(cli: Cli, wanted: string) {
-  return named(await administratorsOf(cli), wanted, "administrator");
+  return findByNameOrId(await fetchAdministrators(cli), wanted, "administrator");
 }
 
 async function list(cli: Cli): Promise<void> {
-  const all = await administratorsOf(cli);
-  const table = cli.table(all, [
+  const administrators = await fetchAdministrators(cli);
+  const table = cli.table(administrators, [
     { title: "NAME", cell: ({ name }) => name },
     { title: "ADDED", cell: ({ created_at }) => localTime(created_at) },
     { title: "ADDED BY", cell: ({ created_by }) => created_by.name, dropRank: 1 },
     { title: "ID", cell: ({ id }) => id, dropRank: 2 },
   ]);
   const none = 'There are no administrators yet. To add one, run "watercooler admin add NAME".\n';
-  cli.report(all, all.length > 0 ? table : none);
+  cli.report(administrators, administrators.length > 0 ? table : none);
 }
 
 async function listFullAccess(cli: Cli): Promise<void> {
@@ -95,7 +97,7 @@ async function listFullAccess(cli: Cli): Promise<void> {
 async function signOut(cli: Cli, wanted: string): Promise<void> {
   const sessions = await cli.api.get("/v1/sessions", v.array(sessionSchema));
   const choices = sessions.map(({ id, administrator }) => ({ id, name: administrator.name }));
-  const { id, name } = named(choices, wanted, "session");
+  const { id, name } = findByNameOrId(choices, wanted, "session");
 
   await cli.api.send("DELETE", `/v1/sessions/${id}`);
   cli.report(
@@ -110,8 +112,9 @@ async function add(
   name: string,
   options: PasswordOptions & VisitorOptions,
 ): Promise<void> {
-  // Somebody without permission should find that out before typing a password twice.
-  const isFirst = (await administratorsOf(cli)).length === 0;
+  // Make this request first, so that someone without permission finds out before they have typed a
+  // password twice.
+  const isFirst = (await fetchAdministrators(cli)).length === 0;
 
   const password = await readNewPassword(name, options);
   const { visitors, peopleAndHosts } = isFirst ? await askAboutVisitors(options) : options;
@@ -133,15 +136,15 @@ async function rename(cli: Cli, wanted: string, name: string): Promise<void> {
 async function setPassword(cli: Cli, wanted: string, options: PasswordOptions): Promise<void> {
   const { id, name } = await find(cli, wanted);
   const { you } = await cli.api.access();
-  const isOwn = you.kind === "administrator" && you.id === id;
+  const isOwnAccount = you.kind === "administrator" && you.id === id;
 
-  const current = isOwn ? await readPassword("Current password", options) : undefined;
+  const current = isOwnAccount ? await readPassword("Current password", options) : undefined;
   const password = await readNewPassword(name, options);
   const review = await reviewAfter(cli, {}, () =>
     cli.api.send("PUT", `${PATH}/${id}/password`, { password, current_password: current }),
   );
 
-  const next = isOwn ? 'To sign in again, run "watercooler login".\n' : "";
+  const next = isOwnAccount ? 'To sign in again, run "watercooler login".\n' : "";
   cli.report(
     { id, name, full_access: review.items },
     `Changed the password, and signed ${name} out everywhere.\n${next}\n${review.text}`,
@@ -149,7 +152,7 @@ async function setPassword(cli: Cli, wanted: string, options: PasswordOptions): 
 }
 
 interface RemoveOptions {
-  /** True keeps all of them. */
+  /** The API tokens and join codes to keep, or true to keep all of them. */
   readonly keep?: true | readonly string[];
   readonly dryRun?: true;
   readonly yes?: true;
@@ -162,10 +165,13 @@ async function remove(cli: Cli, wanted: string, options: RemoveOptions): Promise
   const created = items
     .filter(({ on_removal }) => on_removal === "ends-unless-kept")
     .map((item) => ({ ...item, name: item.name ?? item.id }));
+
   const { keep = [] } = options;
   const kept =
-    keep === true ? created : keep.map((one) => named(created, one, "API token or join code"));
-  const revoked = created.filter((one) => !kept.includes(one));
+    keep === true
+      ? created
+      : keep.map((nameOrId) => findByNameOrId(created, nameOrId, "API token or join code"));
+  const revoked = created.filter((item) => !kept.includes(item));
 
   const preview = section(
     `${name} created the following, which will be revoked unless you add --keep:`,
@@ -173,7 +179,8 @@ async function remove(cli: Cli, wanted: string, options: RemoveOptions): Promise
   );
   if (options.dryRun) {
     const remaining = items.filter(
-      (item) => item.on_removal !== "ends" && !revoked.some((one) => one.id === item.id),
+      (item) =>
+        item.on_removal !== "ends" && !revoked.some((credential) => credential.id === item.id),
     );
     const text = preview + formatFullAccess("The following would keep full access", remaining);
     return cli.report({ id, name, removed: false, revoked, kept, full_access: remaining }, text);
@@ -182,7 +189,7 @@ async function remove(cli: Cli, wanted: string, options: RemoveOptions): Promise
   if (!cli.json) cli.stdout(preview);
   if (!options.yes && !cli.json) await confirm(`Remove ${name}?`);
 
-  const query = kept.length > 0 ? `?keep=${kept.map((one) => one.id).join(",")}` : "";
+  const query = kept.length > 0 ? `?keep=${kept.map((item) => item.id).join(",")}` : "";
   const review = await reviewAfter(cli, removal, () =>
     cli.api.send("DELETE", `${PATH}/${id}${query}`),
   );

@@ -1,3 +1,5 @@
+// The command that prints the audit log as sentences.
+
 import * as v from "valibot";
 import { type AuditEventDocument, auditEventSchema } from "#office/access/schemas";
 import { changeSentences } from "#office/access/shared/sentence";
@@ -6,7 +8,7 @@ import type { Cli } from "../../cli.ts";
 import { localTime, quantity, terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
-import { devicesOf, pisOf } from "../devices/named.ts";
+import { fetchDevices, fetchPis } from "../devices/named.ts";
 
 export const commands = {
   "audit-log"(command, run) {
@@ -14,26 +16,27 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** Prints the audit log with the newest event last, where the terminal shows it. */
+/** Prints the newest event last, so that it stays visible in the terminal. */
 async function auditLog(cli: Cli): Promise<void> {
   const events = await cli.api.get("/v1/audit-log", v.array(auditEventSchema));
   if (cli.json) return cli.printJson(events);
 
-  const sentences = await sentencesOf(cli, events);
-  const lines = events.flatMap(({ time, pi_name }, at) =>
-    sentences[at] ? `${localTime(time)}  ${sentences[at]} (via ${pi_name})\n` : [],
+  const sentences = await describeEvents(cli, events);
+  const lines = events.flatMap(({ time, pi_name }, index) =>
+    sentences[index] ? `${localTime(time)}  ${sentences[index]} (via ${pi_name})\n` : [],
   );
   cli.stdout(lines.reverse().join("") || "The audit log is empty.\n");
 }
 
-/** The sentence of each event. It is empty for an event that only accompanies another one. */
-async function sentencesOf(cli: Cli, events: readonly AuditEventDocument[]) {
+/** Returns a sentence for each event. It is empty for an event that only accompanies another. */
+async function describeEvents(cli: Cli, events: readonly AuditEventDocument[]) {
   const [degrees, room, pis, devices] = await Promise.all([
     cli.degrees(),
     roomNames(cli),
-    pisOf(cli),
-    devicesOf(cli),
+    fetchPis(cli),
+    fetchDevices(cli),
   ]);
+
   const formats = terminalFormats("LC_NUMERIC");
   const names = new SettingNames(formats, degrees);
   return changeSentences(events, {
@@ -41,8 +44,8 @@ async function sentencesOf(cli: Cli, events: readonly AuditEventDocument[]) {
     locale: formats.locale,
     degrees,
     room,
-    pi: (id) => pis.find((one) => one.id === id)?.name,
-    device: (id) => devices.find((one) => one.id === id)?.name,
+    pi: (id) => pis.find((pi) => pi.id === id)?.name,
+    device: (id) => devices.find((device) => device.id === id)?.name,
     setting: (key) => names.fullTitle(key),
     settingValue: (key, value) =>
       kindOfSetting(key) && typeof value === "number"

@@ -1,3 +1,5 @@
+// The commands for signing in and out. The token is saved in a file that only the user can read.
+
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { EXIT, ExitError } from "#base/exit";
@@ -49,7 +51,7 @@ async function login(cli: Cli, name: string | undefined, options: LoginOptions):
   const path = loginFile(cli);
   const saved: SavedLogin = { node, office, token };
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  // The mode only applies to a new file.
+  // Delete any earlier file, because `mode` only applies when a file is created.
   rmSync(path, { force: true });
   writeFileSync(path, `${JSON.stringify(saved)}\n`, { mode: 0o600 });
 
@@ -62,15 +64,15 @@ async function login(cli: Cli, name: string | undefined, options: LoginOptions):
 }
 
 /** Asks for the name and the password, and returns the token of a new session. */
-async function signIn(api: NodeClient, given: string | undefined, options: LoginOptions) {
-  if (given === undefined && !hasKeyboard()) {
+async function signIn(api: NodeClient, givenName: string | undefined, options: LoginOptions) {
+  if (givenName === undefined && !hasKeyboard()) {
     throw new ExitError(
       EXIT.usage,
       'Add your name, as in "watercooler login Ana", or use --token.',
     );
   }
 
-  const name = given ?? (await readLine("Name", "shown")).trim();
+  const name = givenName ?? (await readLine("Name", "shown")).trim();
   const password = await readPassword("Password", options);
   const body = { name, password, stay_signed_in: options.staySignedIn };
   return (await api.post("/v1/sessions", body, newSessionSchema)).token;
@@ -83,7 +85,7 @@ async function logout(cli: Cli): Promise<void> {
 
   await endSession(cli, saved).catch((error: unknown) => {
     if (!(error instanceof ExitError)) throw error;
-    // The Pi refuses a session that has already ended.
+    // Status 401 means that the session has already ended, so there is nothing to warn about.
     if (error instanceof ApiError && error.status === 401) return;
     cli.stderr(
       "warning: Couldn't sign you out on the Pi, so your session stays valid until it expires. " +

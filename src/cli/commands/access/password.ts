@@ -1,4 +1,5 @@
-// Reads passwords from the terminal or a pipe. Other users could see one in a command's arguments.
+// Reads passwords from the terminal or from a pipe. They are never passed as arguments, because
+// other users of the computer could see those.
 
 import { EXIT, ExitError } from "#base/exit";
 import { isLongEnough, PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";

@@ -1,3 +1,5 @@
+// The commands that list, create and revoke API tokens.
+
 import { Option } from "commander";
 import * as v from "valibot";
 import { ROLES, type Role } from "#feature/caller";
@@ -8,9 +10,9 @@ import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, expiryAfter } from "../../options.ts";
 import { qr } from "../../qr.ts";
-import { roomNames, typedRoom } from "../../room-names.ts";
+import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
-import { named } from "../devices/named.ts";
+import { findByNameOrId } from "../devices/named.ts";
 
 const ROLE_HELP =
   "what the token can do: view (read only), use (also set targets and switch actuators), push " +
@@ -41,13 +43,14 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const tokensOf = (cli: Cli) => cli.api.get("/v1/tokens", v.array(tokenSchema));
+const fetchTokens = (cli: Cli) => cli.api.get("/v1/tokens", v.array(tokenSchema));
 
 async function list(cli: Cli): Promise<void> {
-  const tokens = await tokensOf(cli);
+  const tokens = await fetchTokens(cli);
   const titleOf = await roomNames(cli);
   const limitOf = ({ room, floor, building }: TokenDocument) =>
     [room && titleOf(room), floor && `floor ${floor}`, building].filter(Boolean).join(", ");
+
   const table = cli.table(tokens, [
     { title: "NAME", cell: ({ name }) => name },
     { title: "ROLE", cell: ({ role }) => role },
@@ -76,9 +79,11 @@ interface CreateOptions {
 async function create(cli: Cli, name: string, options: CreateOptions): Promise<void> {
   const { role, floor, building, expires } = options;
   const expires_at = expires === "never" ? null : await expiryAfter(cli, expires);
-  // This comes first, so that no later request can fail and lose the only copy of the secret.
+
+  // Fetch this before creating the token. If a request failed afterwards, the only copy of the
+  // secret would be lost.
   const pi = await cli.api.get("/v1/node", selfSchema);
-  const room = options.room && (await typedRoom(cli, options.room));
+  const room = options.room && (await resolveTypedRoom(cli, options.room));
   const body = { name, role, room, floor, building, expires_at };
   const created = await cli.api.post("/v1/tokens", body, newTokenSchema);
 
@@ -98,7 +103,7 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
 }
 
 async function revoke(cli: Cli, wanted: string): Promise<void> {
-  const { id, name } = named(await tokensOf(cli), wanted, "API token");
+  const { id, name } = findByNameOrId(await fetchTokens(cli), wanted, "API token");
   await cli.api.send("DELETE", `/v1/tokens/${id}`);
   cli.report(
     { id, name },

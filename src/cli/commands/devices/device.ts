@@ -1,3 +1,6 @@
+// Defines the `device` command, and implements the subcommands that add, change and remove devices.
+// The other subcommands are in `readings.ts` and `exclusions.ts`.
+
 import { EXIT, ExitError } from "#base/exit";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import { roomKey } from "#base/text/room-name";
@@ -10,10 +13,10 @@ import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
 import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
-import { roomNames, typedRoom } from "../../room-names.ts";
+import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { exclude, listExclusions, restore } from "./exclusions.ts";
-import { deviceOf, named, pisOf, roomsInUse, settingsOf } from "./named.ts";
-import { calibrate, chooseChannel, discover, discoveredOf, show } from "./readings.ts";
+import { deviceOf, fetchDeviceSettings, fetchPis, findByNameOrId, roomsInUse } from "./named.ts";
+import { calibrate, chooseChannel, discover, scanForDevices, show } from "./readings.ts";
 
 export const commands = {
   device(command, run) {
@@ -25,10 +28,12 @@ export const commands = {
     action("list", "list all devices with their latest readings").action(run((cli) => show(cli)));
     action("show <device>", "show a device's readings and settings", "heater").action(run(show));
     action("discover", "look for devices that you haven't added yet")
-      // A broker's devices appear in a Pi's second round of discovery, after up to 8 seconds.
+      // The default allows for MQTT devices, which only appear in a Pi's second round of discovery,
+      // after up to 8 seconds.
       .option("--wait <seconds>", "how many seconds to spend looking", anyNumber, 12)
       .action(run(discover));
-    const editing = (usage: string, description: string, example: string) =>
+
+    const editAction = (usage: string, description: string, example: string) =>
       action(`${usage} [settings...]`, `${description} (write settings as KEY=VALUE)`, example)
         .option("--name <name>", "the device's display name")
         .option(
@@ -45,13 +50,16 @@ export const commands = {
           "prompt for the device's password, or read it from standard input or " +
             "$WATERCOOLER_DEVICE_PASSWORD",
         );
-    editing("adopt <id>", "add a discovered device", "w1-28-0316a2795f3c --room lab").action(
+    editAction("adopt <id>", "add a discovered device", "w1-28-0316a2795f3c --room lab").action(
       run(adopt),
     );
-    editing("add <platform>", "add a device manually", "gpio pin=17 kind=motion").action(run(add));
-    editing("set <device>", "change a device's settings", "heater max_run_time=2h").action(
+    editAction("add <platform>", "add a device manually", "gpio pin=17 kind=motion").action(
+      run(add),
+    );
+    editAction("set <device>", "change a device's settings", "heater max_run_time=2h").action(
       run(set),
     );
+
     action("rename <device> <name>", "rename a device", "climate Window").action(
       run((cli, device: string, name: string) => set(cli, device, [], { name })),
     );
@@ -109,11 +117,15 @@ interface Edits {
 }
 
 async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
-  const all = (await discoveredOf(cli)).map((one) => ({ ...one, name: one.id }));
-  const { id, pi, settings, what, needs_password } = named(all, wanted, "discovered device");
+  const discovered = (await scanForDevices(cli)).map((device) => ({ ...device, name: device.id }));
+  const { id, pi, settings, what, needs_password } = findByNameOrId(
+    discovered,
+    wanted,
+    "discovered device",
+  );
   if (settings === null) throw new ExitError(EXIT.failed, `Can't add ${id} yet: ${what}`);
 
-  const former = (await settingsOf(cli))[id];
+  const former = (await fetchDeviceSettings(cli))[id];
   // A thermometer that was moved to another Pi keeps its id and its settings.
   const isMoved = former?.platform === "w1" && former.id === settings.id;
   if (former !== undefined && !isMoved) {
@@ -157,20 +169,20 @@ async function save(
   pairs: readonly string[],
   edits: Edits,
 ): Promise<void> {
-  const pis = await pisOf(cli);
+  const pis = await fetchPis(cli);
   const given = pairs.reduce(withPair, before.settings);
   const { name = given.name, pi = given.pi } = edits;
-  const room = edits.room === undefined ? given.room : await typedRoom(cli, edits.room);
+  const room = edits.room === undefined ? given.room : await resolveTypedRoom(cli, edits.room);
   const body = {
     ...given,
     name,
-    pi: pi === before.settings.pi ? pi : named(pis, String(pi), "Pi").id,
+    pi: pi === before.settings.pi ? pi : findByNameOrId(pis, String(pi), "Pi").id,
     ...(room !== undefined && { room: String(room) }),
   };
   checkSettings(body);
 
   const rooms = await roomsInUse(cli);
-  const request = edits.password ? { ...body, password: await passwordOf(cli) } : body;
+  const request = edits.password ? { ...body, password: await readDevicePassword(cli) } : body;
   const answer = await (before.stored === undefined
     ? cli.api.send("POST", "/v1/devices", { ...request, device_id: before.id })
     : cli.api.send(
@@ -196,8 +208,8 @@ function checkSettings(settings: Values): void {
   if (lines.length > 0) throw new ExitError(EXIT.usage, lines.join("\n"));
 }
 
-/** An empty password gives null, which deletes the stored one. */
-async function passwordOf(cli: Cli): Promise<string | null> {
+/** Reads a device's password. Returns null for an empty one, which deletes the stored password. */
+async function readDevicePassword(cli: Cli): Promise<string | null> {
   const given = cli.env.WATERCOOLER_DEVICE_PASSWORD;
   return (given ?? (await readLine("Device password", "hidden"))) || null;
 }
@@ -214,6 +226,7 @@ function withPair(settings: Values, pair: string): Values {
         "instead.",
     );
   }
+
   const parsed = parseText(`${key}: ${value}`);
   if (!parsed.ok) throw new ExitError(EXIT.usage, `${key}: ${parsed.error[0]?.message}`);
   return withValue(settings, key.split("."), mappingOf(parsed.value.value)[key] ?? undefined);

@@ -1,3 +1,6 @@
+// The subcommands that exclude a period of wrong readings from charts, reports and exports, and
+// that list and undo such exclusions.
+
 import * as v from "valibot";
 import { zonedText } from "#base/time/zoned-text";
 import { type ExclusionDocument, exclusionSchema } from "#office/history/schemas";
@@ -41,9 +44,9 @@ export async function exclude(
 export async function restore(cli: Cli, id: string): Promise<void> {
   const path = `${PATH}/${encodeURIComponent(id)}`;
   const exclusions = await cli.api.get(PATH, v.array(exclusionSchema));
-  const exclusion = exclusions.find((one) => one.id === id);
+  const exclusion = exclusions.find((candidate) => candidate.id === id);
 
-  // The Pi explains an unknown id.
+  // Send the request even if the ID is unknown, because the Pi's error message explains that.
   await cli.api.send("DELETE", path);
   cli.report(exclusion, `Restored ${exclusion ? readingsText(exclusion) : "the readings"}.\n`);
 }

@@ -1,3 +1,5 @@
+// Finds the device, Pi or other item that the user has referred to by its name or its ID.
+
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { unknownName } from "#base/text/nearest";
@@ -12,43 +14,60 @@ interface Named {
   readonly name: string;
 }
 
-export const pisOf = (cli: Cli) => cli.api.get("/v1/nodes", v.array(nodeSchema));
-export const devicesOf = (cli: Cli) => cli.api.get("/v1/devices", v.array(deviceSchema));
-export const settingsOf = (cli: Cli) => cli.api.get("/v1/device-settings", allDeviceSettingsSchema);
+export const fetchPis = (cli: Cli) => cli.api.get("/v1/nodes", v.array(nodeSchema));
+export const fetchDevices = (cli: Cli) => cli.api.get("/v1/devices", v.array(deviceSchema));
+export const fetchDeviceSettings = (cli: Cli) =>
+  cli.api.get("/v1/device-settings", allDeviceSettingsSchema);
 
-/** The item with this id, else the one with this name. Throws an ExitError with a guess. */
-export function named<T extends Named>(all: readonly T[], wanted: string, what: string): T {
-  const same = all.filter(({ name }) => isCalled(name, wanted));
-  const found = all.find(({ id }) => id === wanted) ?? (same.length === 1 ? same[0] : undefined);
+/**
+ * Returns the item with this ID, or else the only one with this name. Otherwise, it throws an
+ * `ExitError` with suggestions, in which `what` names the type of item.
+ */
+export function findByNameOrId<T extends Named>(
+  items: readonly T[],
+  wanted: string,
+  what: string,
+): T {
+  const nameMatches = items.filter(({ name }) => isCalled(name, wanted));
+  const found =
+    items.find(({ id }) => id === wanted) ??
+    (nameMatches.length === 1 ? nameMatches[0] : undefined);
   if (found !== undefined) return found;
-  const ids = same.map(({ id }) => id).join(" or ");
+
+  const ids = nameMatches.map(({ id }) => id).join(" or ");
   if (ids !== "")
     throw new ExitError(
       EXIT.failed,
       `There is more than one match for "${wanted}". Use an ID instead: ${ids}.`,
     );
-  const names = all.flatMap(({ id, name }) => [id, name.toLowerCase()]);
+
+  const names = items.flatMap(({ id, name }) => [id, name.toLowerCase()]);
   throw new ExitError(
     EXIT.failed,
-    unknownName(what, wanted, [...new Set(names.filter((one) => !one.startsWith("did:")))]),
+    unknownName(what, wanted, [...new Set(names.filter((name) => !name.startsWith("did:")))]),
   );
 }
 
-/** The device with this id or name, and its settings. Only administrators may read them. */
+/** Finds a device by its ID or name. The result has its settings, so it needs an administrator. */
 export async function deviceOf(cli: Cli, wanted: string) {
-  const all = Object.entries(await settingsOf(cli));
-  const devices = all.map(([id, settings]) => ({ id, name: settings.name, settings }));
-  return named(devices, wanted, "device");
+  const entries = Object.entries(await fetchDeviceSettings(cli));
+  const devices = entries.map(([id, settings]) => ({ id, name: settings.name, settings }));
+  return findByNameOrId(devices, wanted, "device");
 }
 
-/** The ID of the device with this name. Any other text may be the ID of a removed device. */
+/**
+ * Returns the ID of the device with this name. Any other text is returned unchanged, because it may
+ * be the ID of a removed device that still has a history.
+ */
 export async function recordedDeviceId(cli: Cli, wanted: string): Promise<string> {
-  const all = await devicesOf(cli);
-  return all.some(({ name }) => isCalled(name, wanted)) ? named(all, wanted, "device").id : wanted;
+  const devices = await fetchDevices(cli);
+  return devices.some(({ name }) => isCalled(name, wanted))
+    ? findByNameOrId(devices, wanted, "device").id
+    : wanted;
 }
 
-/** The keys of all rooms, including those that are not listed yet because they have no values. */
+/** Returns the keys of all rooms, including those that have a device but no readings yet. */
 export async function roomsInUse(cli: Cli): Promise<ReadonlySet<string>> {
   const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
-  return new Set([...rooms, ...(await devicesOf(cli))].map(({ room }) => room));
+  return new Set([...rooms, ...(await fetchDevices(cli))].map(({ room }) => room));
 }

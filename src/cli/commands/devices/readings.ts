@@ -1,4 +1,5 @@
-// The subcommands of `device` that show or use the values of devices.
+// The subcommands of `device` that work with readings: showing, discovering and calibrating
+// devices, and choosing their channels.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
@@ -18,42 +19,45 @@ import type { Cli } from "../../cli.ts";
 import { formatReading, quantity, terminalFormats } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 import { stateText } from "../office/actuators.ts";
-import { deviceOf, devicesOf, named, pisOf, settingsOf } from "./named.ts";
+import { deviceOf, fetchDeviceSettings, fetchDevices, fetchPis, findByNameOrId } from "./named.ts";
 
-/** Time between two measurements. Sensors are read every 10 s by default. */
+/** How often calibration fetches the readings. By default, sensors measure every 10 seconds. */
 const PAUSE_MS = 2 * SECOND_MS;
 
-const BATTERY = {
+const BATTERY_COLUMN = {
   title: "BATTERY",
   cell: ({ battery }: { battery?: number }) => (battery === undefined ? "" : `${battery} %`),
 };
-const SIGNAL = {
+const SIGNAL_COLUMN = {
   title: "SIGNAL",
   cell: ({ signal }: { signal?: number }) =>
     signal === undefined ? "" : `${signalQuality(signal)}, ${signal} dBm`,
   dropRank: 3,
 };
 
-const readingsOf = (cli: Cli) => cli.api.get("/v1/readings", v.array(readingSchema));
+const fetchReadings = (cli: Cli) => cli.api.get("/v1/readings", v.array(readingSchema));
 
-/** Makes the Pis look for new devices. With `waitS`, it includes what they find in that time. */
-export async function discoveredOf(cli: Cli, waitS = 0) {
+/** Makes the Pis look for new devices, waits `waitS` seconds, and returns all that were found. */
+export async function scanForDevices(cli: Cli, waitS = 0) {
   await cli.api.send("POST", "/v1/device-scan");
   await sleep(waitS * SECOND_MS);
   return cli.api.get("/v1/discovered-devices", v.array(discoveredDeviceSchema));
 }
 
-/** Prints all devices with their values. With `wanted`, only that one, and its settings. */
+/** Prints all devices with their readings, or only the `wanted` device with its settings. */
 export async function show(cli: Cli, wanted?: string): Promise<void> {
-  const all = await devicesOf(cli);
-  const pis = await pisOf(cli);
-  const readings = await readingsOf(cli);
+  const devices = await fetchDevices(cli);
+  const pis = await fetchPis(cli);
+  const readings = await fetchReadings(cli);
   const actuators = await cli.api.get("/v1/actuators", v.array(actuatorSchema));
-  const rows = (wanted === undefined ? all : [named(all, wanted, "device")]).map((one) => ({
-    ...one,
-    readings: readings.filter(({ device }) => device === one.id),
-    actuator: actuators.find(({ actuator }) => actuator === one.id),
-  }));
+  const rows = (wanted === undefined ? devices : [findByNameOrId(devices, wanted, "device")]).map(
+    (row) => ({
+      ...row,
+      readings: readings.filter(({ device }) => device === row.id),
+      actuator: actuators.find(({ actuator }) => actuator === row.id),
+    }),
+  );
+
   const degrees = await cli.degrees();
   const titleOf = await roomNames(cli);
   const table = cli.table<(typeof rows)[number]>(rows, [
@@ -72,12 +76,13 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
     },
     {
       title: "READINGS",
-      cell: (one) =>
-        one.actuator ? stateText(one.actuator, degrees) : valuesText(one.readings, degrees),
+      cell: (row) =>
+        row.actuator ? stateText(row.actuator, degrees) : valuesText(row.readings, degrees),
     },
-    ...(rows.some(({ heard_by }) => heard_by) ? [BATTERY, SIGNAL] : []),
+    ...(rows.some(({ heard_by }) => heard_by) ? [BATTERY_COLUMN, SIGNAL_COLUMN] : []),
     { title: "PROBLEM", cell: ({ problem = "" }) => problem },
   ]);
+
   const [first] = rows;
   if (first === undefined)
     return cli.report(
@@ -85,37 +90,40 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
       'There are no devices yet. To look for some, run "watercooler device discover".\n',
     );
   if (wanted === undefined) return cli.report(rows, table);
-  const settings = (await settingsOf(cli).catch(() => undefined))?.[first.id];
+
+  const settings = (await fetchDeviceSettings(cli).catch(() => undefined))?.[first.id];
   const text = settings && `\n${stringify({ ...settings, pi: piName(pis, settings.pi) })}`;
   const choices = (first.channels ?? []).map(({ kind, names, used }) => {
-    const all = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
+    const channelList = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
     const command = `watercooler device channel ${first.id} ${kind} NAME`;
-    return `\nChannels for ${kind}: ${all}\nTo use another channel, run: ${command}\n`;
+    return `\nChannels for ${kind}: ${channelList}\nTo use another channel, run: ${command}\n`;
   });
+
   cli.report({ ...first, settings }, table + choices.join("") + (text ?? ""));
   if (first.warning !== undefined) cli.stderr(`warning: ${first.warning}\n`);
 }
 
-/** Prints the devices that the Pis reach, and that are not in use. */
+/** Prints the devices that the Pis have discovered, but that haven't been added yet. */
 export async function discover(cli: Cli, { wait }: { readonly wait: number }): Promise<void> {
   if (wait > 0 && !cli.json) cli.stderr(`Looking for new devices for ${wait} seconds ...\n`);
 
-  const all = await discoveredOf(cli, wait);
-  const pis = await pisOf(cli);
+  const discovered = await scanForDevices(cli, wait);
+  const pis = await fetchPis(cli);
   const degrees = await cli.degrees();
-  const table = cli.table<DiscoveredDeviceDocument>(all, [
+  const table = cli.table<DiscoveredDeviceDocument>(discovered, [
     { title: "ID", cell: ({ id }) => id },
     { title: "TYPE", cell: ({ what }) => what },
     { title: "PI", cell: ({ pi }) => piName(pis, pi) },
     { title: "LOCATION", cell: ({ where }) => where, dropRank: 1 },
     { title: "READINGS", cell: ({ values }) => valuesText(values, degrees) },
-    ...(all.some(({ signal }) => signal !== undefined) ? [SIGNAL] : []),
+    ...(discovered.some(({ signal }) => signal !== undefined) ? [SIGNAL_COLUMN] : []),
   ]);
+
   const none =
     "No new devices have been found so far. The Pis are still looking, so try again in a " +
     "moment.\n" +
     `If your device doesn't appear, add it manually with "watercooler device add".\n`;
-  cli.report(all, all.length === 0 ? none : table);
+  cli.report(discovered, discovered.length === 0 ? none : table);
 }
 
 type Value = Pick<ReadingDocument, "kind" | "value" | "unit"> & { readonly stale?: boolean };
@@ -126,11 +134,11 @@ function valuesText(values: readonly Value[], degrees: Degrees): string {
   return values.map(text).join(", ");
 }
 
-/** The reading of a device, by its kind or by its channel, such as `desk.temperature`. */
-function readingOf(all: readonly ReadingDocument[], device: string, channel: string) {
-  const own = all.filter((one) => one.device === device && !one.stale);
-  const choices = own.map((reading) => ({ id: reading.channel, name: reading.kind, reading }));
-  return named(choices, channel, `recent ${device} reading`).reading;
+/** Finds a device's current reading by its kind, or by a channel such as `desk.temperature`. */
+function findReading(readings: readonly ReadingDocument[], device: string, channel: string) {
+  const current = readings.filter((reading) => reading.device === device && !reading.stale);
+  const choices = current.map((reading) => ({ id: reading.channel, name: reading.kind, reading }));
+  return findByNameOrId(choices, channel, `recent ${device} reading`).reading;
 }
 
 /** Stores the offset that makes a sensor agree with a number, or with a sensor next to it. */
@@ -141,26 +149,32 @@ export async function calibrate(
 ): Promise<void> {
   const { id, settings: old } = await deviceOf(cli, wanted);
   const degrees = await cli.degrees();
-  const typed = typedReference(options, degrees);
-  const other = typed !== undefined ? undefined : (await deviceOf(cli, options.reference)).id;
+  const referenceValue = parseReference(options, degrees);
+  const referenceDevice =
+    referenceValue !== undefined ? undefined : (await deviceOf(cli, options.reference)).id;
+
   const values: number[] = [];
   const endMs = performance.now() + options.for * SECOND_MS;
   let referenceSum = 0;
   let last: ReadingDocument;
   do {
-    // After Ctrl-C, the next request fails.
+    // This pause needn't handle Ctrl-C, because the next request then fails and ends the loop.
     if (values.length > 0) await sleep(PAUSE_MS);
-    const readings = await readingsOf(cli);
-    last = readingOf(readings, id, options.kind);
+    const readings = await fetchReadings(cli);
+    last = findReading(readings, id, options.kind);
     values.push(Number(last.value));
-    referenceSum += Number(other ? readingOf(readings, other, last.kind).value : typed);
+    referenceSum += Number(
+      referenceDevice ? findReading(readings, referenceDevice, last.kind).value : referenceValue,
+    );
   } while (performance.now() < endMs);
+
   const { kind, channel, unit } = last;
   if (unit === "boolean")
     throw new ExitError(
       EXIT.usage,
       `Can't calibrate ${kind} readings, because they aren't numbers. Choose another --kind.`,
     );
+
   const scale = unit === "degC" ? differenceIn(1, degrees) : 1;
   const spread = Math.max(...values) - Math.min(...values);
   if (isKind(kind) && spread > (KINDS[kind].spreadMax ?? Infinity)) {
@@ -171,6 +185,7 @@ export async function calibrate(
       `${problem}. Leave the sensor to settle for an hour, then try again.`,
     );
   }
+
   const shown = values.reduce((sum, value) => sum + value) / values.length;
   const reference = referenceSum / values.length;
   const settings = calibrated(old, channel, { shown, reference });
@@ -187,8 +202,8 @@ export async function calibrate(
   );
 }
 
-/** A reference such as "21,4" or "70.5F" in the API's unit. Undefined for the name of a sensor. */
-function typedReference(
+/** Converts "21,4" or "70.5F" to the API's unit. Returns undefined for the name of a sensor. */
+function parseReference(
   { reference, kind }: { readonly reference: string; readonly kind: string },
   degrees: Degrees,
 ): number | undefined {
@@ -204,7 +219,7 @@ function typedReference(
   return toCelsius(Number(digits.replace(",", ".")), unit === "F" ? "F" : "C");
 }
 
-/** Chooses which of a device's values of one kind counts. */
+/** Chooses which reading to use, for a device that reports several of the same kind. */
 export async function chooseChannel(
   cli: Cli,
   wanted: string,
@@ -212,14 +227,14 @@ export async function chooseChannel(
   text: string,
 ): Promise<void> {
   const { id, name, settings } = await deviceOf(cli, wanted);
-  const { channels = [] } = named(await devicesOf(cli), id, "device");
-  const choice = channels.find((one) => one.kind === kind);
+  const { channels = [] } = findByNameOrId(await fetchDevices(cli), id, "device");
+  const choice = channels.find((channel) => channel.kind === kind);
   if (choice === undefined) {
     throw new ExitError(EXIT.failed, `"${name}" has no ${kind} channels to choose from.`);
   }
 
-  const names = choice.names.map((one) => ({ id: one, name: one }));
-  const { id: used } = named(names, text, `${kind} channel`);
+  const names = choice.names.map((channelName) => ({ id: channelName, name: channelName }));
+  const { id: used } = findByNameOrId(names, text, `${kind} channel`);
   if (used !== choice.used) {
     const patch = patchBetween(settings, withChannel(settings, kind, used)) ?? {};
     await cli.api.send("PATCH", `/v1/devices/${id}`, patch);

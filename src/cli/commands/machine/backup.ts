@@ -1,3 +1,5 @@
+// The commands that back up this Pi's data and private key to a file, and restore them from it.
+
 import { resolve } from "node:path";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
@@ -44,10 +46,10 @@ interface BackupArguments extends LocalOptions {
 /** Smaller files are copied without showing progress. */
 const PROGRESS_BYTES_MIN = 50_000_000;
 
-/** Saves this machine's node to a file, whether it runs or not. */
+/** Saves this Pi's data to a file. It works whether or not Watercooler is running. */
 async function backup(cli: Cli, file: string, options: BackupArguments): Promise<void> {
   const loaded = await load(cli, options);
-  const made = await cli.backup(loaded, {
+  const result = await cli.backup(loaded, {
     path: resolve(cli.cwd, file),
     owner: findSudoUser(cli),
     overwrite: options.force ? "replace" : "refuse",
@@ -55,15 +57,17 @@ async function backup(cli: Cli, file: string, options: BackupArguments): Promise
     signal: cli.signal,
     askForCopies: async (request) => {
       const client = localClient(cli, options, loaded.config);
-      // The node answers after some seconds at the latest, also if it is still copying.
+      // The node responds within a few seconds even if it is still copying, so ask until it is
+      // done.
       let done = false;
       while (!done) ({ done } = await client.post("/v1/backup", request, backupCopiesSchema));
     },
     progress: printProgress(cli),
   });
+
   cli.report(
-    made,
-    `Backed up this Pi to ${made.file} (${bytes(made.bytes)}).\n` +
+    result,
+    `Backed up this Pi to ${result.file} (${bytes(result.bytes)}).\n` +
       "The file contains the Pi's private key, so store it where no one else can read it.\n",
   );
 }
@@ -77,27 +81,27 @@ function findSudoUser({ env }: Cli) {
   return user.success ? user.output : undefined;
 }
 
-/** A client for the node on this machine: the one that is named, else the configured one. */
+/** Returns a client for this Pi, at the address that the user gave or else the configured one. */
 function localClient(cli: Cli, { node }: BackupArguments, { api, dataDir }: Config): NodeClient {
-  const named = node ?? (cli.env.WATERCOOLER_NODE || undefined);
-  if (named === undefined && api.listen === "") {
+  const givenAddress = node ?? (cli.env.WATERCOOLER_NODE || undefined);
+  if (givenAddress === undefined && api.listen === "") {
     throw new ExitError(
       EXIT.failed,
       "Can't back up this Pi while it is running, because its API is turned off. Stop " +
         "Watercooler and try again.",
     );
   }
-  return apiClient(cli, { node: named ?? localNode(api.listen), data: dataDir });
+  return apiClient(cli, { node: givenAddress ?? localNode(api.listen), data: dataDir });
 }
 
-/** Prints a line for each tenth of a large file. */
-function printProgress(cli: Cli): (done: number, all: number) => void {
+/** Returns a callback that prints a line after each tenth of a large file. */
+function printProgress(cli: Cli): (done: number, total: number) => void {
   let printed = 0;
-  return (done, all) => {
-    const tenth = Math.floor((10 * done) / all);
-    if (all < PROGRESS_BYTES_MIN || tenth === printed) return;
+  return (done, total) => {
+    const tenth = Math.floor((10 * done) / total);
+    if (total < PROGRESS_BYTES_MIN || tenth === printed) return;
     printed = tenth;
-    cli.stderr(`Saved ${bytes(done)} of ${bytes(all)}\n`);
+    cli.stderr(`Saved ${bytes(done)} of ${bytes(total)}\n`);
   };
 }
 
@@ -107,8 +111,9 @@ interface RestoreArguments extends LocalOptions {
 
 async function restore(cli: Cli, file: string, options: RestoreArguments): Promise<void> {
   const { config } = await load(cli, options);
-  const over = options.force ? "move aside" : "refuse";
-  const restored = await cli.restore(resolve(cli.cwd, file), config.dataDir, over);
+  const ifDataExists = options.force ? "move aside" : "refuse";
+  const restored = await cli.restore(resolve(cli.cwd, file), config.dataDir, ifDataExists);
+
   const { name, made_at: madeAt, before } = restored;
   const lines = [
     `Restored ${name} to ${restored.data} from the backup made on ${localTime(madeAt)}.`,

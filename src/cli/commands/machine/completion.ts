@@ -1,3 +1,5 @@
+// The command that prints a tab completion script for bash or zsh.
+
 import { Argument, type Command } from "commander";
 import type { Cli } from "../../cli.ts";
 import type { CommandFile } from "../../options.ts";
@@ -13,13 +15,13 @@ export const commands = {
 } satisfies CommandFile;
 
 function completion(cli: Cli, shell: string, _: object, command: Command): void {
-  // zsh can use the completion of bash.
+  // zsh can run bash's completion scripts once `bashcompinit` is loaded.
   const setUp = shell === "zsh" ? "autoload -Uz bashcompinit && bashcompinit\n" : "";
   const script = setUp + completionScript(command.parent ?? command);
   cli.report({ shell, script }, script);
 }
 
-/** The completion script for bash, made from the commands themselves. */
+/** Generates the bash completion script from the definitions of the commands. */
 export function completionScript(program: Command): string {
   return `_watercooler() {
   local typed="" offered="" at
@@ -28,7 +30,7 @@ export function completionScript(program: Command): string {
     typed="\${typed:+$typed }\${COMP_WORDS[at]}"
   done
   case "$typed" in
-${casesOf(program, []).join("\n")}
+${generateCases(program, []).join("\n")}
     *) offered="--help" ;;
   esac
   COMPREPLY=($(compgen -W "$offered" -- "\${COMP_WORDS[COMP_CWORD]}"))
@@ -37,8 +39,11 @@ complete -o default -F _watercooler watercooler
 `;
 }
 
-/** The words that can follow a command and its subcommands. `path` is the command as typed. */
-function casesOf(command: Command, path: readonly string[]): readonly string[] {
+/**
+ * Returns a `case` branch for a command and for each of its subcommands, with the words that can
+ * follow it. `path` holds the words that lead to the command.
+ */
+function generateCases(command: Command, path: readonly string[]): readonly string[] {
   const words = [
     ...command.commands.map((sub) => sub.name()),
     ...command.registeredArguments.flatMap(({ argChoices = [] }) => argChoices),
@@ -47,6 +52,6 @@ function casesOf(command: Command, path: readonly string[]): readonly string[] {
   ];
   return [
     `    "${path.join(" ")}") offered="${words.join(" ")}" ;;`,
-    ...command.commands.flatMap((sub) => casesOf(sub, [...path, sub.name()])),
+    ...command.commands.flatMap((sub) => generateCases(sub, [...path, sub.name()])),
   ];
 }

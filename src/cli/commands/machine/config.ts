@@ -1,9 +1,11 @@
+// The subcommand of `doctor` that validates a configuration file without starting Watercooler.
+
 import { EXIT, ExitError } from "#base/exit";
 import { withCertificate } from "#config/https-certificate";
 import type { Cli } from "../../cli.ts";
 import { tryLoad } from "../../load-config.ts";
 
-/** Checks a configuration file. Each mistake is one line. */
+/** Checks a configuration file. If it is invalid, throws an `ExitError` with a line per mistake. */
 export async function configCheck(cli: Cli, file: string | undefined): Promise<void> {
   const refusal = (problems: readonly string[]) => {
     if (cli.json) cli.printJson({ ok: false, file: file ?? null, problems });

@@ -1,3 +1,6 @@
+// The `doctor` command, which looks for problems and suggests fixes. The checks of the machine and
+// of the mesh are in `cli/doctor`.
+
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Config } from "#config/config";
@@ -9,7 +12,7 @@ import { ApiError, type NodeClient } from "../../client.ts";
 import { apiClient, type NodeApiOptions } from "../../connect.ts";
 import { type AskedNode, examine } from "../../doctor/examine.ts";
 import { checkMesh } from "../../doctor/mesh.ts";
-import { sameNode, tryLoad } from "../../load-config.ts";
+import { sameNodeOptions, tryLoad } from "../../load-config.ts";
 import { localNode } from "../../node-url.ts";
 import { apiCommand, type CommandFile, described } from "../../options.ts";
 import { inTone, type TerminalTone, terminalOf } from "../../table.ts";
@@ -49,6 +52,7 @@ async function doctor(cli: Cli, options: DoctorOptions): Promise<number> {
   const findings: Finding[] = [];
   const loaded = await tryLoad(cli, options);
   const node = await checkNode(cli, options, loaded.ok ? loaded.value.config : undefined);
+
   if (loaded.ok) {
     const { config, path, warnings } = loaded.value;
     findings.push(
@@ -57,44 +61,48 @@ async function doctor(cli: Cli, options: DoctorOptions): Promise<number> {
     findings.push(
       ...warnings.map((message): Finding => ({ check: "config", state: "warn", message })),
     );
-    findings.push(...(await examine(config, node, sameNode(options))));
+    findings.push(...(await examine(config, node, sameNodeOptions(options))));
   } else {
     for (const message of loaded.error) findings.push({ check: "config", state: "fail", message });
   }
   findings.push(...node.findings);
+
   const ok = findings.every(({ state }) => state !== "fail");
   if (cli.json) cli.printJson({ ok, findings });
   else print(cli, findings);
   return ok ? EXIT.done : EXIT.failed;
 }
 
-/** Asks the node that the options name, else the one with this configuration. */
+/** Checks the running node, at the address that the user gave or else the configured one. */
 async function checkNode(
   cli: Cli,
   options: DoctorOptions,
   config: Config | undefined,
 ): Promise<AskedNode & { readonly findings: readonly Finding[] }> {
-  const isNamed = options.node !== undefined || Boolean(cli.env.WATERCOOLER_NODE);
-  if (!isNamed && config?.api.listen === "") {
+  const hasGivenAddress = options.node !== undefined || Boolean(cli.env.WATERCOOLER_NODE);
+  if (!hasGivenAddress && config?.api.listen === "") {
     const findings = [
       fine("pi", "Skipped the checks that need the API, because api.listen is off."),
     ];
     return { state: "unknown", findings };
   }
-  const own =
-    isNamed || config === undefined
+
+  const configured =
+    hasGivenAddress || config === undefined
       ? {}
       : { node: localNode(config.api.listen), data: config.dataDir };
-  const client = apiClient(cli, { ...options, ...own });
+  const client = apiClient(cli, { ...options, ...configured });
+
   try {
     const findings = await askNode(client);
     const devices = await client.get("/v1/devices", v.array(deviceSchema)).catch(() => []);
     return { state: "runs", findings, platforms: devices.map(({ platform }) => platform) };
   } catch (error) {
     if (!(error instanceof ExitError)) throw error;
-    // A node that is not in a mesh yet says what it waits for. Others may want a token.
-    const isThere = error instanceof ApiError && [401, 403, 503].includes(error.status);
-    const state = isThere ? "runs" : "does not run";
+    // These errors still show that the node is running. It responds with 503 while it is waiting to
+    // join an office, and with 401 or 403 if it needs a token.
+    const isRunning = error instanceof ApiError && [401, 403, 503].includes(error.status);
+    const state = isRunning ? "runs" : "does not run";
     return { state, findings: [{ check: "pi", state: "warn", message: error.message }] };
   }
 }

@@ -1,3 +1,5 @@
+// The commands that run Watercooler in the foreground, either as a real node or as a demo office.
+
 import { Option } from "commander";
 import { EXIT, ExitError } from "#base/exit";
 import { err } from "#base/result";
@@ -8,7 +10,7 @@ import { load, tryLoad } from "../../load-config.ts";
 import { API_PORT } from "../../node-url.ts";
 import { type CommandFile, type LocalOptions, localCommand, wholeNumber } from "../../options.ts";
 
-/** A laptop with 8 GB runs this many easily. */
+/** A laptop with 8 GB of memory can easily run this many simulated Pis. */
 const DEMO_NODES_MAX = 32;
 const DEMO_NODES_DEFAULT = 5;
 const PORT_MAX = 65_535;
@@ -87,16 +89,17 @@ async function up(cli: Cli, options: UpOptions): Promise<number> {
   for (const line of warnings) cli.stderr(`warning: ${line}\n`);
   const complete = withCertificate(withScan(config, options));
   if (!complete.ok) throw new ExitError(EXIT.badConfiguration, complete.error);
+
   if (options.new || options.join !== undefined) {
     await cli.joinOffice(config, { code: options.join, address: undefined, ifMember: "stay" });
   }
 
   // A reload must not trust the network again, because the machine may have moved by then.
-  const first = {
+  const initialConfig = {
     ...complete.value,
     ...(options.trustNetwork && { trustsNetwork: true as const }),
   };
-  return cli.runNode(first, {
+  return cli.runNode(initialConfig, {
     onReady: cli.json ? cli.printJson : undefined,
     onSetup: (link) => void import("../../qr.ts").then((qr) => cli.stdout(qr.setupText(link))),
     reload: async () => {

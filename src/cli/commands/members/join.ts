@@ -1,6 +1,8 @@
+// The command with which this Pi joins an existing office, or creates a new one.
+
 import { EXIT, ExitError } from "#base/exit";
 import type { Cli } from "../../cli.ts";
-import { load, sameNode } from "../../load-config.ts";
+import { load, sameNodeOptions } from "../../load-config.ts";
 import { type CommandFile, type LocalOptions, localCommand } from "../../options.ts";
 import { isServiceActive, systemctl } from "../../systemctl.ts";
 
@@ -42,28 +44,32 @@ async function join(
       "Specify either a join code to join an office, or --new to create one.",
     );
   }
+
   const { config } = await load(cli, options);
   const { isMarkedAsRemoved } = await import("#trust/members/membership-file");
   const isLeaving = options.leave === true || isMarkedAsRemoved(config.dataDir);
   const ifMember = isLeaving ? "leave" : "refuse";
-  // A Pi can't leave its office while it runs. One that waits for an office reads the new files.
-  const isStopped = process.getuid?.() === 0 && isLeaving && (await isServiceActive());
-  if (isStopped) await systemctl("stop");
+
+  // Stop the service first, because a Pi can't leave its office while it is running. A Pi that is
+  // still waiting for an office can keep running, because it picks up the new files by itself.
+  const restartsService = process.getuid?.() === 0 && isLeaving && (await isServiceActive());
+  if (restartsService) await systemctl("stop");
   try {
     const joined = await cli.joinOffice(config, { code, address, ifMember });
     cli.report(joined, `This Pi has ${options.new ? "created a new" : "joined the"} office.\n`);
   } finally {
-    if (isStopped) await systemctl("start");
+    if (restartsService) await systemctl("start");
   }
+
   if (cli.json) return;
   if (options.new) {
     cli.stdout(cli.hints.local('To get the setup link, run "sudo watercooler status".\n'));
   }
-  if (isStopped) return;
+  if (restartsService) return;
 
   const service = cli.hints.isPackage ? 'with "sudo systemctl start watercooler" or ' : "";
   cli.stdout(
     `If Watercooler isn't running yet, start it ${service}` +
-      `with "watercooler up${sameNode(options)}".\n`,
+      `with "watercooler up${sameNodeOptions(options)}".\n`,
   );
 }

@@ -1,3 +1,6 @@
+// The `pi` command, which lists, adds, removes and replaces an office's Pis. Its subcommands for
+// updates are in `update.ts`.
+
 import { existsSync } from "node:fs";
 import { Option } from "commander";
 import * as v from "valibot";
@@ -20,12 +23,12 @@ import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, expiryAfter, wholeNumber } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
 import { reviewAfter } from "../access/full-access.ts";
-import { devicesOf, named } from "../devices/named.ts";
+import { fetchDevices, findByNameOrId } from "../devices/named.ts";
 import { defineUpdateActions } from "./update.ts";
 
-const LOST = ["--lost", "for a lost or stolen Pi, also revoke all open join codes"] as const;
+const LOST_OPTION = ["--lost", "for a lost or stolen Pi, also revoke all open join codes"] as const;
 
-const AFTER_LOSS =
+const ADVICE_AFTER_LOSS =
   "\nAll open join codes have been revoked. Anyone who has the Pi's SD card can read the secrets " +
   "on it. Change your Wi-Fi password, the login password of your Pis, and the passwords of your " +
   "integrations, devices and administrators. Then check the list again with " +
@@ -61,7 +64,7 @@ export const commands = {
         ).conflicts("code"),
       )
       .option("--code", "revoke a join code, without affecting the Pis that have already used it")
-      .option(...LOST)
+      .option(...LOST_OPTION)
       .action(run(remove));
     action(
       "replace",
@@ -70,17 +73,17 @@ export const commands = {
     )
       .argument("<old>", "the name or ID of the old Pi")
       .argument("[new]", "the name or ID of the new Pi (default: the Pi that handles this command)")
-      .option(...LOST)
+      .option(...LOST_OPTION)
       .action(run(replace));
     defineUpdateActions(command, run);
   },
 } satisfies CommandFile;
 
-const membersOf = (cli: Cli) => cli.api.get("/v1/members", v.array(memberSchema));
-const codesOf = (cli: Cli) => cli.api.get("/v1/join-codes", v.array(joinCodeSchema));
+const fetchMembers = (cli: Cli) => cli.api.get("/v1/members", v.array(memberSchema));
+const fetchJoinCodes = (cli: Cli) => cli.api.get("/v1/join-codes", v.array(joinCodeSchema));
 
-/** Each Pi as a row for people. */
-async function rowsOf(cli: Cli, members: readonly MemberDocument[]) {
+/** Returns a table row for each member, including whether that Pi is online. */
+async function fetchRows(cli: Cli, members: readonly MemberDocument[]) {
   const nodes = await cli.api.get("/v1/nodes", v.array(nodeSchema));
   return members.map(({ id, name, room }) => {
     const state = nodes.find((node) => node.id === id)?.state ?? "never seen";
@@ -90,8 +93,10 @@ async function rowsOf(cli: Cli, members: readonly MemberDocument[]) {
 
 async function list(cli: Cli, options: { readonly codes?: true }): Promise<void> {
   if (options.codes) return listCodes(cli);
-  const rows = await rowsOf(cli, await membersOf(cli));
+
+  const rows = await fetchRows(cli, await fetchMembers(cli));
   rows.sort((left, right) => (left.name ?? "").localeCompare(right.name ?? ""));
+
   const titleOf = await roomNames(cli);
   const table = cli.table(rows, [
     { title: "PI", cell: ({ name }) => name ?? "-" },
@@ -103,7 +108,7 @@ async function list(cli: Cli, options: { readonly codes?: true }): Promise<void>
 }
 
 async function listCodes(cli: Cli): Promise<void> {
-  const codes = await codesOf(cli);
+  const codes = await fetchJoinCodes(cli);
   const table = cli.table(codes, [
     { title: "ID", cell: ({ id }) => id },
     { title: "USED", cell: ({ used, uses }) => `${used} of ${uses}` },
@@ -138,7 +143,8 @@ async function add(cli: Cli, { uses, expires }: AddOptions): Promise<void> {
   const pis = uses === 1 ? "one Pi" : `${uses} Pis`;
   const validity = `Created a join code for ${pis}, valid until ${localTime(created.expires_at)}.`;
 
-  // An installed Pi has a package, and so has the command on it.
+  // If neither this command nor the responding node comes from the Debian package, assume that the
+  // user is trying out Watercooler on their own computer.
   const isOwnComputer = !cli.hints.isPackage && installer.file === null;
   const steps = isOwnComputer ? ownComputerText(cli, code) : newPiText(line, code);
   cli.report({ ...created, line }, `${validity}\n\n${steps}`);
@@ -178,13 +184,13 @@ async function remove(
   const wanted = given ?? (await cli.api.get("/v1/node", selfSchema)).id;
   if (options.code) return revokeCode(cli, wanted);
 
-  const pi = await find(cli, await membersOf(cli), wanted);
+  const pi = await find(cli, await fetchMembers(cli), wanted);
   await removePi(cli, pi, options);
 }
 
 async function revokeCode(cli: Cli, wanted: string): Promise<void> {
-  const codes = (await codesOf(cli)).map(({ id }) => ({ id, name: id }));
-  const { id } = named(codes, wanted, "join code");
+  const codes = (await fetchJoinCodes(cli)).map(({ id }) => ({ id, name: id }));
+  const { id } = findByNameOrId(codes, wanted, "join code");
   await cli.api.send("DELETE", `/v1/join-codes/${id}`);
   cli.report(
     { id, state: "revoked" },
@@ -198,12 +204,13 @@ async function replace(
   newName: string | undefined,
   options: RemoveOptions,
 ): Promise<void> {
-  const members = await membersOf(cli);
+  const members = await fetchMembers(cli);
   const wanted = newName ?? (await cli.api.get("/v1/node", selfSchema)).id;
   const successor = await find(cli, members, wanted);
-  const others = members.filter((one) => one !== successor);
+  const others = members.filter((member) => member !== successor);
   const old = await find(cli, others, oldName);
-  const [row] = await rowsOf(cli, [old]);
+
+  const [row] = await fetchRows(cli, [old]);
   if (row?.state === "online") {
     throw new ExitError(
       EXIT.failed,
@@ -220,7 +227,7 @@ async function removePi(
   successor?: MemberDocument,
 ): Promise<void> {
   const { id, name } = pi;
-  // This is read first, because the Pi that answers may be the one that is removed.
+  // Prepare this text first, because we may be about to remove the Pi that we are talking to.
   const handover = successor ? await handoverText(cli, pi, successor) : "";
 
   const loss = { lost: lost ? "yes" : "no" };
@@ -233,13 +240,13 @@ async function removePi(
   cli.report(
     { id, name, successor: successor?.id ?? null, full_access: review.items },
     `${handover}Permanently removed ${removed}. Its history and any settings that were changed ` +
-      `through it are kept.\n\n${review.text}${lost ? AFTER_LOSS : ""}`,
+      `through it are kept.\n\n${review.text}${lost ? ADVICE_AFTER_LOSS : ""}`,
   );
 }
 
 async function handoverText(cli: Cli, old: MemberDocument, successor: MemberDocument) {
   const room = (await roomNames(cli))(old.room ?? "");
-  const moved = (await devicesOf(cli)).filter(({ pi }) => pi === old.id);
+  const moved = (await fetchDevices(cli)).filter(({ pi }) => pi === old.id);
   const names = moved.map(({ name }) => `"${name}"`).join(", ");
   return (
     `${successor.name ?? "The new Pi"} is now "${old.name}" in "${room}".\n` +
@@ -249,7 +256,10 @@ async function handoverText(cli: Cli, old: MemberDocument, successor: MemberDocu
   );
 }
 
-/** The Pi with this name or id. A dead Pi and its successor often have the same name. */
+/**
+ * Finds the Pi with this name or ID. A broken Pi and its replacement often have the same name, so
+ * the error for several matches shows each Pi's state.
+ */
 async function find(
   cli: Cli,
   members: readonly MemberDocument[],
@@ -258,16 +268,18 @@ async function find(
   const found = matching(members, wanted);
   const [only, ...more] = found;
   if (only !== undefined && more.length === 0) return only;
+
   if (only === undefined) {
     throw new ExitError(
       EXIT.failed,
       `There is no Pi called "${wanted}". To see all Pis, run "watercooler pi list".`,
     );
   }
-  const all = (await rowsOf(cli, found)).map(({ id, state }) => `${id} (${state})`);
+
+  const choices = (await fetchRows(cli, found)).map(({ id, state }) => `${id} (${state})`);
   throw new ExitError(
     EXIT.failed,
-    `Several Pis are called "${wanted}". Use an ID instead: ${all.join(" or ")}.`,
+    `Several Pis are called "${wanted}". Use an ID instead: ${choices.join(" or ")}.`,
   );
 }
 

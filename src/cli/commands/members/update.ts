@@ -1,3 +1,5 @@
+// The subcommands of `pi` that start, follow, resume and cancel a rollout, and that restart a Pi.
+
 import { EXIT, ExitError } from "#base/exit";
 import { shortId } from "#base/id";
 import { optionalText } from "#base/language/optional-text";
@@ -16,7 +18,6 @@ import { apiAction, type DefineCommand } from "../../options.ts";
 
 const ROLLOUT = "/v1/updates/rollout";
 
-/** Adds the actions for updates and restarts to the command `pi`. */
 export const defineUpdateActions: DefineCommand = (command, run) => {
   const action = apiAction(command);
   action("versions", "show each Pi's version and the progress of an update", "--json").action(
@@ -45,10 +46,10 @@ export const defineUpdateActions: DefineCommand = (command, run) => {
     .action(run(restart));
 };
 
-const updatesOf = (cli: Cli) => cli.api.get("/v1/updates", updatesSchema);
+const fetchUpdates = (cli: Cli) => cli.api.get("/v1/updates", updatesSchema);
 
 async function versions(cli: Cli): Promise<void> {
-  const updates = await updatesOf(cli);
+  const updates = await fetchUpdates(cli);
   const table = cli.table(updates.pis, [
     { title: "PI", cell: ({ name }) => name },
     { title: "VERSION", cell: ({ version }) => version },
@@ -75,6 +76,7 @@ function summary({ state, version, available, automatic_from }: UpdatesDocument)
       'To cancel the update, run "watercooler pi cancel".',
     ],
   }[state] ?? [state];
+
   if (available !== null)
     lines.push(`Version ${available} is available. To install it, run "watercooler pi update".`);
   if (automatic_from !== null) {
@@ -88,6 +90,7 @@ function summary({ state, version, available, automatic_from }: UpdatesDocument)
 
 function failureLines({ name, failure }: PiUpdateDocument): string[] {
   if (failure === null) return [];
+
   const t = textsIn("en", "updates");
   const reason = optionalText(t, "reasons", failure.reason) ?? t("unknownReason");
   const title = `${name} couldn't update to ${failure.version}. ${reason}`;
@@ -102,9 +105,9 @@ async function update(cli: Cli, wanted: string | undefined): Promise<void> {
     );
   }
 
-  const updates = await updatesOf(cli);
-  const known = [updates.available, updates.version].filter((one) => one !== null);
-  const version = wanted === undefined ? known[0] : wholeVersion(wanted, known);
+  const updates = await fetchUpdates(cli);
+  const known = [updates.available, updates.version].filter((candidate) => candidate !== null);
+  const version = wanted === undefined ? known[0] : expandVersion(wanted, known);
   if (version === undefined) {
     throw new ExitError(
       EXIT.failed,
@@ -119,9 +122,12 @@ async function update(cli: Cli, wanted: string | undefined): Promise<void> {
   cli.report({ version }, text);
 }
 
-/** A release has its build time after its number, as in 0.4.1+202701041200. apt needs both. */
-function wholeVersion(wanted: string, known: readonly string[]): string {
-  const found = known.find((one) => one === wanted || one.startsWith(`${wanted}+`));
+/**
+ * Expands a version such as 0.4.1 to include its build time, as in 0.4.1+202701041200, because apt
+ * needs both. Throws an `ExitError` if the build time is unknown.
+ */
+function expandVersion(wanted: string, known: readonly string[]): string {
+  const found = known.find((version) => version === wanted || version.startsWith(`${wanted}+`));
   if (found !== undefined || wanted.includes("+")) return found ?? wanted;
 
   const fix =
@@ -131,7 +137,7 @@ function wholeVersion(wanted: string, known: readonly string[]): string {
 }
 
 async function resume(cli: Cli): Promise<void> {
-  const updates = await updatesOf(cli);
+  const updates = await fetchUpdates(cli);
   const skipped = updates.pis.filter(({ stops }) => stops).map(({ id, name }) => ({ id, name }));
   if (skipped.length === 0)
     throw new ExitError(EXIT.failed, "There is no stopped update to resume.");
@@ -142,7 +148,7 @@ async function resume(cli: Cli): Promise<void> {
 }
 
 async function cancel(cli: Cli): Promise<void> {
-  const updates = await updatesOf(cli);
+  const updates = await fetchUpdates(cli);
   const version = rolloutVersion(updates);
   const isOver = updates.pis.every(({ state }) => state === "current" || state === "no-source");
   if (version === null || isOver) throw new ExitError(EXIT.failed, "There is no update to cancel.");
@@ -155,7 +161,7 @@ async function cancel(cli: Cli): Promise<void> {
 }
 
 async function restart(cli: Cli, wanted: string): Promise<void> {
-  const { pis } = await updatesOf(cli);
+  const { pis } = await fetchUpdates(cli);
   const [pi, ...more] = pis.filter(({ id, name }) => [id, shortId(id), name].includes(wanted));
   if (pi === undefined || more.length > 0) {
     const mistake = pi === undefined ? "There is no Pi" : "There are several Pis";

@@ -1,3 +1,5 @@
+// The commands that list and switch actuators, and that explain why they are on or off.
+
 import { Argument } from "commander";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
@@ -16,14 +18,14 @@ import { besidesOverride } from "#office/thermostats/shared/next-change";
 import type { Cli } from "../../cli.ts";
 import { localTime, nextChangeLine, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
-import { roomNames, typedRoom } from "../../room-names.ts";
+import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
-import { allThermostats, thermostatText } from "./thermostat.ts";
+import { fetchThermostats, thermostatText } from "./thermostat.ts";
 import { tryRule, tryThermostat } from "./try-rule.ts";
 
 export const commands = {
   actuators(command, run) {
-    apiCommand(command, { example: "watercooler actuators" }).action(run(actuators));
+    apiCommand(command, { example: "watercooler actuators" }).action(run(listActuators));
     const action = apiAction(command);
     action(
       "switch",
@@ -100,24 +102,30 @@ interface SwitchOptions {
   readonly for?: string | undefined;
 }
 
-const NONE =
+const NO_ACTUATORS =
   'There are no actuators yet. To find a plug or a relay, run "watercooler device discover".\n';
 
 /** Prints everything that the Pis can switch. */
-async function actuators(cli: Cli): Promise<void> {
+async function listActuators(cli: Cli): Promise<void> {
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/actuators"));
-  const all = await cli.api.get("/v1/actuators", v.array(actuatorSchema));
-  if (all.length === 0) return cli.stdout(NONE);
+
+  const documents = await cli.api.get("/v1/actuators", v.array(actuatorSchema));
+  if (documents.length === 0) return cli.stdout(NO_ACTUATORS);
+
   const degrees = await cli.degrees();
   const titleOf = await roomNames(cli);
-  const text = cli.table(all, [
-    { title: "ROOM", cell: (one) => titleOf(one.room) },
-    { title: "ACTUATOR", cell: (one) => one.name },
-    { title: "KIND", cell: (one) => one.kind, dropRank: 2 },
-    { title: "STATE", cell: (one) => stateCell(one, degrees) },
+  const text = cli.table(documents, [
+    { title: "ROOM", cell: (actuator) => titleOf(actuator.room) },
+    { title: "ACTUATOR", cell: (actuator) => actuator.name },
+    { title: "KIND", cell: (actuator) => actuator.kind, dropRank: 2 },
+    { title: "STATE", cell: (actuator) => stateCell(actuator, degrees) },
     { title: "MODE", cell: modeText },
-    { title: "WHY", cell: (one) => whyText(one, one.desired ?? "off", degrees), dropRank: 1 },
-    { title: "PROBLEM", cell: (one) => ({ text: one.problem ?? "", tone: "bad" }) },
+    {
+      title: "WHY",
+      cell: (actuator) => whyText(actuator, actuator.desired ?? "off", degrees),
+      dropRank: 1,
+    },
+    { title: "PROBLEM", cell: (actuator) => ({ text: actuator.problem ?? "", tone: "bad" }) },
   ]);
   cli.stdout(text);
 }
@@ -134,44 +142,51 @@ export async function switchActuator(
     throw new ExitError(EXIT.usage, "--for must be a duration, such as 30min or 2h.");
   }
 
-  const path = actuatorPath(await typedRoom(cli, room), actuator);
+  const path = actuatorPath(await resolveTypedRoom(cli, room), actuator);
   const answer = await cli.api.send("PUT", path, { state, for: span });
   const switched = cli.api.checked(path, answer, actuatorSchema);
   if (cli.json) return cli.printJson(switched);
   const title = (await roomNames(cli))(switched.room);
-  cli.stdout(sentence(switched, await cli.degrees(), title));
+  cli.stdout(describeActuator(switched, await cli.degrees(), title));
 }
 
-/** Ends the limit of a heater or resets a trip, and makes the actuator automatic. */
+/** Lifts a heater's restriction or resets a safety shut-off, by returning to automatic control. */
 function confirm(cli: Cli, room: string, actuator: string): Promise<void> {
   return switchActuator(cli, room, actuator, "auto", {});
 }
 
-/** Explains the thermostat and the actuators of a room, or one of them, with their last changes. */
+/**
+ * Explains a room's thermostat and actuators, or a single actuator, with their recent switching.
+ */
 async function why(cli: Cli, text: string, actuator: string | undefined) {
-  const typed = await typedRoom(cli, text);
+  const typed = await resolveTypedRoom(cli, text);
   const { room } = await cli.api.get(`/v1/rooms/${encodeURIComponent(typed)}`, roomSchema);
-  const thermostat = (await allThermostats(cli)).find((one) => one.room === room);
-  const isFollowing = (one: ActuatorDocument) =>
-    thermostat?.actuators.includes(one.actuator) === true;
+  const thermostat = (await fetchThermostats(cli)).find((candidate) => candidate.room === room);
+  const followsThermostat = (device: ActuatorDocument) =>
+    thermostat?.actuators.includes(device.actuator) === true;
+
   const found = actuator
     ? [await cli.api.get(actuatorPath(room, actuator), actuatorSchema)]
     : await cli.api.get("/v1/actuators", v.array(actuatorSchema));
   const actuators = [];
-  for (const one of found.filter((one) => one.room === room || isFollowing(one))) {
-    const path = `${actuatorPath(one.room, one.actuator)}/events`;
-    actuators.push({ ...one, events: await cli.api.get(path, v.array(switchEventSchema)) });
+  for (const device of found.filter(
+    (device) => device.room === room || followsThermostat(device),
+  )) {
+    const path = `${actuatorPath(device.room, device.actuator)}/events`;
+    actuators.push({ ...device, events: await cli.api.get(path, v.array(switchEventSchema)) });
   }
-  const followed = actuators.some(isFollowing) ? thermostat : undefined;
+
+  const followed = actuators.some(followsThermostat) ? thermostat : undefined;
   const degrees = await cli.degrees();
   const titleOf = await roomNames(cli);
   const parts = actuators.map(
-    (one) =>
-      sentence(one, degrees, titleOf(one.room)) +
-      nextChangeLine(besidesOverride(one.next), degrees, one.kind) +
-      switchEventTable(cli, one.events, degrees),
+    (device) =>
+      describeActuator(device, degrees, titleOf(device.room)) +
+      nextChangeLine(besidesOverride(device.next), degrees, device.kind) +
+      switchEventTable(cli, device.events, degrees),
   );
   if (followed) parts.unshift(thermostatText(followed, degrees, titleOf(room)));
+
   const none =
     `${titleOf(room)} has no actuators. To see the room's readings, run: watercooler rooms ` +
     `${room}\n`;
@@ -185,18 +200,19 @@ function switchEventTable(
   degrees: Degrees,
 ): string {
   if (events.length === 0) return "";
+
   const invalid: Cell = { text: "doesn't match the recorded rule and readings", tone: "bad" };
   const text = cli.table(events, [
-    { title: "TIME", cell: (one) => localTime(one.at) },
-    { title: "STATE", cell: (one) => one.state },
-    { title: "WHY", cell: (one) => whyText(one, one.state, degrees) },
-    { title: "NOTE", cell: (one) => (one.valid ? "" : invalid) },
+    { title: "TIME", cell: (event) => localTime(event.at) },
+    { title: "STATE", cell: (event) => event.state },
+    { title: "WHY", cell: (event) => whyText(event, event.state, degrees) },
+    { title: "NOTE", cell: (event) => (event.valid ? "" : invalid) },
   ]);
   return `\n${text}`;
 }
 
-/** For example "heater in lab: on. It is 19.4 °C, and the target is 21 °C." */
-function sentence(document: ActuatorDocument, degrees: Degrees, title: string): string {
+/** Returns a text such as "heater in lab: on. It is 19.4 °C, and the target is 21 °C." */
+function describeActuator(document: ActuatorDocument, degrees: Degrees, title: string): string {
   const { name, desired, problem, until } = document;
   const why = whyText(document, desired ?? "off", degrees);
   const t = textsIn("en", "actuator-reasons");
@@ -206,7 +222,7 @@ function sentence(document: ActuatorDocument, degrees: Degrees, title: string): 
   return `${lines.join("\n")}\n`;
 }
 
-/** For example "on", or "unconfirmed (desired on, sent on)". */
+/** Returns a state such as "on" or "unconfirmed (desired: on, last sent: on)". */
 export function stateText(
   { state, desired, sent, setpoint, unit_mode }: ActuatorDocument,
   degrees: Degrees,
@@ -229,7 +245,7 @@ function stateCell(actuator: ActuatorDocument, degrees: Degrees): Cell {
   return actuator.state === "on" ? { text, tone: "good" } : text;
 }
 
-/** For example "Ana, until 2026-12-21 15:30". */
+/** Returns "automatic", or a text such as "manual override by Ana, until 2026-12-21 15:30". */
 function modeText({ mode, who, until }: ActuatorDocument): string {
   if (mode === "automatic") return "automatic";
   const end = until === undefined ? "" : `, until ${localTime(until)}`;

@@ -1,3 +1,5 @@
+// The commands that list current and past alerts, and that silence their notifications.
+
 import { InvalidArgumentError } from "commander";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
@@ -12,7 +14,7 @@ import {
 import type { Cli } from "../../cli.ts";
 import { duration, localTime, section } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile, wholeNumber } from "../../options.ts";
-import { missingChores, problemLine } from "../../problem-line.ts";
+import { hiddenProblemsNote, problemLine } from "../../problem-line.ts";
 import { roomNames } from "../../room-names.ts";
 import { inTone, terminalOf } from "../../table.ts";
 
@@ -61,16 +63,16 @@ async function listAlerts(cli: Cli): Promise<void> {
 }
 
 async function listHistory(cli: Cli, { limit }: { readonly limit?: number }): Promise<void> {
-  const all = await fetchHistory(cli);
-  if (cli.json) return cli.printJson(all.slice(0, limit));
+  const resolved = await fetchHistory(cli);
+  if (cli.json) return cli.printJson(resolved.slice(0, limit));
 
-  const shown = all.slice(0, limit ?? HISTORY_LENGTH.usual);
+  const shown = resolved.slice(0, limit ?? HISTORY_LENGTH.usual);
   const entries = await describeAlerts(cli, shown, ({ started_at, resolved_at }) => {
     const lastedS = (Date.parse(resolved_at) - Date.parse(started_at)) / SECOND_MS;
     return `from ${localTime(started_at)} to ${localTime(resolved_at)} (${duration(lastedS)})`;
   });
-  if (shown.length < all.length) {
-    entries.push(`To list all ${all.length} past alerts, use --limit ${all.length}.\n`);
+  if (shown.length < resolved.length) {
+    entries.push(`To list all ${resolved.length} past alerts, use --limit ${resolved.length}.\n`);
   }
   await printEntries(cli, entries, "There are no past alerts.");
 }
@@ -93,7 +95,7 @@ async function describeAlerts<T extends Problem>(
 async function printEntries(cli: Cli, entries: readonly string[], ifEmpty: string): Promise<void> {
   cli.stdout(entries.join("\n") || `${ifEmpty}\n`);
 
-  const hint = missingChores(await cli.api.access().catch(() => undefined));
+  const hint = hiddenProblemsNote(await cli.api.access().catch(() => undefined));
   if (hint !== undefined) cli.stdout(`\n${hint}\n`);
 }
 
@@ -110,7 +112,10 @@ async function silence(cli: Cli, part: string, options: SilenceOptions): Promise
   cli.report(answer, `Silenced "${title}" until ${localTime(until)}.\n`);
 }
 
-/** Prefers current alerts. A past one can be silenced too, in case it keeps returning. */
+/**
+ * Finds the alert whose ID contains `part`, preferring current alerts. A past alert can be silenced
+ * too, in case it keeps returning.
+ */
 async function findAlertId(cli: Cli, part: string): Promise<string> {
   const current = (await fetchAlerts(cli)).map(({ id }) => id);
   const past = (await fetchHistory(cli)).map(({ id }) => id);

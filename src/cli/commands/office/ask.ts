@@ -1,3 +1,5 @@
+// The command that answers a question in plain language, as the chat bot does.
+
 import { type AnswerDocument, answerSchema } from "#office/ask/schemas";
 import type { Cli } from "../../cli.ts";
 import { terminalFormats } from "../../format.ts";
@@ -14,11 +16,12 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** Answers a question as the chat bot does. */
+/** Prints the answer. In a terminal, it also carries out a request, such as setting a target. */
 async function ask(cli: Cli, words: readonly string[]): Promise<void> {
   const { locale } = terminalFormats("LC_TIME");
   const path = `/v1/ask?q=${encodeURIComponent(words.join(" "))}`;
   const document = await cli.api.raw(locale === undefined ? path : `${path}&locale=${locale}`);
+
   const {
     switch: wanted,
     target,
@@ -27,7 +30,9 @@ async function ask(cli: Cli, words: readonly string[]): Promise<void> {
     suggestions,
   } = cli.api.checked(path, document, answerSchema);
   if (cli.json) return cli.printJson(document);
-  // A script may pass on the questions of people who may not change anything.
+
+  // Only make changes in a terminal. A script might be forwarding questions from people who aren't
+  // allowed to change anything.
   if (cli.isTty) {
     if (wanted !== undefined)
       return switchActuator(cli, wanted.room, wanted.actuator, wanted.state, wanted);
@@ -38,7 +43,8 @@ async function ask(cli: Cli, words: readonly string[]): Promise<void> {
     }
     if (target !== undefined) return setTarget(cli, target.room, target.kind, String(target.value));
   }
-  // Not the checked document, which has each text in one line.
+
+  // Use the raw document, because the validated one has lost its line breaks.
   cli.stdout(`${(document as AnswerDocument).answer}\n`);
   if (alternative !== undefined) {
     const { room, kind, value } = alternative;

@@ -1,3 +1,6 @@
+// The subcommand of `settings` for conflicts. If two people change the same value at the same time
+// on different Pis, only one change wins. The other can be restored or dismissed here.
+
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { type ConflictDocument, conflictSchema } from "#office/conflicts/schemas";

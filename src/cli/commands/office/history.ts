@@ -1,3 +1,5 @@
+// The command that shows past readings as a chart, a table, CSV or JSON.
+
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { isKind } from "#base/readings/kind";
@@ -9,12 +11,12 @@ import {
   type OfficeHistoryDocument,
   officeHistorySchema,
 } from "#office/history/schemas";
-import { figuresOfPoints } from "#office/history/shared/point-figures";
+import { summarisePoints } from "#office/history/shared/point-figures";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { roomNames, typedRoom } from "../../room-names.ts";
+import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { recordedDeviceId } from "../devices/named.ts";
 import { addImportCommands } from "./history-import.ts";
 
@@ -54,8 +56,8 @@ interface HistoryOptions {
   readonly device?: true;
 }
 
-const ROWS = 8;
-/** More points than any node sends. */
+const CHART_ROWS = 8;
+/** A limit on the size of a chart's data. No node sends this many points. */
 const STEPS_MAX = 10_000;
 
 /** Draws a chart of a room's past readings, or a table of all rooms. */
@@ -67,6 +69,8 @@ async function history(
 ): Promise<void> {
   if (options.csv && cli.json)
     throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
+
+  // A single argument is the kind of reading, because the room is optional.
   const [room, kind = ""] = second === undefined ? [undefined, first] : [first, second];
   if (room === undefined && (options.device || !isKind(kind))) {
     throw new ExitError(
@@ -76,13 +80,13 @@ async function history(
     );
   }
 
-  const span = queryOf(kind, options);
+  const span = buildQuery(kind, options);
   const query = new URLSearchParams();
   if (room && options.device) query.set("device", await recordedDeviceId(cli, room));
-  else if (room) query.set("room", await typedRoom(cli, room));
+  else if (room) query.set("room", await resolveTypedRoom(cli, room));
 
   const path = `/v1/history?${new URLSearchParams([...query, ...span])}`;
-  // The trim removes the byte order mark, which is only for a downloaded file.
+  // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
   if (options.csv) return cli.printData((await cli.api.csv(path)).trimStart());
   if (cli.json) return cli.printJson(await cli.api.raw(path));
   if (room === undefined) return printRooms(await cli.api.get(path, officeHistorySchema), cli);
@@ -99,11 +103,12 @@ async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<vo
       "This Pi is still fetching readings from the other Pis, so some may be missing. Try again " +
         "in a moment.\n",
     );
+
   const span = `from ${localTime(from)} to ${localTime(to)}`;
   if (rooms.length === 0) return cli.stdout(`All rooms, ${kind}: no readings ${span}\n`);
 
   const degrees = await cli.degrees();
-  const rows = rooms.map(({ name, points }) => ({ name, ...figuresOfPoints(points) }));
+  const rows = rooms.map(({ name, points }) => ({ name, ...summarisePoints(points) }));
   rows.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
   const columns = (["lowest", "average", "highest"] as const).map((figure) => ({
     title: figure.toUpperCase(),
@@ -113,8 +118,8 @@ async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<vo
   cli.stdout(cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns]));
 }
 
-/** The start is relative, because the node's clock may differ from ours. */
-function queryOf(kind: string, { since, until, step }: HistoryOptions): URLSearchParams {
+/** Builds the query. Its start time is relative, because the node's clock may differ from ours. */
+function buildQuery(kind: string, { since, until, step }: HistoryOptions): URLSearchParams {
   const from = `-${wholeSeconds("--since", since, "6h, 24h or 7d")}s`;
   const query = new URLSearchParams({ kind, from });
   if (until !== undefined) query.set("to", until);
@@ -138,26 +143,33 @@ function chart(document: HistoryDocument, degrees: Degrees, cli: Cli): string {
   if (latest === undefined) {
     return `${title}: no readings from ${localTime(from)} to ${localTime(to)}\n`;
   }
+
   const text = (value: number) => valueText(value, unit, degrees);
-  const { lines, margin, columns } = labelledChart(stepsOf(document), { rows: ROWS, text }, cli);
+  const { lines, margin, columns } = labelledChart(
+    toSeries(document),
+    { rows: CHART_ROWS, text },
+    cli,
+  );
+
   const values = points.flatMap(([, , min, max]) => [min, max]);
   const least = text(Math.min(...values));
   const greatest = text(Math.max(...values));
   const heading = `${title}: ${text(latest[1])} (min ${least}, max ${greatest})`;
-  return `${[heading, ...lines, axis(document, margin, columns)].join("\n")}\n`;
+  return `${[heading, ...lines, drawTimeAxis(document, margin, columns)].join("\n")}\n`;
 }
 
-/** A yes-or-no reading is shown as the share of the time with "yes". */
+/** Formats a value. A yes-or-no reading is shown as the percentage of time that it was "yes". */
 function valueText(value: number, unit: string, degrees: Degrees): string {
   return unit === "boolean" ? quantity(100 * value, "percent") : quantity(value, unit, degrees);
 }
 
-/** The mean of each step; undefined for steps without readings. */
-function stepsOf({ from, to, step_s, points }: HistoryDocument): TerminalSeries {
+/** Returns the mean of each time step, or undefined for a step without readings. */
+function toSeries({ from, to, step_s, points }: HistoryDocument): TerminalSeries {
   const stepMs = step_s * SECOND_MS;
   const startMs = Date.parse(from);
   const count = Math.max(1, Math.ceil((Date.parse(to) - startMs) / stepMs));
   const steps: (number | undefined)[] = Array.from({ length: Math.min(count, STEPS_MAX) });
+
   for (const [at, mean] of points) {
     const index = Math.round((Date.parse(at) - startMs) / stepMs);
     if (index >= 0 && index < steps.length) steps[index] = mean;
@@ -165,8 +177,8 @@ function stepsOf({ from, to, step_s, points }: HistoryDocument): TerminalSeries 
   return steps;
 }
 
-/** The first and the last time, in the local time zone. */
-function axis({ from, to }: HistoryDocument, margin: number, columns: number): string {
+/** Returns the line below the chart, with the start and end times in the local time zone. */
+function drawTimeAxis({ from, to }: HistoryDocument, margin: number, columns: number): string {
   const durationMs = Date.parse(to) - Date.parse(from);
   const start = axisLabel(new Date(from), durationMs);
   const end = axisLabel(new Date(to), durationMs);

@@ -1,3 +1,5 @@
+// The command that lets an AI assistant use the office through the Model Context Protocol (MCP).
+
 import { once } from "node:events";
 import type { Cli } from "../../cli.ts";
 import { apiClient, type NodeApiOptions } from "../../connect.ts";
@@ -18,11 +20,13 @@ export const commands = {
 async function mcp(cli: Cli, options: NodeApiOptions & { readonly write?: true }): Promise<void> {
   const { serveStdio } = await import("@modelcontextprotocol/server/stdio");
   const { mcpServer } = await import("#mcp/server");
-  // A new client for each call, because the person may sign in or out while this runs.
+
+  // Create a new client for each call, because the user may sign in or out while this is running.
   const api = () => apiClient(cli, options);
   const server = serveStdio(() =>
     mcpServer({ version: cli.version, writes: options.write === true, api }),
   );
+
   await once(process.stdin, "end", { signal: cli.signal }).catch(() => {});
   await server.close();
 }

@@ -1,3 +1,6 @@
+// The commands that list, name and watch the hosts on the network, and that show which subnets are
+// being scanned.
+
 import { isIP } from "node:net";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
@@ -17,7 +20,7 @@ import type { Cell } from "../../table.ts";
 import { addReporterCommands } from "./reporters.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
-const HOST = "the host's MAC address, IP address or name";
+const HOST_HELP = "the host's MAC address, IP address or name";
 
 export const commands = {
   network(command, run) {
@@ -33,17 +36,17 @@ export const commands = {
       run(subnets),
     );
     action("name", "give a host a name", "192.168.1.20 Printer")
-      .argument("<host>", HOST)
+      .argument("<host>", HOST_HELP)
       .argument("<name>", "the new name")
       .action(run(giveName));
     action("unname", "remove a host's name, and stop watching it", "Printer")
-      .argument("<host>", HOST)
+      .argument("<host>", HOST_HELP)
       .action(run(removeName));
     action("watch", "raise an alert when a named host disappears from the network", "Printer")
-      .argument("<host>", HOST)
+      .argument("<host>", HOST_HELP)
       .action(run(watch));
     action("unwatch", "stop watching a host", "Printer")
-      .argument("<host>", HOST)
+      .argument("<host>", HOST_HELP)
       .action(run(unwatch));
     addReporterCommands(command, run);
   },
@@ -97,12 +100,14 @@ function hostsText(cli: Cli, hosts: readonly HostDocument[]): string {
     { title: "PERSON", cell: (host) => host.person ?? "" },
     { title: "VENDOR", cell: makerOf, dropRank: 2 },
     { title: "FIRST SEEN", cell: firstSeen, dropRank: 3 },
-    { title: "LAST SEEN", cell: seen },
+    { title: "LAST SEEN", cell: lastSeen },
     { title: "NOTE", cell: notes, dropRank: 1 },
   ]);
 }
 
-/** A list has room for one address of each host. A single host shows all. */
+/**
+ * Formats a host's addresses. A list only has room for one per host, but a single host shows all.
+ */
 function addressesOf({ ip, ips }: HostDocument, hostCount: number): string {
   if (ip === null) return "-";
   if (hostCount === 1) return ips.join(" ");
@@ -118,7 +123,7 @@ function makerOf({ maker, private_address }: HostDocument): string {
   return private_address ? "private address" : (maker ?? "");
 }
 
-function seen({ state, last_seen }: HostDocument): Cell {
+function lastSeen({ state, last_seen }: HostDocument): Cell {
   if (state === "here") return { text: "now", tone: "good" };
 
   if (last_seen === null) return state;
@@ -132,12 +137,13 @@ function firstSeen({ first_seen }: HostDocument): string {
 }
 
 function notes(host: HostDocument): string {
-  // Every router counts as shared, so that nobody registers it.
+  // Don't mention that a router's address is shared. Every router is marked that way, so that
+  // nobody can register it as their own.
   const why = whyUnknown(host.shared && !host.router ? { reason: "shared-address" } : host);
   const request = host.requested_for && `requested registration as ${host.requested_for}`;
   const source = host.reported_by && `reported by ${host.reported_by.join(", ")}`;
-  const all = [host.new && "new", host.watched && "watched", why, request, source];
-  return all.filter(Boolean).join("; ");
+  const parts = [host.new && "new", host.watched && "watched", why, request, source];
+  return parts.filter(Boolean).join("; ");
 }
 
 const NO_SUBNET =
@@ -145,20 +151,20 @@ const NO_SUBNET =
   "office's network, and that neighbours.record and neighbours.read aren't turned off.\n";
 
 async function coverageText(cli: Cli): Promise<string> {
-  const all = await cli.api.get("/v1/subnets", v.array(subnetSchema));
-  if (all.length === 0) return NO_SUBNET;
+  const documents = await cli.api.get("/v1/subnets", v.array(subnetSchema));
+  if (documents.length === 0) return NO_SUBNET;
 
-  const lines = all.map((one) => {
-    const isPartial = one.partly && one.scanned_by !== null;
+  const lines = documents.map((subnet) => {
+    const isPartial = subnet.partly && subnet.scanned_by !== null;
     const partly = isPartial
       ? " This subnet is large or IPv6-only, so inactive hosts may be missed."
       : "";
-    return `${one.subnet}: ${coverageOf(one)}${partly}\n`;
+    return `${subnet.subnet}: ${describeCoverage(subnet)}${partly}\n`;
   });
   return lines.join("");
 }
 
-function coverageOf({ state, scanned_by: scanner, pis }: SubnetDocument): string {
+function describeCoverage({ state, scanned_by: scanner, pis }: SubnetDocument): string {
   const names = pis.join(", ");
   const turnOn = `set "neighbours.scan: yes" in watercooler.yaml on a Pi in this subnet (${names})`;
   switch (state) {
@@ -192,8 +198,8 @@ function coverageOf({ state, scanned_by: scanner, pis }: SubnetDocument): string
 
 type NamedHost = Pick<HostDocument, "mac" | "name" | "watched">;
 
-/** The host that a change is about. A MAC address needs no Pi to have seen it. */
-async function oneHost(cli: Cli, text: string): Promise<NamedHost> {
+/** Finds the host to change. A MAC address is accepted even if no Pi has seen it yet. */
+async function findSingleHost(cli: Cli, text: string): Promise<NamedHost> {
   const found = await lookUp(cli, text);
   const exact = found.filter(({ name }) => name?.toLowerCase() === text.toLowerCase());
   const [host, ...others] = exact.length > 0 ? exact : found;
@@ -211,8 +217,11 @@ async function oneHost(cli: Cli, text: string): Promise<NamedHost> {
   return { mac };
 }
 
-async function namedHost(cli: Cli, text: string): Promise<NamedHost & { readonly name: string }> {
-  const { mac, name } = await oneHost(cli, text);
+async function findNamedHost(
+  cli: Cli,
+  text: string,
+): Promise<NamedHost & { readonly name: string }> {
+  const { mac, name } = await findSingleHost(cli, text);
   if (name !== undefined) return { mac, name };
 
   const next = `To name it, run "watercooler network name ${mac} NAME".`;
@@ -220,13 +229,13 @@ async function namedHost(cli: Cli, text: string): Promise<NamedHost & { readonly
 }
 
 async function giveName(cli: Cli, text: string, name: string): Promise<void> {
-  const { mac, watched = false } = await oneHost(cli, text);
+  const { mac, watched = false } = await findSingleHost(cli, text);
   await cli.api.send("PATCH", `/v1/network/${mac}`, { name });
   cli.report({ mac, name, watched }, `${mac} is now called ${name}.\n`);
 }
 
 async function removeName(cli: Cli, text: string): Promise<void> {
-  const { mac, name } = await namedHost(cli, text);
+  const { mac, name } = await findNamedHost(cli, text);
   await cli.api.send("DELETE", `/v1/network/${mac}`);
 
   const undo = `watercooler network name ${mac} ${forShell(name)}`;
@@ -237,7 +246,7 @@ async function removeName(cli: Cli, text: string): Promise<void> {
 }
 
 async function watch(cli: Cli, text: string): Promise<void> {
-  const { mac, name } = await namedHost(cli, text);
+  const { mac, name } = await findNamedHost(cli, text);
   await cli.api.send("PATCH", `/v1/network/${mac}`, { watched: true });
   cli.report(
     { mac, name, watched: true },
@@ -246,7 +255,7 @@ async function watch(cli: Cli, text: string): Promise<void> {
 }
 
 async function unwatch(cli: Cli, text: string): Promise<void> {
-  const { mac, name } = await namedHost(cli, text);
+  const { mac, name } = await findNamedHost(cli, text);
   await cli.api.send("PATCH", `/v1/network/${mac}`, { watched: null });
   cli.report({ mac, name, watched: false }, `Stopped watching ${name}.\n`);
 }

@@ -1,4 +1,6 @@
-// Reads and prints the office file as YAML. The Pi checks it and works out what to change.
+// Exports and imports the office file, a YAML file with all settings, rooms and devices. This side
+// only handles the YAML and the secrets. The Pi validates the content, and works out what to
+// change.
 
 import { stringify } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
@@ -20,8 +22,10 @@ import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 
 const PATH = "/v1/office-file";
-/** The file may be this many times as large as a Pi's own: enough for 1,000 devices and rules. */
-const SCALE = 10;
+/**
+ * The size limits are this multiple of a configuration file's, enough for 1,000 devices and rules.
+ */
+const SIZE_LIMIT_FACTOR = 10;
 
 /** Prints the file. It has no secrets, and the same office always gives the same text. */
 export async function exportOffice(cli: Cli): Promise<void> {
@@ -58,13 +62,13 @@ function describeField({ field, before, after }: ImportedChange["fields"][number
   return `  ${label}${show(before)} -> ${show(after)}\n`;
 }
 
-/** Turns a Pi's refusal of a file into an error that names its lines. Other errors stay. */
+/** Adds line numbers to the Pi's rejection of a file. Other errors are returned unchanged. */
 export function withLineNumbers(file: YamlFile, error: unknown): unknown {
   if (!(error instanceof ApiError) || (error.status !== 422 && error.status !== 409)) return error;
 
   const { errors, message } = error;
   const placed = errors.map(({ place, detail }) => ({
-    // `PATCH /v1/settings` puts the word "setting" before the keys.
+    // When settings are patched, the Pi puts "setting" in front of the keys in an error's path.
     keys: keysAsWritten(
       file.value,
       place[0] === "setting" && place.length > 1 ? place.slice(1) : place,
@@ -79,7 +83,7 @@ export async function readOfficeFile(
   cli: Cli,
   path: string,
 ): Promise<YamlFile & { values: Values }> {
-  const text = readFile(path, SCALE);
+  const text = readFile(path, SIZE_LIMIT_FACTOR);
   if (!text.ok) throw new ExitError(EXIT.badConfiguration, `${path}: ${text.error}`);
   const parsed = await parseFile(path, text.value);
   if (!parsed.ok) throw new ExitError(EXIT.badConfiguration, parsed.error.join("\n"));
@@ -104,7 +108,7 @@ function removeBlankKeys(file: YamlFile, values: Values): ConfigMistake[] {
   const mistaken = findMistakenKeys(values);
 
   const visit = (value: unknown, path: readonly unknown[]): ConfigMistake[] => {
-    if (Array.isArray(value)) return value.flatMap((item, at) => visit(item, [...path, at]));
+    if (Array.isArray(value)) return value.flatMap((item, index) => visit(item, [...path, index]));
 
     return Object.entries(mappingOf(value)).flatMap(([name, inner]) => {
       const keys = [...path, name];
@@ -118,7 +122,10 @@ function removeBlankKeys(file: YamlFile, values: Values): ConfigMistake[] {
   return visit(values, []);
 }
 
-/** Returns the paths of misspelt keys and empty devices, which the Pi must get to report them. */
+/**
+ * Returns the paths of misspelt keys and empty devices. These must be sent even if they are blank,
+ * so that the Pi can report them.
+ */
 function findMistakenKeys(values: Values): string[] {
   const copy = structuredClone(values);
   renameOldKeys(copy);
@@ -138,21 +145,26 @@ function fileError(file: YamlFile, problems: readonly ConfigMistake[]): ExitErro
   return new ExitError(EXIT.badConfiguration, file.explain(problems).join("\n"));
 }
 
-/** Replaces keys such as `password_file` and `token_env` by what they name on this machine. */
+/**
+ * Replaces keys such as `password_file` and `token_env` with the secret from that file or
+ * environment variable on this computer. Any failures are added to `problems`.
+ */
 function withSecretsRead(
   value: unknown,
   keys: unknown[],
   env: Cli["env"],
   problems: ConfigMistake[],
 ): unknown {
-  const inside = (inner: unknown, key: unknown) =>
+  const visit = (inner: unknown, key: unknown) =>
     withSecretsRead(inner, [...keys, key], env, problems);
-  if (Array.isArray(value)) return value.map(inside);
+  if (Array.isArray(value)) return value.map(visit);
   if (!isMapping(value)) return value;
+
   const fields = Object.entries(value).map(([key, source]) => {
     const [, name = "", from] = /^(.+)_(file|env)$/.exec(key) ?? [];
     if (!(SECRET_NAME.test(name) || name === "ca" || name === "calendar"))
-      return [key, inside(source, key)];
+      return [key, visit(source, key)];
+
     const read = from === "file" ? readFile(String(source)) : ok(env[String(source)] ?? "");
     const secret = read.ok ? read.value.trim() : "";
     const message = read.ok ? `${source} is empty, but it should contain the secret.` : read.error;

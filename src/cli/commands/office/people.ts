@@ -1,3 +1,5 @@
+// The commands that show who is in, and that register people's phones and laptops.
+
 import { randomInt } from "node:crypto";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
@@ -15,7 +17,7 @@ export const commands = {
   people(command, run) {
     apiCommand(command, { example: "watercooler people" })
       .option("--building <name>", "show only the people in this building")
-      .action(run(who));
+      .action(run(listPeople));
 
     const action = apiAction(command);
     action("add", "register a person's phone or laptop", "Ana 3c:22:fb:01:02:03")
@@ -32,13 +34,13 @@ export const commands = {
 } satisfies CommandFile;
 
 const peopleSchema = v.array(personSchema);
-/** A registration has a code of this length, with which its owner can add further devices. */
+/** The length of a registration's code, with which its owner can add more phones or laptops. */
 const CODE_DIGITS = 8;
 
 const pathOf = (person: string) => `/v1/people/${encodeURIComponent(person)}`;
 
 /** Prints who is in the office, and since when. */
-async function who(cli: Cli, { building }: { readonly building?: string }): Promise<void> {
+async function listPeople(cli: Cli, { building }: { readonly building?: string }): Promise<void> {
   const query = building === undefined ? "" : `?${new URLSearchParams({ building })}`;
   if (cli.json) return cli.printJson(await cli.api.raw(`/v1/people${query}`));
 
@@ -55,18 +57,23 @@ async function who(cli: Cli, { building }: { readonly building?: string }): Prom
   const byBuilding = people.toSorted((left, right) =>
     (left.building ?? "").localeCompare(right.building ?? ""),
   );
+  // List the people who are in first, then those whose state is unknown, then those who are away.
   const sorted = [true, null, false].flatMap((state) =>
-    byBuilding.filter((one) => one.in === state),
+    byBuilding.filter((person) => person.in === state),
   );
-  const buildingColumn = { title: "BUILDING", cell: (one: PersonDocument) => one.building ?? "" };
+
+  const buildingColumn = {
+    title: "BUILDING",
+    cell: (person: PersonDocument) => person.building ?? "",
+  };
   const titleOf = await roomNames(cli);
   const text = cli.table(sorted, [
-    { title: "PERSON", cell: (one) => one.person },
+    { title: "PERSON", cell: (person) => person.person },
     { title: "STATE", cell: stateOf },
-    ...(people.some((one) => one.building) ? [buildingColumn] : []),
+    ...(people.some((person) => person.building) ? [buildingColumn] : []),
     { title: "SINCE", cell: since },
-    { title: "ROOM", cell: (one) => (one.room ? titleOf(one.room) : ""), dropRank: 3 },
-    { title: "DEVICE", cell: (one) => latestDevice(one)?.mac ?? "-", dropRank: 1 },
+    { title: "ROOM", cell: (person) => (person.room ? titleOf(person.room) : ""), dropRank: 3 },
+    { title: "DEVICE", cell: (person) => latestDevice(person)?.mac ?? "-", dropRank: 1 },
     { title: "NOTE", cell: notes },
   ]);
   cli.stdout(text);
@@ -99,24 +106,24 @@ function notes(person: PersonDocument): string {
 }
 
 async function add(cli: Cli, name: string, mac: string): Promise<void> {
-  const device = macOf(mac);
+  const device = requireMac(mac);
   const code = Array.from({ length: CODE_DIGITS }, () => randomInt(10)).join("");
   await cli.api.send("PUT", `${pathOf(name)}/devices/${device}?code=${code}`);
 
   // The registration has succeeded, even if the list of people is hidden from this caller.
   const people = await cli.api.get("/v1/people", peopleSchema).catch(() => []);
   const person = ownerOf(people, device) ?? name;
-  const note = isPrivateMac(device) ? PRIVATE_ADDRESS : "";
+  const note = isPrivateMac(device) ? PRIVATE_ADDRESS_NOTE : "";
   cli.report({ person, mac: device }, `Registered ${device} for ${person}.\n${note}`);
 }
 
-const PRIVATE_ADDRESS =
+const PRIVATE_ADDRESS_NOTE =
   "This is a private MAC address, so the phone or laptop may change it. To stay registered, " +
   "its\n" +
   "owner should open the dashboard on it now, and again whenever the address changes.\n";
 
 async function rename(cli: Cli, person: string, name: string): Promise<void> {
-  const found = await personCalled(cli, person);
+  const found = await findPerson(cli, person);
   await cli.api.send("PUT", pathOf(found.person), { name });
 
   cli.report(
@@ -126,9 +133,9 @@ async function rename(cli: Cli, person: string, name: string): Promise<void> {
   );
 }
 
-async function personCalled(cli: Cli, name: string): Promise<PersonDocument> {
+async function findPerson(cli: Cli, name: string): Promise<PersonDocument> {
   const people = await cli.api.get("/v1/people", peopleSchema);
-  const found = people.find((one) => personKey(one.person) === personKey(name));
+  const found = people.find((person) => personKey(person.person) === personKey(name));
   if (found !== undefined) return found;
 
   const message = `No one called "${name}" was found. To list everyone, run "watercooler people".`;
@@ -141,7 +148,7 @@ function remove(cli: Cli, text: string): Promise<void> {
 }
 
 async function removePerson(cli: Cli, name: string): Promise<void> {
-  const { person, devices } = await personCalled(cli, name);
+  const { person, devices } = await findPerson(cli, name);
   await cli.api.send("DELETE", pathOf(person));
 
   const macs = devices.map(({ mac }) => mac);
@@ -165,7 +172,7 @@ function ownerOf(people: readonly PersonDocument[], mac: string): string | undef
   return people.find(({ devices }) => devices.some((device) => device.mac === mac))?.person;
 }
 
-function macOf(text: string): string {
+function requireMac(text: string): string {
   const mac = parseMac(text);
   if (mac !== undefined) return mac;
   const example =

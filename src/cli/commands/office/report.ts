@@ -1,3 +1,5 @@
+// The command that prints the report on room usage, air quality and heating for a week or a month.
+
 import { EXIT, ExitError } from "#base/exit";
 import { type ReportDocument, reportSchema } from "#office/report/schemas";
 import { reportSummary } from "#office/report/shared/findings";
@@ -39,16 +41,19 @@ const COLUMNS = {
 
 async function report(cli: Cli, period: string, { floor, csv }: { floor?: string; csv?: true }) {
   if (csv && cli.json) throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
+
   const query = new URLSearchParams({ period, ...(floor && { floor }) });
-  // The Pi waits a while before it answers with the progress.
-  const ask = () => cli.api.get(`/v1/report?${query}`, reportSchema);
-  let document = await ask();
-  for (let shown = -1; document.progress !== null; document = await ask()) {
+  // Poll until the report is ready. No delay is needed, because the Pi holds each request for a
+  // while before it responds with its progress.
+  const fetchReport = () => cli.api.get(`/v1/report?${query}`, reportSchema);
+  let document = await fetchReport();
+  for (let shown = -1; document.progress !== null; document = await fetchReport()) {
     const percent = 10 * Math.floor(10 * document.progress);
     if (percent > shown) cli.stderr(`Reading the history: ${percent} %\n`);
     shown = percent;
   }
-  // The trim removes the byte order mark, which is only for a downloaded file.
+
+  // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
   if (csv) cli.printData((await cli.api.csv(`/v1/report.csv?${query}`)).trimStart());
   else if (cli.json) cli.printJson(document);
   else cli.stdout(await reportText(document, cli));
@@ -63,11 +68,12 @@ async function report(cli: Cli, period: string, { floor, csv }: { floor?: string
 
 async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
   const { rooms, floors, office, limits } = document;
-  const ofFloors = floors.map(({ building, floor, ...row }) => ({
+  const floorRows = floors.map(({ building, floor, ...row }) => ({
     ...row,
     name: [building, floor === null ? "No floor" : `Floor ${floor}`].filter(Boolean).join(", "),
   }));
-  const rows = [...rooms, ...ofFloors, { ...office, name: "All rooms" }];
+  const rows = [...rooms, ...floorRows, { ...office, name: "All rooms" }];
+
   const degrees = await cli.degrees();
   const columns = (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((field, dropRank) => ({
     title: COLUMNS[field],
@@ -79,6 +85,7 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
       return field === "energy_kwh" ? quantity(value, "kWh") : quantity(100 * value, "percent");
     },
   }));
+
   const [warm, cold] = [limits.too_warm_degc, limits.too_cold_degc].map((degC) =>
     quantity(degC, "degC", degrees),
   );

@@ -15,7 +15,9 @@ import { hasKeyboard } from "../../prompt.ts";
 
 /** If the input stays open, its lines are sent after this time. */
 const BATCH_MS = 2 * SECOND_MS;
-/** A table can only be understood as a whole, so a slow scanner gets a minute to finish it. */
+/**
+ * A table can only be parsed as a whole, so wait up to a minute for a slow scanner to finish it.
+ */
 const TABLE_WAITS_MAX = 30;
 const BATCH_LINES_MAX = 2_000;
 const INTERVAL_S_MAX = 3_600;
@@ -61,13 +63,13 @@ async function report(cli: Cli, options: ReportOptions): Promise<number> {
   const query = new URLSearchParams({ reporter, building, interval_s: String(interval ?? "") });
   let total: ReceivedDocument = { reporter, accepted: 0, skipped: 0, rejected: 0, errors: [] };
   let linesBefore = 0;
-  for await (const sightings of batchesOf(cli.signal)) {
+  for await (const sightings of readBatches(cli.signal)) {
     const sent = await cli.api.post(
       `/v1/network/sightings?${query}`,
       { sightings },
       receivedSchema,
     );
-    const errors = sent.errors.map((one) => ({ ...one, line: linesBefore + one.line }));
+    const errors = sent.errors.map((error) => ({ ...error, line: linesBefore + error.line }));
     for (const { line, detail } of errors) cli.stderr(`watercooler: line ${line}: ${detail}\n`);
 
     linesBefore += sightings.length;
@@ -86,8 +88,11 @@ async function report(cli: Cli, options: ReportOptions): Promise<number> {
   return total.rejected === 0 ? EXIT.done : EXIT.failed;
 }
 
-/** The lines of the input, in one batch if it ends soon. An empty input gives one blank line. */
-async function* batchesOf(signal: AbortSignal): AsyncGenerator<readonly string[]> {
+/**
+ * Yields the lines of standard input in batches, or in a single batch if the input ends soon. For
+ * an empty input, it yields one blank line, so that a report is still sent.
+ */
+async function* readBatches(signal: AbortSignal): AsyncGenerator<readonly string[]> {
   const input = createInterface({ input: process.stdin, signal, crlfDelay: Infinity });
   const waiting: string[] = [];
   let isOpen = true;
@@ -103,6 +108,7 @@ async function* batchesOf(signal: AbortSignal): AsyncGenerator<readonly string[]
       await Promise.race([closed, sleep(BATCH_MS, undefined, { ref: false })]);
       if (waiting.length === 0) continue;
 
+      // Lines that start with a MAC address stand alone. Any other output is treated as a table.
       const isTable = !waiting.every((line) => canonicalMac(line.split(/[\s,;]/)[0] ?? ""));
       waits += 1;
       if (isOpen && isTable && waits < TABLE_WAITS_MAX) continue;

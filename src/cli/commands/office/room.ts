@@ -1,3 +1,5 @@
+// Shows, adds, changes or deletes a single room. `rooms.ts` defines the command and its options.
+
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { list } from "#feature/fields";
@@ -10,7 +12,7 @@ import type { Cli } from "../../cli.ts";
 import { ago, formatReading, quantity, roomTitle } from "../../format.ts";
 import { problemLine } from "../../problem-line.ts";
 import { readLine } from "../../prompt.ts";
-import { presentName, typedRoom } from "../../room-names.ts";
+import { displayRoomName, resolveTypedRoom } from "../../room-names.ts";
 
 export interface RoomOptions {
   readonly add?: true;
@@ -22,16 +24,17 @@ export interface RoomOptions {
   readonly bookable?: boolean;
 }
 
-/** Prints one room with its readings and targets, after changing its settings. */
+/** Applies any changes in the options, and then prints the room with its readings and targets. */
 export async function room(cli: Cli, text: string, options: RoomOptions): Promise<void> {
   const { rename: name, floor, building, calendar, bookable } = options;
   if (options.delete) {
     if ((options.add ?? name ?? floor ?? building ?? calendar ?? bookable) !== undefined) {
       throw new ExitError(EXIT.usage, "You can't combine --delete with other changes.");
     }
-    const deleted = await cli.api.get(pathOf(await typedRoom(cli, text)), roomSchema);
+
+    const deleted = await cli.api.get(pathOf(await resolveTypedRoom(cli, text)), roomSchema);
     await cli.api.send("DELETE", pathOf(deleted.room));
-    const done = `Deleted the room "${presentName(text, deleted)}". Its history is kept.\n`;
+    const done = `Deleted the room "${displayRoomName(text, deleted)}". Its history is kept.\n`;
     return cli.report({ room: deleted.room }, done);
   }
 
@@ -40,7 +43,7 @@ export async function room(cli: Cli, text: string, options: RoomOptions): Promis
     const added = await cli.api.post("/v1/rooms", fields, roomSchema);
     return changeAndShow(cli, pathOf(added.room), calendar ? { calendar } : {});
   }
-  return changeAndShow(cli, pathOf(await typedRoom(cli, text)), options);
+  return changeAndShow(cli, pathOf(await resolveTypedRoom(cli, text)), options);
 }
 
 function pathOf(room: string): string {
@@ -51,7 +54,8 @@ async function changeAndShow(cli: Cli, path: string, options: RoomOptions): Prom
   const { rename: name, floor, building, calendar, bookable } = options;
   if (calendar !== undefined) {
     const calendarPath = `/v1/calendars/${(await cli.api.get(path, roomSchema)).room}`;
-    if (calendar) await cli.api.send("PUT", calendarPath, { address: await feedOf(cli) });
+    if (calendar)
+      await cli.api.send("PUT", calendarPath, { address: await askForCalendarAddress(cli) });
     else await cli.api.send("DELETE", calendarPath);
   }
 
@@ -63,6 +67,7 @@ async function changeAndShow(cli: Cli, path: string, options: RoomOptions): Prom
 /** Prints the room that the Pi returned for `path`, as JSON or as text. */
 async function show(cli: Cli, path: string, document: unknown): Promise<void> {
   if (cli.json) return cli.printJson(document);
+
   const degrees = await cli.degrees();
   const shown = cli.api.checked(path, document, roomSchema);
   cli.stdout(describe(cli, shown, degrees));
@@ -72,8 +77,8 @@ async function show(cli: Cli, path: string, document: unknown): Promise<void> {
   if (lines.length > 0) cli.stdout(`\n${lines.join("")}`);
 }
 
-/** Asks for the address, which is a secret, and lets the Pi try it. */
-async function feedOf(cli: Cli): Promise<string> {
+/** Asks for a calendar's address without showing it, as it is a secret, and lets the Pi test it. */
+async function askForCalendarAddress(cli: Cli): Promise<string> {
   const address = (await readLine("Calendar address", "hidden")).trim();
   const found = await cli.api.post("/v1/calendars/check", { address }, feedCheckSchema);
   const skipped = found.skipped > 0 ? ` Events that couldn't be read: ${found.skipped}.` : "";
@@ -83,16 +88,16 @@ async function feedOf(cli: Cli): Promise<string> {
   return address;
 }
 
-function describe(cli: Cli, one: RoomDocument, degrees: Degrees): string {
-  const hasReadings = Object.keys(one.readings).length > 0;
+function describe(cli: Cli, document: RoomDocument, degrees: Degrees): string {
+  const hasReadings = Object.keys(document.readings).length > 0;
   const parts = [
-    `${roomTitle({ room: one.room, name: one.name })}${placeText(one)}${occupancyText(one)}\n`,
-    hasReadings ? readingTable(cli, one, degrees) : "No readings yet.\n",
+    `${roomTitle({ room: document.room, name: document.name })}${placeText(document)}${occupancyText(document)}\n`,
+    hasReadings ? readingTable(cli, document, degrees) : "No readings yet.\n",
   ];
   return parts.join("\n");
 }
 
-/** For example " (floor 3, North)". */
+/** Returns a suffix such as " (floor 3, North)". */
 function placeText({ floor, building }: RoomDocument): string {
   const parts: string[] = [];
   if (floor !== null) parts.push(`floor ${floor}`);
@@ -100,26 +105,26 @@ function placeText({ floor, building }: RoomDocument): string {
   return parts.length === 0 ? "" : ` (${parts.join(", ")})`;
 }
 
-/** For example "in use". Empty for a room that has neither a sensor for people nor a calendar. */
+/** Returns a state such as "in use", or "" if the room has no occupancy sensor and no calendar. */
 export function stateText({ state, state_reason }: RoomDocument): string {
   return state_reason === "no-source" ? "" : state.replace("-", " ");
 }
 
-/** For example ": in use, motion, 3 people, 93 % chance of people". */
-function occupancyText(one: RoomDocument): string {
-  const { motion, count, likelihood } = one.occupancy;
-  const parts = [stateWithReason(one)].filter(Boolean);
+/** Returns a suffix such as ": in use, motion, 3 people, 93% likely to be occupied". */
+function occupancyText(document: RoomDocument): string {
+  const { motion, count, likelihood } = document.occupancy;
+  const parts = [stateWithReason(document)].filter(Boolean);
   if (motion !== null) parts.push(motion ? "motion" : "no motion");
   if (count !== null) parts.push(count === 1 ? "1 person" : `${count} people`);
   if (likelihood !== null) parts.push(`${Math.round(100 * likelihood)}% likely to be occupied`);
   return parts.length === 0 ? "" : `: ${parts.join(", ")}`;
 }
 
-/** The state of a room, followed by the reason for it in brackets if there is one. */
-function stateWithReason(one: RoomDocument): string {
-  const state = stateText(one);
-  if (state === "" || one.state_reason === null) return state;
-  return `${state} (${one.state_reason.replace("-", " ")})`;
+/** Returns a room's state, followed by the reason for it in brackets if there is one. */
+function stateWithReason(document: RoomDocument): string {
+  const state = stateText(document);
+  if (state === "" || document.state_reason === null) return state;
+  return `${state} (${document.state_reason.replace("-", " ")})`;
 }
 
 /** Describes the changes that other people made to a target at the same time. */
@@ -133,7 +138,7 @@ function conflictNotes(
   });
 }
 
-/** One row for each kind that has a reading or a target. */
+/** Returns a table with a row for each kind that has a reading or a target. */
 function readingTable(cli: Cli, { readings, targets }: RoomDocument, degrees: Degrees): string {
   const kinds = [...new Set([...Object.keys(readings), ...Object.keys(targets)])];
   const rows = kinds.map((kind) => {

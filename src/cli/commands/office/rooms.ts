@@ -1,3 +1,6 @@
+// The command that lists all rooms with their latest readings. If a room is named, `room.ts`
+// handles the command instead.
+
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
@@ -35,18 +38,22 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** Kinds with a column. A single room shows all kinds. The last ones are dropped first. */
+/**
+ * The kinds of reading that get a column in the list. In a narrow terminal, the last columns are
+ * dropped first. The view of a single room shows all kinds.
+ */
 const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort || kind === "leak").map(
-  (kind, at) => ({
+  (kind, index) => ({
     kind,
     title: kind === "temperature" ? "TEMP" : kind.toUpperCase(),
-    ...(["temperature", "co2", "leak"].includes(kind) ? {} : { dropRank: 2 + at }),
+    ...(["temperature", "co2", "leak"].includes(kind) ? {} : { dropRank: 2 + index }),
   }),
 );
 
 /** Prints all rooms with their newest readings. */
 async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): Promise<void> {
   if (name !== undefined) return room(cli, name, options);
+
   const { rename, floor, building, calendar, bookable } = options;
   if (
     (rename ?? floor ?? building ?? calendar ?? bookable ?? options.add ?? options.delete) !==
@@ -54,38 +61,41 @@ async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): 
   ) {
     throw new ExitError(EXIT.usage, "Specify the room that you want to change.");
   }
+
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/rooms"));
-  const all = await cli.api.get("/v1/rooms", v.array(roomSchema));
-  if (all.length === 0) {
+  const documents = await cli.api.get("/v1/rooms", v.array(roomSchema));
+  if (documents.length === 0) {
     return cli.stdout(
       'There are no readings yet. To find your sensors, run "watercooler device discover".\n',
     );
   }
+
   const degrees = await cli.degrees();
-  const kinds = COLUMNS.filter(({ kind }) => all.some(({ readings }) => kind in readings));
+  const kinds = COLUMNS.filter(({ kind }) => documents.some(({ readings }) => kind in readings));
   const byFloor = (left: RoomDocument, right: RoomDocument) =>
     compare(left.building ?? "", right.building ?? "") ||
     compare(left.floor ?? "", right.floor ?? "") ||
     compare(roomTitle(left), roomTitle(right));
-  const floors = new Set(all.flatMap(({ floor }) => floor ?? []));
-  const hasBuildings = new Set(all.map(({ building }) => building)).size > 1;
-  const text = cli.table([...all].sort(byFloor), [
+  const floors = new Set(documents.flatMap(({ floor }) => floor ?? []));
+  const hasBuildings = new Set(documents.map(({ building }) => building)).size > 1;
+
+  const text = cli.table([...documents].sort(byFloor), [
     { title: "ROOM", cell: roomTitle },
-    { title: "BUILDING", cell: (one) => (hasBuildings && one.building) || "", dropRank: 1 },
-    { title: "FLOOR", cell: (one) => (floors.size > 1 && one.floor) || "", dropRank: 1 },
+    { title: "BUILDING", cell: (row) => (hasBuildings && row.building) || "", dropRank: 1 },
+    { title: "FLOOR", cell: (row) => (floors.size > 1 && row.floor) || "", dropRank: 1 },
     ...kinds.map((column) => ({
       ...column,
-      cell: (one: RoomDocument) => readingCell(one, column.kind, degrees),
+      cell: (row: RoomDocument) => readingCell(row, column.kind, degrees),
     })),
     { title: "STATE", cell: stateText },
-    { title: "PEOPLE", cell: (one) => String(one.occupancy.count ?? ""), dropRank: 1 },
-    { title: "UPDATED", cell: (one) => newestAge(one.readings) },
-    { title: "NOTE", cell: (one) => note(one.readings), dropRank: 2 + COLUMNS.length },
+    { title: "PEOPLE", cell: (row) => String(row.occupancy.count ?? ""), dropRank: 1 },
+    { title: "UPDATED", cell: (row) => newestAge(row.readings) },
+    { title: "NOTE", cell: (row) => note(row.readings), dropRank: 2 + COLUMNS.length },
   ]);
   cli.stdout(text);
 }
 
-/** "10" comes after "2". */
+/** Compares in natural order, so that "10" comes after "2". */
 function compare(left: string, right: string): number {
   return left.localeCompare(right, undefined, { numeric: true });
 }
@@ -103,9 +113,9 @@ function newestAge(readings: RoomDocument["readings"]): string {
 }
 
 function note(readings: RoomDocument["readings"]): string {
-  const all = Object.entries(readings);
-  const old = all.filter(([, { stale }]) => stale).map(([kind]) => kind);
-  const notes = old.length === 0 ? [] : [`stale: ${old.join(", ")}`];
-  if (all.some(([, { simulated }]) => simulated)) notes.push("simulated");
+  const entries = Object.entries(readings);
+  const staleKinds = entries.filter(([, { stale }]) => stale).map(([kind]) => kind);
+  const notes = staleKinds.length === 0 ? [] : [`stale: ${staleKinds.join(", ")}`];
+  if (entries.some(([, { simulated }]) => simulated)) notes.push("simulated");
   return notes.join("; ");
 }

@@ -1,3 +1,6 @@
+// The commands that show and change the office's settings. Exports and imports are in
+// `office-file.ts`, and conflicts are in `conflicts.ts`.
+
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +24,7 @@ import { type SettingsDocument, settingsSchema } from "#office/settings/schemas"
 import { itemNoun } from "#office/settings/shared/item-id";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
-import { named } from "../devices/named.ts";
+import { findByNameOrId } from "../devices/named.ts";
 import { reviewConflicts } from "./conflicts.ts";
 import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./office-file.ts";
 
@@ -65,52 +68,59 @@ export const commands = {
 
 const PATH = "/v1/settings";
 
-const allSettings = (cli: Cli) => cli.api.get(PATH, settingsSchema);
+const fetchSettings = (cli: Cli) => cli.api.get(PATH, settingsSchema);
 
 async function show(cli: Cli, key?: string): Promise<void> {
-  const now = await allSettings(cli);
-  return key === undefined ? cli.report(now, describe(now)) : showOne(cli, key, now);
+  const current = await fetchSettings(cli);
+  return key === undefined ? cli.report(current, describe(current)) : showOne(cli, key, current);
 }
 
-/** The patch has only the person's changes, so that simultaneous changes by others stay. */
+/**
+ * Saves a patch. It only has the user's own changes, so that others' concurrent changes are kept.
+ */
 async function change(cli: Cli, patch: Values): Promise<void> {
   const next = cli.api.checked(PATH, await cli.api.send("PATCH", PATH, patch), settingsSchema);
   cli.report(next, `Saved. All connected Pis are now using these settings.\n\n${describe(next)}`);
 }
 
-function showOne(cli: Cli, key: string, now: SettingsDocument): void {
-  const value = valueAt(now.values, key.split("."));
+function showOne(cli: Cli, key: string, current: SettingsDocument): void {
+  const value = valueAt(current.values, key.split("."));
   const schema = SCHEMA_BY_KEY.get(key);
   if (schema === undefined && value === undefined) {
     const keys = [...SCHEMA_BY_KEY.keys()];
-    const near = nearest(key, keys) ?? keys.find((one) => one.endsWith(`.${key}`));
-    const sections = keys.filter((one) => !one.includes(".")).join(", ");
+    const near = nearest(key, keys) ?? keys.find((candidate) => candidate.endsWith(`.${key}`));
+    const sections = keys.filter((candidate) => !candidate.includes(".")).join(", ");
     const hint =
       near === undefined ? `The available sections are ${sections}.` : `Did you mean ${near}?`;
     throw new ExitError(EXIT.usage, `There is no setting called ${key}. ${hint}`);
   }
+
   if (cli.json) return cli.printJson(value ?? null);
   if (value !== undefined) return cli.printData(yamlOf(withValue({}, key.split("."), value)));
-  const usual: unknown = schema && v.getDefault(schema);
+
+  const defaultValue: unknown = schema && v.getDefault(schema);
   const fallback =
-    usual === undefined || typeof usual === "object" ? "" : `, so the default applies (${usual})`;
+    defaultValue === undefined || typeof defaultValue === "object"
+      ? ""
+      : `, so the default applies (${defaultValue})`;
   cli.stdout(`${key} is not set${fallback}.\n`);
 }
 
 async function set(cli: Cli, key: string, words: readonly string[]): Promise<void> {
   const path = key.split(".");
   const text = words.join(" ");
-  // In YAML, a password could be a number, or end at a #. So could the name of a channel.
+  // Don't parse secrets as YAML, which could read them as numbers or cut them off at a "#". A
+  // channel name that starts with "#" would be read as a comment too.
   const isText = SECRET_NAME.test(path.at(-1) ?? "") || text.startsWith("#");
   if (text === "null") return change(cli, withValue({}, path, null));
-  await change(cli, withValue({}, path, isText ? text : parsed(key, text)));
+  await change(cli, withValue({}, path, isText ? text : parseYamlValue(key, text)));
 }
 
 async function test(cli: Cli, name: string): Promise<void> {
-  const stored = Object.entries(mappingOf((await allSettings(cli)).values.notifications));
+  const stored = Object.entries(mappingOf((await fetchSettings(cli)).values.notifications));
   const destinations = stored.map(([id, item]) => ({ id, name: itemNoun(item) }));
   // Only administrators can see the destinations. The Pi explains that to everyone else.
-  const id = destinations.length > 0 ? named(destinations, name, "destination").id : name;
+  const id = destinations.length > 0 ? findByNameOrId(destinations, name, "destination").id : name;
 
   const path = `/v1/notifications/${encodeURIComponent(id)}/test`;
   const sent = cli.api.checked(path, await cli.api.send("POST", path), testResultSchema);
@@ -119,24 +129,26 @@ async function test(cli: Cli, name: string): Promise<void> {
   cli.report(sent, `Sent the test notification (${sent.answer}). Check that it has arrived.\n`);
 }
 
-function parsed(name: string, text: string): unknown {
+function parseYamlValue(name: string, text: string): unknown {
   const result = parseText(text);
   if (result.ok) return result.value.value;
   const lines = result.error.map(({ line, message }) => `${name}:${line}: ${message}`);
   throw new ExitError(EXIT.failed, lines.join("\n"));
 }
 
-/** Opens the settings in the person's editor. If the result is refused, the file stays. */
+/** Opens the settings in the user's editor. If they can't be saved, the edited file is kept. */
 async function edit(cli: Cli): Promise<void> {
   if (!cli.isTty)
     throw new ExitError(
       EXIT.usage,
       'This command needs a terminal. In scripts, use "watercooler settings set" instead.',
     );
-  const now = await allSettings(cli);
+
+  const current = await fetchSettings(cli);
   const folder = mkdtempSync(join(tmpdir(), "watercooler-settings-"));
   const file = join(folder, "settings.yaml");
-  writeFileSync(file, yamlOf(now.values), { mode: 0o600 });
+  writeFileSync(file, yamlOf(current.values), { mode: 0o600 });
+
   const editor = cli.env.VISUAL || cli.env.EDITOR || "nano";
   try {
     // The shell splits an editor with options, such as "code --wait".
@@ -146,14 +158,16 @@ async function edit(cli: Cli): Promise<void> {
         EXIT.failed,
         `The editor "${editor}" failed. To use another editor, set $EDITOR.`,
       );
+
     const edited = await readOfficeFile(cli, file);
-    await change(cli, patchBetween(now.values, edited.values) ?? {}).catch((error) => {
+    await change(cli, patchBetween(current.values, edited.values) ?? {}).catch((error) => {
       throw withLineNumbers(edited, error);
     });
   } catch (error) {
     cli.stderr(`Your edits have been kept in ${file}\n`);
     throw error;
   }
+
   rmSync(folder, { recursive: true, force: true });
 }
 

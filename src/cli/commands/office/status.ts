@@ -1,3 +1,5 @@
+// The command that gives an overview of the office: its Pis, its integrations and its problems.
+
 import * as v from "valibot";
 import { shortId } from "#base/id";
 import { type IntegrationDocument, integrationSchema } from "#integrations/schemas";
@@ -15,7 +17,7 @@ import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
 import { ago, bytes, quantity, section } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { missingChores, problemList } from "../../problem-line.ts";
+import { hiddenProblemsNote, problemList } from "../../problem-line.ts";
 import { roomNames } from "../../room-names.ts";
 import { type Cell, inTone, terminalOf } from "../../table.ts";
 
@@ -27,7 +29,6 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** Prints what a person needs to know about all nodes. */
 async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promise<void> {
   if (cli.json) {
     const paths = ["/v1/node", "/v1/mesh", "/v1/nodes", "/v1/health", "/v1/alerts"];
@@ -35,6 +36,7 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     const [node, mesh, nodes, health, alerts] = answers;
     return cli.printJson({ node, mesh, nodes, health, alerts });
   }
+
   const [self, mesh, nodes, problems, integrations, members, access] = await Promise.all([
     cli.api.get("/v1/node", selfSchema),
     cli.api.get("/v1/mesh", meshSchema),
@@ -44,22 +46,25 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     cli.api.get("/v1/members", v.array(memberSchema)).catch(emptyIfFailed),
     cli.api.access().catch(() => undefined),
   ]);
+
   const titleOf = await roomNames(cli);
-  const titled = <T extends { readonly room: string }>(one: T) => ({
-    ...one,
-    room: titleOf(one.room),
+  const withRoomTitle = <T extends { readonly room: string }>(item: T) => ({
+    ...item,
+    room: titleOf(item.room),
   });
-  const hint = missingChores(access);
+  const hint = hiddenProblemsNote(access);
   const local = access?.you.kind === "root" ? { id: self.id, respell: cli.hints.local } : undefined;
-  const failures = problems.filter(({ severity }) => severity !== "info").map(titled);
-  const others = problems.filter(({ severity }) => severity === "info").map(titled);
+  const failures = problems.filter(({ severity }) => severity !== "info").map(withRoomTitle);
+  const others = problems.filter(({ severity }) => severity === "info").map(withRoomTitle);
+
   const parts = [
-    headline(titled(self), nodes) + integrations.map(integrationLine).join(""),
+    headline(withRoomTitle(self), nodes) + integrations.map(integrationLine).join(""),
     listUnder("Needs attention:", problemList(failures, self.temperature_unit, local), cli),
     listUnder("For your information:", problemList(others, self.temperature_unit, local), cli),
-    nodeTable(self, nodes.map(titled), cli, verbose ? NODE_DETAILS : []) + unseenMembers(members),
+    nodeTable(self, nodes.map(withRoomTitle), cli, verbose ? NODE_DETAILS : []) +
+      unseenMembers(members),
     verbose && mesh.connections.length > 0 ? connectionTable(mesh, nodes, cli) : "",
-    verbose ? technicalities(self, mesh) : "",
+    verbose ? versionAndSyncText(self, mesh) : "",
     hint === undefined ? "" : `${hint}\n`,
     access?.setup_link ? (await import("../../qr.ts")).setupText(access.setup_link) : "",
   ];
@@ -73,7 +78,7 @@ function listUnder(title: string, problems: readonly Cell[], cli: Cli): string {
   return section(title, lines);
 }
 
-/** Members that the table can't name. */
+/** Returns a warning about members that are missing from the table, as they were never online. */
 function unseenMembers(members: readonly MemberDocument[]): string {
   const unseen = members.flatMap(({ id, name }) => (name === null ? shortId(id) : []));
   if (unseen.length === 0) return "";
@@ -87,11 +92,13 @@ function headline(self: SelfDocument, nodes: readonly NodeDocument[]): string {
   const online = nodes.filter(({ state }) => state === "online").length;
   const pis = nodes.length === 1 ? "1 Pi" : `${online} of ${nodes.length} Pis`;
   const lines = [`${self.name} in ${self.room}`, `${pis} online`];
+
   const [page] = nodes.find(({ id }) => id === self.id)?.api ?? [];
   if (self.office_url !== null)
     lines.push(`Dashboard: ${self.office_url} (served by any Pi that is online)`);
   if (page !== undefined)
     lines.push(`${self.office_url === null ? "Dashboard" : "This Pi"}: ${page}`);
+
   const unnamed = nodes.filter(({ name, id }) => isDistinctName(name, id)).map(({ name }) => name);
   if (unnamed.length > 0) {
     lines.push(
@@ -102,7 +109,7 @@ function headline(self: SelfDocument, nodes: readonly NodeDocument[]): string {
   return lines.map((line) => `${line}\n`).join("");
 }
 
-function technicalities({ version }: SelfDocument, { digest }: MeshDocument): string {
+function versionAndSyncText({ version }: SelfDocument, { digest }: MeshDocument): string {
   const sync = `Sync check: ${digest.slice(0, 8)} (the same on all Pis that are in sync)`;
   return `Watercooler ${version}\n${sync}\n`;
 }
@@ -111,7 +118,7 @@ function integrationLine({ system, name, detail }: IntegrationDocument): string 
   return `${system} ${name}: ${detail}\n`;
 }
 
-/** States in the order of the table, with their texts. */
+/** The cell for each state. The table is sorted in this order. */
 const STATES: Readonly<Record<string, Cell>> = {
   self: { text: "this Pi", tone: "good" },
   online: { text: "online", tone: "good" },
@@ -124,11 +131,11 @@ const ORDER = Object.keys(STATES);
 const NODE_DETAILS = [
   {
     title: "CONNECTIONS",
-    cell: (one: NodeDocument) => String(one.connections?.length ?? "-"),
+    cell: (node: NodeDocument) => String(node.connections?.length ?? "-"),
     dropRank: 3,
   },
-  { title: "VERSION", cell: (one: NodeDocument) => one.version, dropRank: 4 },
-  { title: "ADDRESS", cell: (one: NodeDocument) => one.addresses[0] ?? "-", dropRank: 2 },
+  { title: "VERSION", cell: (node: NodeDocument) => node.version, dropRank: 4 },
+  { title: "ADDRESS", cell: (node: NodeDocument) => node.addresses[0] ?? "-", dropRank: 2 },
 ];
 
 function nodeTable(
@@ -138,15 +145,16 @@ function nodeTable(
   details: typeof NODE_DETAILS,
 ): string {
   const stateOf = ({ id, state }: NodeDocument) => (id === self.id ? "self" : state);
-  const rankOf = (one: NodeDocument) => ORDER.indexOf(stateOf(one));
+  const rankOf = (node: NodeDocument) => ORDER.indexOf(stateOf(node));
   const sorted = [...nodes].sort(
     (left, right) => rankOf(left) - rankOf(right) || left.name.localeCompare(right.name),
   );
+
   return cli.table(sorted, [
-    { title: "PI", cell: (one) => one.name },
-    { title: "ROOM", cell: (one) => one.room, dropRank: 1 },
-    { title: "STATE", cell: (one) => STATES[stateOf(one)] ?? one.state },
-    { title: "LAST SEEN", cell: (one) => (one.state === "online" ? "-" : ago(one.age_s)) },
+    { title: "PI", cell: (node) => node.name },
+    { title: "ROOM", cell: (node) => node.room, dropRank: 1 },
+    { title: "STATE", cell: (node) => STATES[stateOf(node)] ?? node.state },
+    { title: "LAST SEEN", cell: (node) => (node.state === "online" ? "-" : ago(node.age_s)) },
     ...details,
   ]);
 }
@@ -156,14 +164,20 @@ function connectionTable(mesh: MeshDocument, nodes: readonly NodeDocument[], cli
   return cli.table(mesh.connections, [
     { title: "CONNECTED TO", cell: ({ id }) => names.get(id) ?? shortId(id) },
     { title: "CONNECTION", cell: ({ id }) => connectionKind(mesh, id), dropRank: 3 },
-    { title: "RTT", cell: (one) => (one.rtt_ms === null ? "-" : quantity(one.rtt_ms, "ms")) },
-    { title: "RECEIVED", cell: (one) => bytes(one.bytes_in), dropRank: 1 },
-    { title: "SENT", cell: (one) => bytes(one.bytes_out), dropRank: 1 },
-    { title: "ADDRESS", cell: (one) => one.address, dropRank: 2 },
+    {
+      title: "RTT",
+      cell: (connection) => (connection.rtt_ms === null ? "-" : quantity(connection.rtt_ms, "ms")),
+    },
+    { title: "RECEIVED", cell: (connection) => bytes(connection.bytes_in), dropRank: 1 },
+    { title: "SENT", cell: (connection) => bytes(connection.bytes_out), dropRank: 1 },
+    { title: "ADDRESS", cell: (connection) => connection.address, dropRank: 2 },
   ]);
 }
 
-/** Direct connections carry the entries themselves, backup connections only notices (Plumtree). */
+/**
+ * Names a connection's role in the broadcast tree (Plumtree). A "direct" connection carries the
+ * entries themselves, a "backup" only announces them, and a "spare" isn't in the active view.
+ */
 function connectionKind({ active, broadcast }: MeshDocument, id: string): string {
   if (!active.includes(id)) return "spare";
   return broadcast.eager.includes(id) ? "direct" : "backup";

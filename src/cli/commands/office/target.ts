@@ -1,21 +1,23 @@
+// The command that sets a room's target, and that shows or changes its thermostat.
+
 import { EXIT, ExitError } from "#base/exit";
 import { isRoomKind, ROOM_KINDS } from "#base/readings/kind";
 import { ok } from "#base/result";
 import { asSentence } from "#base/text/as-sentence";
 import { isRoomName, roomKey } from "#base/text/room-name";
 import { roomSchema, roomTargetSchema } from "#office/rooms/schemas";
-import { targetValue } from "#office/rooms/shared/target-value";
+import { parseTarget } from "#office/rooms/shared/target-value";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { forShell, quantity, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { presentName, typedRoom } from "../../room-names.ts";
+import { displayRoomName, resolveTypedRoom } from "../../room-names.ts";
 import {
-  allThermostats,
+  fetchThermostat,
+  fetchThermostats,
   listThermostats,
   SETTERS,
   showThermostat,
-  thermostatIn,
   thermostatText,
 } from "./thermostat.ts";
 
@@ -43,7 +45,7 @@ export const commands = {
 
 interface TargetOptions {
   readonly clear?: true;
-  /** Allows a room that nobody knows. */
+  /** Allows setting a target for a room that doesn't exist yet. */
   readonly create?: true;
 }
 
@@ -63,12 +65,14 @@ async function target(
     );
   }
   if (room === undefined) return listThermostats(cli);
-  if (first === undefined) return showThermostat(cli, await typedRoom(cli, room));
-  // No kind begins with a digit.
+  if (first === undefined) return showThermostat(cli, await resolveTypedRoom(cli, room));
+
+  // The kind is optional. No kind starts with a digit, so such a word must be a temperature.
   const [kind, ...words] = /^\d/.test(first)
     ? ["temperature", first, ...others]
     : [first, ...others];
   const value = words.length === 0 ? undefined : words.join(" ");
+
   const setter = Object.hasOwn(SETTERS, kind) ? SETTERS[kind] : undefined;
   if (setter !== undefined) {
     if (value === undefined || options.clear) {
@@ -77,24 +81,28 @@ async function target(
         `Specify a value for ${kind}. For the possible values, see "watercooler target --help".`,
       );
     }
-    const now = await thermostatIn(cli, await typedRoom(cli, room));
+
+    const thermostat = await fetchThermostat(cli, await resolveTypedRoom(cli, room));
     const update = setter(value, await cli.degrees());
-    await cli.api.send("PATCH", `/v1/thermostats/${now.room}`, update);
-    return showThermostat(cli, now.room);
+    await cli.api.send("PATCH", `/v1/thermostats/${thermostat.room}`, update);
+    return showThermostat(cli, thermostat.room);
   }
+
   if (value === undefined && !options.clear) {
     throw new ExitError(EXIT.usage, "Specify a value for the target, or add --clear to remove it.");
   }
   if (value !== undefined && options.clear) {
     throw new ExitError(EXIT.usage, `Use either --clear or the value ${value}, not both.`);
   }
-  return setTarget(cli, await typedRoom(cli, room), kind, value, options);
+  return setTarget(cli, await resolveTypedRoom(cli, room), kind, value, options);
 }
 
-/** Sets a target to a value as a person writes it, such as "72F". Without one, clears it. */
+/**
+ * Sets a target from a value as the user wrote it, such as "72F". Without a value, it clears it.
+ */
 export async function setTarget(
   cli: Cli,
-  text: string,
+  roomName: string,
   kind: string,
   written: string | undefined,
   { create }: TargetOptions = {},
@@ -106,37 +114,40 @@ export async function setTarget(
       `You can't set that kind of target. Use one of these: ${kinds.join(", ")}.`,
     );
   }
+
   const degrees = await cli.degrees();
-  const value = written === undefined ? ok(null) : targetValue(kind, written, degrees);
+  const value = written === undefined ? ok(null) : parseTarget(kind, written, degrees);
   if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
-  const path = `/v1/rooms/${encodeURIComponent(text)}`;
-  const known = await cli.api.get(path, roomSchema).catch((error: unknown) => {
+
+  const path = `/v1/rooms/${encodeURIComponent(roomName)}`;
+  const existing = await cli.api.get(path, roomSchema).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
-    if (create && isRoomName(text)) return undefined;
+    if (create && isRoomName(roomName)) return undefined;
     throw new ExitError(
       EXIT.failed,
       `${asSentence(error.message)} To create the room, add --create.`,
     );
   });
 
-  const room = known?.room ?? roomKey(text);
-  const name = presentName(text, known);
-  const targetPath = `/v1/targets/${encodeURIComponent(known?.room ?? text)}/${kind}`;
+  const room = existing?.room ?? roomKey(roomName);
+  const name = displayRoomName(roomName, existing);
+  const targetPath = `/v1/targets/${encodeURIComponent(existing?.room ?? roomName)}/${kind}`;
   if (value.value !== null) {
-    await cli.api.send("PUT", known ? targetPath : `${targetPath}?create=yes`, {
+    await cli.api.send("PUT", existing ? targetPath : `${targetPath}?create=yes`, {
       value: value.value,
     });
-  } else if (known) await cli.api.send("DELETE", targetPath);
+  } else if (existing) await cli.api.send("DELETE", targetPath);
 
-  const all = kind === "temperature" ? await allThermostats(cli) : [];
-  const thermostat = all.find((one) => one.room === known?.room);
+  const thermostats = kind === "temperature" ? await fetchThermostats(cli) : [];
+  const thermostat = thermostats.find((candidate) => candidate.room === existing?.room);
   const note = thermostat
-    ? thermostatText(thermostat, degrees, roomTitle(known ?? { room, name: "" }))
+    ? thermostatText(thermostat, degrees, roomTitle(existing ?? { room, name: "" }))
     : "";
   if (value.value === null) {
     const cleared = `Cleared the ${kind} target for ${name}.\n`;
     return cli.report({ room, kind, value: null }, cleared + note);
   }
+
   const stored = await cli.api.get(targetPath, roomTargetSchema);
   const amount = quantity(stored.value, stored.unit, degrees);
   const shown = `Set the ${kind} target for ${name} to ${amount}`;
@@ -145,7 +156,8 @@ export async function setTarget(
     `To make this the comfort temperature, run: sudo watercooler target ${roomArgument} comfort ` +
     `${written}`;
   const lasts = thermostat ? ` until midnight. ${comfort}` : ".";
-  // If a thermostat is off, the note says so, and gives the command that turns it on.
+  // Skip the warning if there is a thermostat. If it is off, `note` already says so, and explains
+  // how to turn it on.
   if (stored.warning !== undefined && !thermostat) cli.stderr(`warning: ${stored.warning}\n`);
   cli.report(stored, `${shown}${lasts}\n${thermostat?.state === "today" ? "" : note}`);
 }

@@ -1,3 +1,5 @@
+// The subcommands that preview a rule or a thermostat by replaying a room's past readings.
+
 import { parse } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
@@ -8,11 +10,11 @@ import {
   rulePreviewSchema,
   SPAN_ALLOWED,
 } from "#office/control/schemas";
-import { chartWidth, labelledChart, squeezed } from "../../chart.ts";
+import { chartWidth, downsample, labelledChart } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { duration, localDate, quantity } from "../../format.ts";
-import { roomNames, typedRoom } from "../../room-names.ts";
-import { degC, thermostatIn } from "./thermostat.ts";
+import { resolveTypedRoom, roomNames } from "../../room-names.ts";
+import { fetchThermostat, parseTemperature } from "./thermostat.ts";
 
 interface PreviewOptions {
   readonly since: string;
@@ -21,18 +23,18 @@ interface PreviewOptions {
   readonly cooling?: true;
 }
 
-const ROWS = 5;
+const CHART_ROWS = 5;
 const HOUR_S = 3_600;
 
-/** Shows what a rule would have done in a room, by the stored readings. */
+/** Shows when a rule would have been active in a room. */
 export async function tryRule(
   cli: Cli,
   room: string,
   words: readonly string[],
   options: PreviewOptions,
 ): Promise<void> {
-  const previewOf = { rule: ruleIn(words.join(" ")), for: spanOf(options) };
-  const request = { room: await typedRoom(cli, room), ...previewOf };
+  const ruleAndSpan = { rule: parseRule(words.join(" ")), for: checkSpan(options) };
+  const request = { room: await resolveTypedRoom(cli, room), ...ruleAndSpan };
   const preview = await cli.api.post("/v1/rules/try", request, rulePreviewSchema);
   cli.report(
     preview,
@@ -42,14 +44,17 @@ export async function tryRule(
 
 /** Shows when a room's thermostat would have asked for heat, or for cooling. */
 export async function tryThermostat(cli: Cli, text: string, options: PreviewOptions) {
-  const { room, mode, modes } = await thermostatIn(cli, await typedRoom(cli, text));
+  const { room, mode, modes } = await fetchThermostat(cli, await resolveTypedRoom(cli, text));
   const kind =
     options.cooling || mode === "cool" || !modes.includes("heat") ? "cooling" : "heating";
   const degrees = await cli.degrees();
-  const comfort = options.comfort === undefined ? undefined : degC(options.comfort, degrees);
-  const eco = options.eco === undefined ? undefined : degC(options.eco, degrees);
-  const request = { kind, comfort, eco, for: spanOf(options) };
+  const comfort =
+    options.comfort === undefined ? undefined : parseTemperature(options.comfort, degrees);
+  const eco = options.eco === undefined ? undefined : parseTemperature(options.eco, degrees);
+
+  const request = { kind, comfort, eco, for: checkSpan(options) };
   const preview = await cli.api.post(`/v1/thermostats/${room}/try`, request, rulePreviewSchema);
+
   const note =
     `This preview uses the temperatures that were actually measured. Different ${kind} would ` +
     "have changed those temperatures.";
@@ -59,7 +64,7 @@ export async function tryThermostat(cli: Cli, text: string, options: PreviewOpti
   );
 }
 
-function spanOf({ since }: PreviewOptions): string {
+function checkSpan({ since }: PreviewOptions): string {
   if (isPreviewSpan(since)) return since;
   throw new ExitError(
     EXIT.usage,
@@ -67,11 +72,11 @@ function spanOf({ since }: PreviewOptions): string {
   );
 }
 
-/** The rule as in the office settings, also without the braces. */
-function ruleIn(text: string): object {
+/** Parses a rule in the YAML syntax of the office's settings. The outer braces are optional. */
+function parseRule(text: string): object {
   try {
     const rule: unknown = parse(text.trim().startsWith("{") ? text : `{ ${text} }`);
-    // A word without a colon is a key without a value.
+    // Reject null values, because YAML reads a stray word without a colon as a key with no value.
     if (typeof rule === "object" && rule !== null && !Object.values(rule).includes(null)) {
       return rule;
     }
@@ -86,38 +91,46 @@ function ruleIn(text: string): object {
   );
 }
 
-async function describe(preview: RulePreviewDocument, on: string, degrees: Degrees, cli: Cli) {
+async function describe(
+  preview: RulePreviewDocument,
+  activePhrase: string,
+  degrees: Degrees,
+  cli: Cli,
+) {
   const room = (await roomNames(cli))(preview.room);
   const { from, to, on_s: onS, starts, empty_s: emptyS, unknown_s: unknownS } = preview;
   const span = `${localDate(new Date(from))} to ${localDate(new Date(to))}`;
-  if (onS === 0) return `${room}, ${span}: ${on} for 0 hours.${gap(unknownS)}\n`;
+  if (onS === 0)
+    return `${room}, ${span}: ${activePhrase} for 0 hours.${missingReadingsNote(unknownS)}\n`;
+
   const times = starts === 1 ? "once" : `${starts} times`;
-  const empty = !emptyS ? "" : `, including ${hours(emptyS)} while the room was empty`;
-  const result = `${room}, ${span}: ${on} ${times}, for ${hours(onS)} in total${empty}.`;
-  return `${result}${gap(unknownS)}\n\n${chart(preview, degrees, cli)}`;
+  const empty = !emptyS ? "" : `, including ${formatHours(emptyS)} while the room was empty`;
+  const result = `${room}, ${span}: ${activePhrase} ${times}, for ${formatHours(onS)} in total${empty}.`;
+  return `${result}${missingReadingsNote(unknownS)}\n\n${chart(preview, degrees, cli)}`;
 }
 
-/** People compare hours, also for a month. */
-function hours(seconds: number): string {
+/** Formats a duration without switching to days, because people compare run times in hours. */
+function formatHours(seconds: number): string {
   return seconds < 2 * HOUR_S ? duration(seconds) : `${Math.round(seconds / HOUR_S)} hours`;
 }
 
-function gap(unknownS: number): string {
+function missingReadingsNote(unknownS: number): string {
   return unknownS === 0 ? "" : ` Readings are missing for ${duration(unknownS)} of this period.`;
 }
 
-/** The values, and below them when the rule applied. */
+/** Draws the readings, and below them a line that marks when the rule would have been active. */
 function chart({ kind, points }: RulePreviewDocument, degrees: Degrees, cli: Cli): string {
   const values = points.map(([, value]) => value ?? undefined);
   const { lines, margin } =
     kind !== null && values.some((value) => value !== undefined)
       ? labelledChart(
           values,
-          { rows: ROWS, text: (one) => quantity(one, unitOf(kind), degrees) },
+          { rows: CHART_ROWS, text: (value) => quantity(value, unitOf(kind), degrees) },
           cli,
         )
       : { lines: [], margin: "on ".length };
+
   const shares = points.map(([, , share]) => share);
-  const marks = squeezed(shares, chartWidth(cli) - margin).map((share) => (share ? "▀" : " "));
+  const marks = downsample(shares, chartWidth(cli) - margin).map((share) => (share ? "▀" : " "));
   return `${[...lines, `${"on ".padStart(margin)}${marks.join("")}`.trimEnd()].join("\n")}\n`;
 }

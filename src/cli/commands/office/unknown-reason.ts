@@ -1,3 +1,5 @@
+// The explanations that commands print when the state of a host or a person is unknown.
+
 import type { UnknownReason } from "#office/network/schemas";
 
 const REASONS: Readonly<Record<UnknownReason, string>> = {
@@ -13,7 +15,7 @@ const REASONS: Readonly<Record<UnknownReason, string>> = {
   "reporter-silent": "the router that saw this host has stopped reporting",
 };
 
-/** Says why no Pi can tell whether a host or a person is here. Empty if that is known. */
+/** Explains why no Pi can tell whether a host or a person is here. Returns "" if a Pi can tell. */
 export function whyUnknown({ reason }: { readonly reason?: UnknownReason | undefined }): string {
   return reason === undefined ? "" : REASONS[reason];
 }

@@ -1,3 +1,5 @@
+// The command that follows a Pi's live WebSocket, and prints a line for every change.
+
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
@@ -15,12 +17,12 @@ import type { PersonDocument } from "#office/people/schemas";
 import { personSchema } from "#office/people/schemas";
 import { roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
-import { blocks } from "../../chart.ts";
+import { drawBars } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { unreachable } from "../../client.ts";
 import { formatReading, localSeconds, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
-import { typedRoom } from "../../room-names.ts";
+import { resolveTypedRoom } from "../../room-names.ts";
 import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
@@ -34,15 +36,17 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-/** The pause before reconnecting doubles from the first to the last. */
+/** The delay before reconnecting starts at this value, and doubles up to `RETRY_MS_LAST`. */
 const RETRY_MS_FIRST = 500;
 const RETRY_MS_LAST = 15 * SECOND_MS;
-/** A node sends a message at least every 10 s. After three missed ones the connection is dead. */
+/**
+ * A node sends a message every few seconds, so this much silence means that the connection is dead.
+ */
 const SILENCE_MS_MAX = 30 * SECOND_MS;
 const CONNECT_MS_MAX = 10 * SECOND_MS;
-/** The same limit as for answers to requests. */
+/** The same size limit as for HTTP responses. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
-/** Readings in the small chart at the end of a line. */
+/** The number of readings in the small chart ("trend") at the end of a line. */
 const TREND_VALUES_MAX = 16;
 /** Limits the memory for trends when new rooms keep appearing for days. */
 const TRENDS_MAX = 4_096;
@@ -51,11 +55,13 @@ const TRENDS_MAX = 4_096;
 async function watch(cli: Cli, options: { readonly room?: string }): Promise<void> {
   // Fails at once if there is no node at this address. Only later failures are retried.
   await cli.api.raw("/v1/node");
+
   const degrees = await cli.degrees();
-  const typed = options.room && (await typedRoom(cli, options.room));
+  const typed = options.room && (await resolveTypedRoom(cli, options.room));
   const path = `/v1/rooms/${encodeURIComponent(typed ?? "")}`;
-  const only = typed && (await cli.api.get(path, roomSchema)).room;
-  const print = cli.json ? jsonPrinter(cli, only) : textPrinter(cli, only, degrees);
+  const onlyRoom = typed && (await cli.api.get(path, roomSchema)).room;
+  const print = cli.json ? jsonPrinter(cli, onlyRoom) : textPrinter(cli, onlyRoom, degrees);
+
   let pauseMs = RETRY_MS_FIRST;
   while (!cli.signal.aborted) {
     const onText = (text: string) => {
@@ -65,6 +71,7 @@ async function watch(cli: Cli, options: { readonly room?: string }): Promise<voi
     const error = await readLive(cli, onText);
     if (cli.signal.aborted) return;
     if (error !== undefined && error.code !== EXIT.unreachable) throw error;
+
     cli.stderr("watercooler: Lost the connection to the Pi. Reconnecting ...\n");
     await sleep(pauseMs, undefined, { signal: cli.signal }).catch(() => {});
     pauseMs = Math.min(RETRY_MS_LAST, pauseMs * 2);
@@ -78,6 +85,7 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
   const file = await api.rootSocket();
   const origin = file === undefined ? api.base.replace(/^http/, "ws") : `ws+unix:${file}:`;
   const { default: WebSocket } = await import("ws");
+
   return new Promise((resolve) => {
     if (signal.aborted) return resolve(undefined);
     const socket = new WebSocket(`${origin}/v1/live`, {
@@ -86,10 +94,12 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
       lookup: api.address.lookup,
       ...(authorization !== undefined && { headers: { authorization } }),
     });
+
     let failure: ExitError | undefined;
     const end = () => socket.terminate();
     const silence = setTimeout(end, SILENCE_MS_MAX);
     signal.addEventListener("abort", end, { once: true });
+
     socket.on("message", (data) => {
       silence.refresh();
       onText(String(data));
@@ -111,7 +121,7 @@ async function readLive(cli: Cli, onText: (text: string) => void): Promise<ExitE
   });
 }
 
-/** Prints each message as the node sent it, or only the room that was asked for. */
+/** Returns a function that prints each message as JSON, optionally reduced to a single room. */
 function jsonPrinter(cli: Cli, room: string | undefined): (text: string) => void {
   return (text) => {
     const message = parseJson(text) as Record<string, unknown> | undefined;
@@ -121,8 +131,11 @@ function jsonPrinter(cli: Cli, room: string | undefined): (text: string) => void
       if (!isEmpty) cli.stdout(`${visibleJson(message)}\n`);
       return;
     }
-    const all = Array.isArray(message.rooms) ? (message.rooms as { room?: unknown }[]) : [];
-    const rooms = all.filter((one) => one.room === room);
+
+    const changedRooms = Array.isArray(message.rooms)
+      ? (message.rooms as { room?: unknown }[])
+      : [];
+    const rooms = changedRooms.filter((changed) => changed.room === room);
     const { type } = message;
     if (rooms.length > 0) cli.stdout(`${visibleJson({ type, rooms })}\n`);
   };
@@ -131,7 +144,10 @@ function jsonPrinter(cli: Cli, room: string | undefined): (text: string) => void
 /** Prints `line` if the state under `key` changed. */
 type PrintChange = (key: string, state: string, line: string) => void;
 
-/** Prints one line for each change, also if a new connection sends everything again. */
+/**
+ * Returns a function that prints a line for each change. It remembers what it has printed, so that
+ * the snapshot after a reconnection doesn't repeat everything.
+ */
 function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (text: string) => void {
   const states = new Map<string, string>();
   const print: PrintChange = (key, state, line) => {
@@ -139,13 +155,15 @@ function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (tex
     states.set(key, state);
     cli.stdout(`${line}\n`);
   };
+
   let isFirst = true;
-  const trend = trendOf(cli);
+  const trend = createTrend(cli);
   return (text) => {
     const parsed = v.safeParse(liveMessage, visibleDocument(parseJson(text)));
     if (!parsed.success) return;
+
     printRooms(parsed.output, room, print, { trend, degrees });
-    // The first message has the present state, so nothing in it is a change.
+    // The first message is the current state, so only record its Pis, hosts and people.
     if (isFirst) printOthers(parsed.output, states, (key, state) => states.set(key, state));
     else if (room === undefined) printOthers(parsed.output, states, print);
     isFirst = false;
@@ -164,17 +182,17 @@ const liveMessage = v.object({
 });
 type LiveMessage = v.InferOutput<typeof liveMessage>;
 
-/** As wide as the time of a reading. */
+/** The padding that aligns lines without a timestamp with those that have one. */
 const NO_TIME = " ".repeat(localSeconds(new Date(0)).length);
 
 function printRooms(
   { rooms = [] }: LiveMessage,
-  only: string | undefined,
+  onlyRoom: string | undefined,
   print: PrintChange,
   { trend, degrees }: { readonly trend: Trend; readonly degrees: Degrees },
 ): void {
   for (const { room, name, label = name, readings } of rooms) {
-    if (only !== undefined && room !== only) continue;
+    if (onlyRoom !== undefined && room !== onlyRoom) continue;
     for (const [kind, { value, unit, sensor, at, stale, simulated }] of Object.entries(readings)) {
       const notes = [
         formatReading(kind, { value, unit }, degrees),
@@ -198,18 +216,22 @@ function printRooms(
   }
 }
 
+/** Prints changes to Pis, hosts and people. `states` also stores their names for later lines. */
 function printOthers(message: LiveMessage, states: Map<string, string>, print: PrintChange): void {
   const { rooms = [], nodes = [], network = [], people = [] } = message;
-  for (const one of rooms) states.set(`room ${one.room}`, roomTitle(one));
+  for (const document of rooms) states.set(`room ${document.room}`, roomTitle(document));
+
   for (const { id, name, state } of nodes) {
     states.set(`name ${id}`, name);
     print(id, state, `${NO_TIME}  ${name} is ${state}`);
   }
+
   for (const host of network) {
     const state = hostState(host);
     states.set(`name ${host.mac}`, host.name ?? host.mac);
     print(host.mac, state, `${NO_TIME}  host ${host.name ?? host.mac} ${state}`);
   }
+
   for (const person of people) {
     const key = personKey(person);
     const room = person.room && (states.get(`room ${person.room}`) ?? person.room);
@@ -217,6 +239,7 @@ function printOthers(message: LiveMessage, states: Map<string, string>, print: P
     if (change === undefined) states.set(key, personState(person));
     else print(key, personState(person), `${NO_TIME}  ${person.person} ${change}`);
   }
+
   const gone = message.gone;
   for (const id of gone?.nodes ?? [])
     print(id, "gone", `${NO_TIME}  ${states.get(`name ${id}`) ?? "a Pi"} was removed`);
@@ -232,17 +255,17 @@ function hostState(host: HostDocument): string {
   return host.ip === null ? "is on the network" : `has the address ${host.ip}`;
 }
 
-/** A person may have the same name as a room or node. */
+/** Returns a person's key in `states`. The prefix avoids a clash with a room or a node. */
 function personKey({ person }: PersonDocument): string {
   return `person ${person}`;
 }
 
-/** Describes a change of a person. Undefined if it is not worth a line. */
+/** Describes how a person's state has changed, or returns undefined if it isn't worth a line. */
 function personChange(person: PersonDocument, before: string | undefined) {
   if (person.in === null) return `has an unknown status: ${whyUnknown(person)}`;
 
   const where = person.room ? ` in ${person.room}` : "";
-  // Nobody saw them come or go.
+  // After an unknown state, don't say "arrived" or "left", because no Pi saw that happen.
   if (before === "unknown") return person.in ? `is here${where}` : "is away";
 
   const wasIn = before?.startsWith("in") === true;
@@ -256,12 +279,15 @@ function personState({ in: isIn, room = "" }: PersonDocument): string {
   return isIn ? `in ${room}` : "away";
 }
 
-/** Draws the last values under a key as a small chart; "" if there is only one. */
+/**
+ * Records a value under a key, and returns a small chart of the recent ones, or "" for just one.
+ */
 type Trend = (key: string, at: string, value: number | boolean) => string;
 
-/** Trends are only drawn on a terminal. Programs get plain words. */
-function trendOf({ isTty }: Cli): Trend {
+/** Creates a `Trend`. It only draws in a terminal, so that other programs get plain text. */
+function createTrend({ isTty }: Cli): Trend {
   if (!isTty) return () => "";
+
   const trends = new Map<string, { at: string; readonly values: number[] }>();
   return (key, at, value) => {
     if (trends.size >= TRENDS_MAX) trends.clear();
@@ -270,6 +296,6 @@ function trendOf({ isTty }: Cli): Trend {
     if (at !== trend.at) trend.values.push(Number(value));
     trend.at = at;
     if (trend.values.length > TREND_VALUES_MAX) trend.values.shift();
-    return trend.values.length < 2 ? "" : blocks(trend.values, 1).join("");
+    return trend.values.length < 2 ? "" : drawBars(trend.values, 1).join("");
   };
 }

@@ -1,3 +1,6 @@
+// Turns the arguments or input lines of the `send` command into readings for the API. It builds on
+// the shared parser in `base/readings/lines`, and adds the room and the sensor.
+
 import * as v from "valibot";
 import { type LineResult, readLine, readRecord } from "#base/readings/lines/read-line";
 import { isNoValue, kindOfName, readValue } from "#base/readings/written";
@@ -45,14 +48,15 @@ export function parseLine(
   return addSensor(read, { ...given, room });
 }
 
-/** Reads a value from the arguments, such as "21,5", "70F" or "open". Its own unit comes first. */
+/** Parses an argument such as "21,5", "70F" or "open". A unit in the value overrides `--unit`. */
 export function parseValue(value: string, given: GivenFields): Result<readonly SentReading[]> {
   return addSensor(readRecord({ kind: given.kind, value }, given), given);
 }
 
 /**
- * Rooms and kinds can have several words, and a room can be called "Sound lab". So the room ends
- * at the first kind that is followed by a value.
+ * Returns the index at which the kind follows the room, or undefined if the line names no room.
+ * Rooms and kinds can both have several words, and a room can be called "Sound lab". The room
+ * therefore ends at the first kind that is followed by a value.
  */
 function findEndOfRoom(line: string): number | undefined {
   const words = [...line.matchAll(WORD)];
@@ -68,6 +72,7 @@ function findEndOfRoom(line: string): number | undefined {
   return undefined;
 }
 
+/** Fills in each reading's room and sensor, and validates it as the API would. */
 function addSensor(read: LineResult, given: GivenFields): Result<readonly SentReading[]> {
   if (!read.ok) return err(read.error.message);
 

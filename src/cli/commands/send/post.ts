@@ -1,3 +1,6 @@
+// Posts readings for the `send` command. If an administrator sends a reading for a sensor that
+// doesn't exist, the sensor is created, so that a script needs no setup.
+
 import { valueAndAge } from "#base/readings/measurement";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { whyImpossible } from "#firmware-bridge/sensors/filters/plausibility";
@@ -6,13 +9,15 @@ import { sensorOfRoom } from "#office/devices/shared/script-sensor";
 import { pushedSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
-import { presentName, typedRoom, visibleRoom } from "../../room-names.ts";
-import { devicesOf, roomsInUse } from "../devices/named.ts";
+import { displayRoomName, resolveTypedRoom, visibleRoom } from "../../room-names.ts";
+import { fetchDevices, roomsInUse } from "../devices/named.ts";
 import type { SentReading } from "./line.ts";
 
-/** Sends all readings, or throws an ExitError. Adds the missing sensor of a single reading. */
+/**
+ * Sends readings, or throws an `ExitError`. A missing sensor is only added for a single reading.
+ */
 export async function postReadings(cli: Cli, readings: readonly SentReading[]) {
-  const post = (some: readonly SentReading[]) => cli.api.post("/v1/readings", some, pushedSchema);
+  const post = (batch: readonly SentReading[]) => cli.api.post("/v1/readings", batch, pushedSchema);
   try {
     return await post(readings);
   } catch (error) {
@@ -38,16 +43,18 @@ async function addMissingSensor(cli: Cli, reading: SentReading, roomName: string
     );
   }
 
-  const devices = await devicesOf(cli);
+  const devices = await fetchDevices(cli);
   const isTaken = (sensor: string) => devices.some(({ id }) => id === sensor);
-  const typed = await typedRoom(cli, roomName);
-  // After a rename, the default sensor can be in the room that had this name before.
-  const isReplaced = reading.sensor === sensorOfRoom(roomName) && isTaken(reading.sensor);
-  const known = isReplaced ? await visibleRoom(cli, typed) : undefined;
+  const typed = await resolveTypedRoom(cli, roomName);
+
+  // If rooms have been renamed, the default sensor ID may already belong to the room that had this
+  // name before. In that case, derive the ID from the room's key instead.
+  const isDefaultTaken = reading.sensor === sensorOfRoom(roomName) && isTaken(reading.sensor);
+  const known = isDefaultTaken ? await visibleRoom(cli, typed) : undefined;
   const sensor = known ? sensorOfRoom(known.room) : reading.sensor;
   if (isTaken(sensor)) return;
 
-  // A mistake must not leave a sensor and a room behind.
+  // Validate the reading first, so that a typo doesn't leave an unused sensor and room behind.
   const measured = valueAndAge(reading, Date.now());
   const mistake = measured.ok ? whyImpossible(kind, Number(measured.value.value)) : measured.error;
   if (mistake !== undefined) throw new ApiError(422, mistake);
@@ -60,7 +67,8 @@ async function addMissingSensor(cli: Cli, reading: SentReading, roomName: string
     room: typed,
   };
   const { room } = await cli.api.post("/v1/devices", device, deviceSchema);
+
   const kindOfRoom = rooms.has(room) ? "room" : "new room";
-  const name = presentName(roomName, await visibleRoom(cli, room));
+  const name = displayRoomName(roomName, await visibleRoom(cli, room));
   cli.stderr(`Added the sensor "${sensor}" to the ${kindOfRoom} "${name}".\n`);
 }

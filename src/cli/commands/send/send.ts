@@ -1,3 +1,5 @@
+// The command that sends readings, either one from its arguments or many from standard input.
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { EXIT, ExitError } from "#base/exit";
 import { KIND_NAMES, UNITS, unitOf } from "#base/readings/kind";
@@ -6,7 +8,7 @@ import { unknownName } from "#base/text/nearest";
 import type { Cli } from "../../cli.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";
-import { presentName, typedRoom, visibleRoom } from "../../room-names.ts";
+import { displayRoomName, resolveTypedRoom, visibleRoom } from "../../room-names.ts";
 import { type GivenFields, parseValue, type SentReading } from "./line.ts";
 import { postReadings } from "./post.ts";
 import { ReadingStream } from "./stream.ts";
@@ -17,7 +19,8 @@ const MINUS_OF_VALUE = /^-(?=\d.*[^\d.])/;
 
 export const commands = {
   send(command, run) {
-    // Commander only tells plain negative numbers from options. It leaves a real minus sign alone.
+    // Commander would mistake a value such as -4F for an option, because it only recognises plain
+    // negative numbers. Replace the hyphen with a Unicode minus sign, which Commander leaves alone.
     const parseOptions = command.parseOptions.bind(command);
     command.parseOptions = (words) =>
       parseOptions(words.map((word) => word.replace(MINUS_OF_VALUE, "−")));
@@ -57,20 +60,20 @@ async function send(cli: Cli, words: readonly string[], options: GivenFields): P
 
   await postReadings(cli, reading.value);
 
-  // The reading has arrived, so a failure to look up the name must not look like one to send.
-  const known = await typedRoom(cli, room ?? "")
+  // The reading has been delivered, so don't fail if the room's name can't be looked up.
+  const known = await resolveTypedRoom(cli, room ?? "")
     .then((typed) => visibleRoom(cli, typed))
     .catch(() => undefined);
-  const name = presentName(room ?? "", known);
+  const name = displayRoomName(room ?? "", known);
   cli.report(
     { sent: 1, late: 0, failed: 0 },
-    `Sent to "${name}": ${reading.value.map(understood).join(", ")}\n`,
+    `Sent to "${name}": ${reading.value.map(describeReading).join(", ")}\n`,
   );
   return EXIT.done;
 }
 
-/** The reading as it was understood, with the unit that applies if none was named. */
-function understood({ kind, value, unit }: SentReading): string {
+/** Describes how a reading was understood, including the default unit if none was given. */
+function describeReading({ kind, value, unit }: SentReading): string {
   if (kind === "leak") return `leak ${value ? "wet" : "dry"}`;
   if (kind === "contact") return `contact ${value ? "closed" : "open"}`;
   return `${kind} ${value} ${unit ?? UNITS[unitOf(kind)].symbol}`.trim();
@@ -83,7 +86,7 @@ async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
       `Specify a value, or pipe readings into this command. For example: ${EXAMPLE}`,
     );
 
-  // A wrong address or token fails at once. Only a Pi that has answered is worth waiting for.
+  // Fail at once for a wrong address or token. Retrying only makes sense once a Pi has responded.
   await cli.api.access();
 
   const stream = new ReadingStream({

@@ -1,3 +1,6 @@
+// Streams readings from standard input to a Pi, for scripts that keep running. Lines are sent in
+// batches, and are queued while the Pi is unreachable.
+
 import { createInterface } from "node:readline";
 import { PassThrough, type Readable } from "node:stream";
 import { EXIT, ExitError } from "#base/exit";
@@ -8,14 +11,14 @@ import { type GivenFields, parseLine, type SentReading } from "./line.ts";
 
 /** The number of readings that fit into the body of one request. */
 const BATCH_LINES_MAX = 100;
-/** With about this many lines waiting, the script has to wait too. */
+/** When about this many lines are queued, reading pauses, which makes the script wait. */
 const WAITING_LINES_MAX = 10_000;
 const RETRY_MS = SECOND_MS;
-/** A line that is sent within this time needs no `at`, so our clock may be wrong. */
-const PROMPT_MS = 10 * SECOND_MS;
-/** A Pi that restarts can refuse a request that was signed just before. */
+/** A line that is sent within this time gets no timestamp, so a wrong local clock does no harm. */
+const UNDATED_DELAY_MS_MAX = 10 * SECOND_MS;
+/** Status 401 is retried a few times, because a restarting Pi can briefly reject valid requests. */
 const UNAUTHORIZED_TRIES_MAX = 3;
-/** The Pi is busy, or a proxy can't reach it. */
+/** The statuses which mean that the Pi is busy, or that a proxy can't reach it. */
 const TEMPORARY_STATUSES = [429, 502, 503, 504];
 
 interface StreamDeps {
@@ -33,7 +36,7 @@ interface Line {
   readonly readMs: Millis;
 }
 
-/** Sends lines in their order. It reports the bad ones, and waits for a Pi that is away. */
+/** Sends lines in order. It reports and skips invalid lines, and retries temporary failures. */
 export class ReadingStream {
   /** `late` counts the sent readings that were too old to be current, and went into the history. */
   readonly counts = { sent: 0, late: 0, failed: 0 };
@@ -55,7 +58,10 @@ export class ReadingStream {
     }
   }
 
-  /** Reads on while a request is under way, so that each line knows when it came. */
+  /**
+   * Parses the input into a queue. It keeps reading during requests, so that each line's arrival
+   * time is accurate.
+   */
   private read(input: Readable, given: GivenFields): Readable {
     const { clock, signal } = this.deps;
     const waiting = new PassThrough({ objectMode: true, readableHighWaterMark: WAITING_LINES_MAX });
@@ -91,18 +97,18 @@ export class ReadingStream {
       const error = await this.tryPost(lines);
       if (error === undefined) return;
       if (signal.aborted) break;
-      if (!this.waitsAfter(error)) return this.findRefused(lines, error);
+      if (!this.shouldRetry(error)) return this.isolateRejectedLines(lines, error);
 
       await sleep(RETRY_MS);
     }
 
-    // Ctrl-C loses the lines that still wait.
+    // After Ctrl-C, the lines that haven't been sent yet are lost.
     this.counts.failed += lines.length;
   }
 
   private async tryPost(lines: readonly Line[]): Promise<ExitError | undefined> {
     try {
-      const { late = 0 } = await this.deps.post(lines.map((line) => this.dated(line)));
+      const { late = 0 } = await this.deps.post(lines.map((line) => this.withTimestamp(line)));
       this.counts.late += late;
     } catch (error) {
       if (error instanceof ExitError) return error;
@@ -116,8 +122,8 @@ export class ReadingStream {
     return undefined;
   }
 
-  /** Whether the same request may work later. Throws an error that would hit every line. */
-  private waitsAfter(error: ExitError): boolean {
+  /** Whether the same request may work later. Throws if the error would affect every line. */
+  private shouldRetry(error: ExitError): boolean {
     const status = error instanceof ApiError ? error.status : 0;
     if (status === 401) {
       this.unauthorizedTries += 1;
@@ -131,8 +137,10 @@ export class ReadingStream {
     return true;
   }
 
-  /** One bad reading fails its whole request, so each half is sent by itself. */
-  private async findRefused(lines: readonly Line[], error: ExitError): Promise<void> {
+  /**
+   * Sends each half of a rejected batch separately, because one bad reading fails a whole request.
+   */
+  private async isolateRejectedLines(lines: readonly Line[], error: ExitError): Promise<void> {
     const [first] = lines;
     if (first !== undefined && lines.length === 1) return this.fail(first.number, error.message);
 
@@ -141,10 +149,11 @@ export class ReadingStream {
     await this.deliver(lines.slice(half));
   }
 
-  private dated({ reading, readMs }: Line): SentReading {
+  /** Adds a line's arrival time to its reading if the line has been waiting for long. */
+  private withTimestamp({ reading, readMs }: Line): SentReading {
     const { clock } = this.deps;
     const waitedMs = clock.monotonicMs() - readMs;
-    if (waitedMs <= PROMPT_MS) return reading;
+    if (waitedMs <= UNDATED_DELAY_MS_MAX) return reading;
     return { ...reading, at: reading.at ?? Math.round(clock.wallMs() - waitedMs) };
   }
 

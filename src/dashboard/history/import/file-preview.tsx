@@ -1,3 +1,6 @@
+// Shows how a CSV file was interpreted before it is imported. The user can correct its date order
+// and time zone, and the measurement, room and unit of each column.
+
 import { useEffect, useState } from "preact/hooks";
 import type { ColumnFields } from "#base/readings/files/corrections";
 import { listWarnings, timesText } from "#base/readings/files/explanation-text";
@@ -20,13 +23,13 @@ interface Props {
   correct(changes: Omit<ChosenFile, "file">): void;
 }
 
-/** Shows how a file was understood, with fields to correct that. */
 export function FilePreview({ chosen, outcome, correct }: Props) {
   const t = useTexts("import");
   const { language } = useLocale().settings;
   const { file, byIndex = {} } = chosen;
   const explanation = "code" in outcome ? undefined : outcome.explanation;
   const warnings = explanation ? listWarnings(explanation, language) : [];
+
   return (
     <section aria-label={file.name}>
       <h3>{file.name}</h3>
@@ -34,16 +37,16 @@ export function FilePreview({ chosen, outcome, correct }: Props) {
       {"series" in outcome && outcome.series.length === 0 && <p role="alert">{t("noReadings")}</p>}
       {explanation && <p class="note">{timesText(explanation, language)}</p>}
       <TimeFields chosen={chosen} outcome={outcome} correct={correct} />
-      {explanation?.columns.map((column, at) => (
+      {explanation?.columns.map((column, index) => (
         <ColumnPreview
-          key={at}
+          key={index}
           column={column}
-          given={byIndex[at] ?? {}}
-          change={(fields) => correct({ byIndex: { ...byIndex, [at]: fields } })}
+          given={byIndex[index] ?? {}}
+          change={(fields) => correct({ byIndex: { ...byIndex, [index]: fields } })}
         />
       ))}
-      {warnings.map((warning, at) => (
-        <p key={at} class="note poor">
+      {warnings.map((warning, index) => (
+        <p key={index} class="note poor">
           {warning}
         </p>
       ))}
@@ -51,15 +54,18 @@ export function FilePreview({ chosen, outcome, correct }: Props) {
   );
 }
 
-/** Only offers the choices that make a difference to this file. */
+/** Offers the date order and the time zone, but only if they make a difference to this file. */
 function TimeFields({ chosen, outcome, correct }: Props) {
   const t = useTexts("import");
   const time = "code" in outcome ? undefined : outcome.explanation.time;
   const order = chosen.dateOrder ?? time?.date_order;
   const zone = chosen.timeZone ?? time?.time_zone;
   const needsOrder = "code" in outcome && outcome.code === "date-order";
-  const orders = DATE_ORDERS.map((one): Option<DateOrder> => [one, t(`dateOrders.${one}`)]);
+  const orders = DATE_ORDERS.map(
+    (option): Option<DateOrder> => [option, t(`dateOrders.${option}`)],
+  );
   const zones = new Set([zone ?? "UTC", "UTC", ...Intl.supportedValuesOf("timeZone")]);
+
   return (
     <div class="import-fields">
       {(order || needsOrder) && (
@@ -76,7 +82,7 @@ function TimeFields({ chosen, outcome, correct }: Props) {
         <label>
           {t("timeZone")}
           <Select
-            options={[...zones].map((one) => [one, one])}
+            options={[...zones].map((name) => [name, name])}
             value={zone}
             choose={(timeZone) => correct({ timeZone })}
           />
@@ -88,6 +94,7 @@ function TimeFields({ chosen, outcome, correct }: Props) {
 
 interface ColumnProps {
   readonly column: ExplainedColumn;
+  /** The user's corrections, which override the detected values in `column`. */
   readonly given: ColumnFields;
   change(fields: ColumnFields): void;
 }
@@ -97,8 +104,9 @@ function ColumnPreview({ column, given, change }: ColumnProps) {
   const tKinds = useTexts("kinds");
   const kind = given.isIgnored ? undefined : (given.kind ?? column.kind);
   const kinds = kind === undefined || isRoomKind(kind) ? ROOM_KINDS : [kind, ...ROOM_KINDS];
-  const options = kinds.map((one): Option<Kind> => [one, tKinds(`${one}.title`)]);
-  // The unit of the previous kind no longer applies.
+  const options = kinds.map((option): Option<Kind> => [option, tKinds(`${option}.title`)]);
+
+  // Choosing a measurement drops the chosen unit, which belonged to the previous measurement.
   const chooseKind = (next: Kind | "") =>
     change({ room: given.room ?? column.room, ...(next ? { kind: next } : { isIgnored: true }) });
   return (
@@ -145,10 +153,11 @@ function RoomField({ column, given, change }: ColumnProps) {
 
 function UnitField({ column, given, change }: ColumnProps) {
   const t = useTexts("import");
-  const found = "ignored" in column ? "" : column.unit;
-  if (found === null || column.kind === undefined) return null;
+  const detectedUnit = "ignored" in column ? "" : column.unit;
+  if (detectedUnit === null || column.kind === undefined) return null;
 
-  const unit = given.unit ?? found.replace("1 = ", "");
+  // A contact's unit is detected as "1 = open" or "1 = closed", but its option is just the word.
+  const unit = given.unit ?? detectedUnit.replace("1 = ", "");
   const units = new Set([...listUnits(column.kind), unit]);
   if (units.size === 1 && unit === "") return null;
 
@@ -161,7 +170,7 @@ function UnitField({ column, given, change }: ColumnProps) {
     <label>
       {t("unit")}
       <Select
-        options={[...units].map((one) => [one, texts.get(one) ?? one])}
+        options={[...units].map((option) => [option, texts.get(option) ?? option])}
         value={unit}
         choose={(next) => change({ ...given, unit: next })}
       />

@@ -1,3 +1,6 @@
+// The dialog in which administrators import past readings from CSV files, and undo earlier imports.
+// The files are parsed in the browser and previewed, and are only uploaded when the user confirms.
+
 import "./import.css";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { addCatalogues } from "#base/language/translate";
@@ -13,7 +16,7 @@ import { type ChosenFile, createSender, type FilesPreview, previewFiles } from "
 import { FilePreview, ROOM_LIST_ID } from "./file-preview.tsx";
 import { ImportList } from "./import-list.tsx";
 
-// Few people open this dialog, so its English texts don't come with the start page.
+// Few people open this dialog, so its English texts are left out of the first download.
 addCatalogues(
   import.meta.glob("../../../locales/en/import.json", { eager: true, import: "default" }),
 );
@@ -28,7 +31,6 @@ interface Props {
 type Status = { readonly task: string; readonly share: number } | { readonly error: string };
 type SetStatus = (status: Status | undefined) => void;
 
-/** Lets an administrator import past readings from CSV files, and undo imports. */
 export function ImportDialog({ rooms, close }: Props) {
   const t = useTexts("import");
   const { t: tCommon } = useLocale();
@@ -42,7 +44,7 @@ export function ImportDialog({ rooms, close }: Props) {
   const choose = (input: HTMLInputElement) => {
     setChosen([...(input.files ?? [])].map((file) => ({ file })));
     clearResults();
-    // Otherwise, choosing the same file again would do nothing.
+    // Clear the input, because choosing the same file again would otherwise do nothing.
     input.value = "";
   };
   const onUndo = () => {
@@ -115,12 +117,12 @@ function Preview({ preview: { outcomes, files, plan }, chosen, change }: Preview
   const sentences = files.length === chosen.length ? describePlan(plan, language) : [];
   return (
     <>
-      {chosen.map((file, at) => {
-        const outcome = outcomes[at];
+      {chosen.map((file, index) => {
+        const outcome = outcomes[index];
         const correct = (changes: Omit<ChosenFile, "file">) =>
-          change(chosen.map((one) => (one === file ? { ...file, ...changes } : one)));
+          change(chosen.map((other) => (other === file ? { ...file, ...changes } : other)));
         return (
-          outcome && <FilePreview key={at} chosen={file} outcome={outcome} correct={correct} />
+          outcome && <FilePreview key={index} chosen={file} outcome={outcome} correct={correct} />
         );
       })}
       {sentences.map((text) => (
@@ -138,7 +140,7 @@ function Preview({ preview: { outcomes, files, plan }, chosen, change }: Preview
   );
 }
 
-/** If one file can't be understood, none is imported. */
+/** Whether the import can start. A single unreadable file or invalid room blocks all files. */
 function canImport({ chosen, files, plan }: FilesPreview): boolean {
   const hasBadRoom = plan.rooms.some(({ error }) => error !== undefined);
   return files.length === chosen.length && plan.readings > 0 && !hasBadRoom;
@@ -148,7 +150,7 @@ function reloadCharts(): void {
   historyRevision.set(historyRevision.value + 1);
 }
 
-/** While a correction is being applied, this returns the previous preview of the same files. */
+/** Parses the chosen files. While a correction is being applied, it keeps the previous preview. */
 function usePreview(chosen: readonly ChosenFile[], setStatus: SetStatus): FilesPreview | undefined {
   const t = useTexts("import");
   const tCommon = useTexts("common");
@@ -170,6 +172,7 @@ function usePreview(chosen: readonly ChosenFile[], setStatus: SetStatus): FilesP
       if (!signal.aborted) setStatus({ error: (error as Error).message });
     }
   };
+
   useEffect(() => {
     const abort = new AbortController();
     if (chosen.length > 0) void load(abort.signal);
@@ -179,7 +182,7 @@ function usePreview(chosen: readonly ChosenFile[], setStatus: SetStatus): FilesP
   return preview?.chosen[0]?.file === chosen[0]?.file ? preview : undefined;
 }
 
-/** Makes one import of each file. Closing the dialog stops the upload. */
+/** Uploads each file as a separate import. Closing the dialog aborts the upload. */
 function useUpload(setStatus: SetStatus, onDone: () => void) {
   const t = useTexts("import");
   const { t: tCommon, settings } = useLocale();

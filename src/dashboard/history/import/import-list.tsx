@@ -1,3 +1,6 @@
+// Lists the earlier imports in the import dialog, each with links to its charts and a button to
+// undo it.
+
 import { ROOM_KINDS } from "#base/readings/kind";
 import type { ImportDocument } from "#office/history/schemas";
 import { withQuery } from "../../browser/address.ts";
@@ -12,7 +15,6 @@ interface Props {
   onLeave(): void;
 }
 
-/** The office's imports, each with links to its charts and a button to undo it. */
 export function ImportList({ onUndo, onLeave }: Props) {
   const t = useTexts("import");
   const imports = useDocument<ImportDocument[]>("/v1/imports") ?? [];
@@ -22,8 +24,8 @@ export function ImportList({ onUndo, onLeave }: Props) {
     <section aria-label={t("imports")}>
       <h3>{t("imports")}</h3>
       <ul class="import-list">
-        {imports.map((one) => (
-          <ImportItem key={one.id} item={one} onUndo={onUndo} onLeave={onLeave} />
+        {imports.map((item) => (
+          <ImportItem key={item.id} item={item} onUndo={onUndo} onLeave={onLeave} />
         ))}
       </ul>
     </section>
@@ -34,7 +36,7 @@ function ImportItem({ item, onUndo, onLeave }: Props & { readonly item: ImportDo
   const t = useTexts("import");
   const tKinds = useTexts("kinds");
   const { formats, inOffice } = useLocale().format;
-  const dateOf = (at: string) => formats.date(inOffice(at), "dayAndYear");
+  const dateOf = (time: string) => formats.date(inOffice(time), "dayAndYear");
   const name = item.source === "file" ? item.name : t("late", { name: item.name });
   const undo = async () => {
     const result = await send("DELETE", `/v1/imports/${item.id}`);
@@ -64,7 +66,7 @@ function ImportItem({ item, onUndo, onLeave }: Props & { readonly item: ImportDo
   );
 }
 
-/** The History page, with the shortest period that covers the import. */
+/** Returns a link to the History page, with the shortest period that covers the import. */
 function linkToCharts({ from, to }: ImportDocument, kind: string): string {
   const lastS = Date.parse(to) / 1_000;
   const lengthS = lastS - Date.parse(from) / 1_000;

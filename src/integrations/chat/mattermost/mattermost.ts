@@ -1,3 +1,10 @@
+// The Mattermost bot. It receives questions over the WebSocket of API version 4, and posts over
+// HTTP.
+//
+// The bot only needs four calls, so we don't use the official client. That client is made for
+// browsers, and hides response headers such as the requested retry delay. See
+// docs/internals/dependencies.md.
+
 import { HttpsProxyAgent } from "https-proxy-agent";
 import * as v from "valibot";
 import { WebSocket } from "ws";
@@ -13,7 +20,7 @@ import { type Delivery, deliveryOf, type Failure } from "../../delivery.ts";
 import { ChatBot, type ChatSession } from "../bot.ts";
 import type { ChatService, Post } from "../service.ts";
 
-/** Detects a half-open connection within two intervals. Mattermost's clients use 30 s. */
+/** Pings detect a half-open connection within two intervals. Mattermost's own clients use 30 s. */
 const PING_MS = 30 * SECOND_MS;
 const OPEN_MS_MAX = 10 * SECOND_MS;
 /** A post has up to 16,383 characters. Its event has at least twice as many bytes. */
@@ -43,12 +50,6 @@ export function create(settings: MattermostSettings, context: IntegrationContext
   return new Mattermost(settings, context);
 }
 
-/**
- * A bot on a Mattermost server, with API version 4 and its WebSocket.
- *
- * It needs only four calls. The official client is made for browsers, and hides the headers of a
- * reply, such as the requested pause (docs/internals/dependencies.md).
- */
 class Mattermost extends ChatBot {
   readonly name = "mattermost";
   private readonly channelIds = new Map<string, string>();
@@ -68,9 +69,10 @@ class Mattermost extends ChatBot {
 
   async post({ channel, text, thread }: Post): Promise<Delivery> {
     try {
-      const id = await this.channelId(channel);
+      const id = await this.resolveChannelId(channel);
       if (typeof id !== "string") return id;
-      const body = { channel_id: id, message: escaped(text), root_id: thread ?? "" };
+
+      const body = { channel_id: id, message: escapeMarkdown(text), root_id: thread ?? "" };
       return deliveryOf(await this.call("POST", "/api/v4/posts", body));
     } catch (error) {
       return { outcome: "later", reason: reasonOf(error) };
@@ -84,15 +86,18 @@ class Mattermost extends ChatBot {
         const reason = diagnose("mattermost-token");
         return { outcome: "refused", reason };
       }
+
       const delivery = deliveryOf(reply);
       if (delivery.outcome !== "delivered") return delivery;
-      const bot = read(userDocument, reply.body);
+
+      const bot = parseDocument(userDocument, reply.body);
       if (bot === undefined) {
         return {
           outcome: "later",
           reason: diagnose("mattermost-wrong-server", { url: this.settings.url }),
         };
       }
+
       this.bot = bot;
       return await this.connect(bot);
     } catch (error) {
@@ -100,7 +105,7 @@ class Mattermost extends ChatBot {
     }
   }
 
-  /** Resolves after the hello of the server. */
+  /** Opens the WebSocket. Resolves when the server sends "hello", or when the connection fails. */
   private connect(bot: User): Promise<ChatSession | Failure> {
     const { url: server } = this.settings;
     const url = `${server.replace(/^http/, "ws")}/api/v4/websocket`;
@@ -111,12 +116,14 @@ class Mattermost extends ChatBot {
       handshakeTimeout: OPEN_MS_MAX,
       maxPayload: EVENT_BYTES_MAX,
     });
+
     let isAlive = true;
     const ping = setInterval(() => {
       if (!isAlive) return socket.terminate();
       isAlive = false;
       socket.ping();
     }, PING_MS);
+
     const cancelTimeout = this.context.timers.set(OPEN_MS_MAX, () => socket.terminate());
     let reason = diagnose("server-closed");
     socket.on("error", (error) => {
@@ -125,6 +132,7 @@ class Mattermost extends ChatBot {
     socket.on("pong", () => {
       isAlive = true;
     });
+
     const lost = new Promise<string>((resolve) => {
       socket.on("close", () => {
         tunnel.abort();
@@ -137,10 +145,11 @@ class Mattermost extends ChatBot {
       socket.terminate();
       await lost;
     };
+
     return new Promise((resolve) => {
       void lost.then((why) => resolve({ outcome: "later", reason: why }));
       socket.on("message", (bytes) => {
-        const event = read(eventDocument, String(bytes));
+        const event = parseDocument(eventDocument, String(bytes));
         if (event?.event === "hello") {
           cancelTimeout();
           resolve({ as: `${bot.username}, ${server}`, lost, close });
@@ -150,15 +159,18 @@ class Mattermost extends ChatBot {
     });
   }
 
+  /** Passes a post on as a question, if a person sent it directly or mentioned the bot in it. */
   private receive(
     bot: User,
     data: { post?: string | undefined; channel_type?: string | undefined },
   ) {
-    const post = read(postDocument, data.post ?? "");
+    const post = parseDocument(postDocument, data.post ?? "");
     if (post === undefined || post.type !== "" || post.user_id === bot.id) return;
     if (post.props?.from_bot === "true") return;
+
     const mention = new RegExp(`@${bot.username.replace(/[.]/g, "\\.")}(?![\\w.-]*\\w)`, "gi");
     if (data.channel_type !== "D" && !mention.test(post.message)) return;
+
     this.listener({
       message: post.id,
       text: post.message.replace(mention, " ").trim(),
@@ -170,11 +182,12 @@ class Mattermost extends ChatBot {
     });
   }
 
-  /** Looks up `team/channel`. Other text is an id already. */
-  private async channelId(channel: string): Promise<string | Failure> {
+  /** Resolves `team/channel` to a channel ID. A value without a slash is taken to be an ID. */
+  private async resolveChannelId(channel: string): Promise<string | Failure> {
     const [team = "", name] = channel.split("/");
     const known = name === undefined ? channel : this.channelIds.get(channel);
     if (known !== undefined || name === undefined) return known ?? channel;
+
     const [teamPart, namePart] = [team, name].map(encodeURIComponent);
     const reply = await this.call(
       "GET",
@@ -184,11 +197,14 @@ class Mattermost extends ChatBot {
       const reason = diagnose("mattermost-no-channel", { channel });
       return { outcome: "refused", reason };
     }
+
     const delivery = deliveryOf(reply);
     if (delivery.outcome !== "delivered") return delivery;
-    const found = read(channelDocument, reply.body);
+
+    const found = parseDocument(channelDocument, reply.body);
     if (found === undefined)
       return { outcome: "later", reason: diagnose("mattermost-invalid-channel") };
+
     this.channelIds.set(channel, found.id);
     return found.id;
   }
@@ -206,17 +222,23 @@ class Mattermost extends ChatBot {
   }
 }
 
-/** Shows a text as it is. In Markdown, a name could become a link with other words. */
-function escaped(text: string): string {
+/** Escapes Markdown, so that a name in the text can't turn into a disguised link. */
+function escapeMarkdown(text: string): string {
   return text.replace(/[\\`*_[\]#~|>]/g, "\\$&");
 }
 
-function read<S extends v.GenericSchema>(schema: S, text: string): v.InferOutput<S> | undefined {
+function parseDocument<S extends v.GenericSchema>(
+  schema: S,
+  text: string,
+): v.InferOutput<S> | undefined {
   const parsed = v.safeParse(schema, parseJson(text));
   return parsed.success ? parsed.output : undefined;
 }
 
-/** `ws` takes no dispatcher of undici. The signal ends a tunnel that the proxy never confirms. */
+/**
+ * Returns the TLS and proxy options for `ws`, which can't use an undici dispatcher. The signal
+ * aborts a tunnel that the proxy never confirms.
+ */
 function secureOptions(url: URL, signal: AbortSignal) {
   const secureContext = systemAuthorities();
   const proxy = proxyUrlFor(url);

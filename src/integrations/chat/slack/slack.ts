@@ -1,3 +1,9 @@
+// The Slack bot. It uses Socket Mode, so the node doesn't need a port that Slack can reach.
+//
+// Slack sends each message to only one of an app's connections. If the message isn't acknowledged
+// within 3 s, Slack sends it again, to any connection. A node only acknowledges a question after
+// answering it, so another node gets the question if the first node fails.
+
 import { SocketModeClient } from "@slack/socket-mode";
 import { ErrorCode, type WebAPICallResult, WebClient, type WebClientOptions } from "@slack/web-api";
 import { fetch, type RequestInit } from "undici";
@@ -17,8 +23,8 @@ import type { ChatService, Post } from "../service.ts";
 const CALL_MS_MAX = 10 * SECOND_MS;
 const HELLO_MS_MAX = 20 * SECOND_MS;
 
-/** Errors of Slack that can be gone at the next attempt. */
-const TEMPORARY: readonly string[] = [
+/** The Slack error codes for which a retry may succeed. */
+const TEMPORARY_ERRORS: readonly string[] = [
   "internal_error",
   "fatal_error",
   "service_unavailable",
@@ -54,13 +60,6 @@ export function create(settings: SlackSettings, context: IntegrationContext): Ch
   return new Slack(settings, context);
 }
 
-/**
- * A bot in Slack. With Socket Mode, this node needs no open port.
- *
- * Slack sends each message to one connection of an app. If it is not acknowledged within 3 s,
- * Slack sends it again, to any connection. This node acknowledges after it has answered, so if it
- * dies before that, another node gets the message.
- */
 class Slack extends ChatBot {
   readonly name = "slack";
   private readonly dispatcher = createDispatcher();
@@ -80,12 +79,12 @@ class Slack extends ChatBot {
   }
 
   async post({ channel, text, thread }: Post): Promise<Delivery> {
-    // A Pi on standby sends tests too.
+    // A Pi on standby may not have a client yet, but it must be able to send test messages.
     this.web ??= new WebClient(this.settings.bot_token, this.options());
     try {
       await this.web.chat.postMessage({
         channel,
-        text: escaped(text),
+        text: escapeMarkup(text),
         mrkdwn: false,
         parse: "none",
         link_names: false,
@@ -95,7 +94,7 @@ class Slack extends ChatBot {
       });
       return DELIVERED;
     } catch (error) {
-      return failureOf(error, "slack-message");
+      return classifyError(error, "slack-message");
     }
   }
 
@@ -103,12 +102,14 @@ class Slack extends ChatBot {
     const { settings } = this;
     const options = this.options();
     this.web = new WebClient(settings.bot_token, options);
+
     let account: WebAPICallResult & { team_id?: string; user_id?: string; user?: string };
     try {
       account = await this.web.auth.test();
     } catch (error) {
-      return failureOf(error, "slack-bot-token");
+      return classifyError(error, "slack-bot-token");
     }
+
     const { team_id: team = "", user_id: user = "", user: name = "" } = account;
     this.bot = { team, user };
     return this.connect(settings.app_token, options, name);
@@ -122,7 +123,9 @@ class Slack extends ChatBot {
     const { timers } = this.context;
     const logger = silentLogger();
     const connection = new AbortController();
-    // If Slack refuses its own reconnecting, the unhandled rejection would end the process.
+
+    // We reconnect ourselves. If Slack refused the library's automatic reconnection, the unhandled
+    // rejection would end the process.
     const socket = new SocketModeClient({
       appToken,
       logger,
@@ -130,16 +133,19 @@ class Slack extends ChatBot {
       clientOptions,
       dispatcher: createDispatcher({ signal: connection.signal }),
     });
-    // The library ends a stalled connection only if it has made the dispatcher itself.
+
+    // The library only ends a stalled connection if it created the dispatcher itself.
     socket.on("close", () => connection.abort());
-    this.guard(socket);
+    this.guardAgainstInvalidFrames(socket);
     socket.on("slack_event", (event: SlackEvent) => this.receive(event));
+
     const lost = new Promise<string>((resolve) => {
       socket.on("disconnected", () => resolve("Slack closed the connection"));
     });
     const close = async () => {
       await Promise.race([socket.disconnect(), lost, pause(timers, SECOND_MS)]);
     };
+
     try {
       const late = pause(timers, HELLO_MS_MAX).then(() => "late" as const);
       const started = await Promise.race([socket.start(), lost.then(() => "lost" as const), late]);
@@ -148,12 +154,12 @@ class Slack extends ChatBot {
       return { outcome: "later", reason: diagnose("slack-no-hello") };
     } catch (error) {
       void close();
-      return failureOf(error, "slack-app-token");
+      return classifyError(error, "slack-app-token");
     }
   }
 
-  /** An invalid frame would cause an unhandled rejection in the library. */
-  private guard(socket: SocketModeClient): void {
+  /** Filters out invalid frames, which would cause an unhandled rejection in the library. */
+  private guardAgainstInvalidFrames(socket: SocketModeClient): void {
     const { counters } = this.context;
     const handlers = socket.listeners("ws_message");
     socket.removeAllListeners("ws_message");
@@ -172,17 +178,20 @@ class Slack extends ChatBot {
       // If the connection was lost, Slack sends the message again.
       ack().catch(() => {});
     };
+
     const parsed = v.safeParse(eventDocument, body?.event);
     if (type !== "events_api" || !parsed.success) return done();
+
     const { channel, ts, text, thread_ts, user, ...rest } = parsed.output;
     const isDirect = rest.channel_type === "im";
     const isQuestion = rest.type === "app_mention" || isDirect;
-    const isOwn = user === this.bot?.user || rest.bot_id !== undefined;
-    if (!isQuestion || isOwn || rest.subtype !== undefined) return done();
+    const isFromBot = user === this.bot?.user || rest.bot_id !== undefined;
+    if (!isQuestion || isFromBot || rest.subtype !== undefined) return done();
+
     const thread = thread_ts ?? (isDirect ? undefined : ts);
     this.listener({
       message: `${channel} ${ts}`,
-      text: plain(text),
+      text: toPlainText(text),
       channel,
       ...(thread === undefined ? {} : { thread }),
       receivedBy: "one",
@@ -205,13 +214,15 @@ class Slack extends ChatBot {
   }
 }
 
-function failureOf(error: unknown, refused: DiagnosisCode): Failure {
+/** Converts a library error into a failure. `refusalCode` describes a permanent refusal. */
+function classifyError(error: unknown, refusalCode: DiagnosisCode): Failure {
   const { code, data, retryAfter, original } = error as {
     code?: string;
     data?: { error?: string };
     retryAfter?: number;
     original?: unknown;
   };
+
   if (code === ErrorCode.RateLimitedError) {
     const afterMs = requestedPauseMs(retryAfter);
     const reason = diagnose("slack-pause", { seconds: String(retryAfter) });
@@ -222,10 +233,12 @@ function failureOf(error: unknown, refused: DiagnosisCode): Failure {
       ...(afterMs === undefined ? {} : { afterMs }),
     };
   }
+
   const slackError = data?.error ?? "";
-  if (code === ErrorCode.PlatformError && !TEMPORARY.includes(slackError)) {
-    return { outcome: "refused", reason: diagnose(refused, { error: slackError }) };
+  if (code === ErrorCode.PlatformError && !TEMPORARY_ERRORS.includes(slackError)) {
+    return { outcome: "refused", reason: diagnose(refusalCode, { error: slackError }) };
   }
+
   const reason = slackError || reasonOf(original ?? error);
   const isAnswer = code === ErrorCode.PlatformError || code === ErrorCode.HTTPError;
   return { outcome: "later", reason, ...(isAnswer && { isAnswer }) };
@@ -237,8 +250,8 @@ function isEnvelope(data: unknown): boolean {
   return parsed.output.type !== "events_api" || parsed.output.payload?.event !== undefined;
 }
 
-/** The text as typed, without mentions. */
-function plain(text: string): string {
+/** Converts Slack's markup back into the text that was typed, and removes mentions. */
+function toPlainText(text: string): string {
   return text
     .replace(/<@[A-Z0-9]+(?:\|[^>]*)?>/g, " ")
     .replace(/<([^<>|]*)\|?([^<>]*)>/g, (_, address: string, label: string) => label || address)
@@ -248,20 +261,20 @@ function plain(text: string): string {
     .trim();
 }
 
-function escaped(text: string): string {
+function escapeMarkup(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }
 
 /** Errors are handled where they occur, so the library's own log is not needed. */
 function silentLogger(): NonNullable<WebClientOptions["logger"]> {
-  const none = () => {};
+  const ignore = () => {};
   return {
-    debug: none,
-    info: none,
-    warn: none,
-    error: none,
-    setLevel: none,
-    setName: none,
+    debug: ignore,
+    info: ignore,
+    warn: ignore,
+    error: ignore,
+    setLevel: ignore,
+    setName: ignore,
     getLevel: () => "error" as ReturnType<NonNullable<WebClientOptions["logger"]>["getLevel"]>,
   };
 }

@@ -1,3 +1,7 @@
+// Records failed sign-ins in the audit log. All attempts from one IP address are summarised in a
+// single audit event, which is updated as more arrive. Anyone can cause these events, so their
+// writes are rate-limited, and the counts lag behind during a flood.
+
 import type { Service } from "#base/service";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -9,13 +13,16 @@ import { recordEvents } from "./write.ts";
 
 /** A summary ends once its address has sent no wrong password for this long. */
 const QUIET_MS = HOUR_MS;
-/** Any further addresses share one summary, so a single flood can't fill the whole category. */
+/**
+ * The most addresses that get a summary of their own. Any further addresses share one, so that a
+ * single flood can't fill the log's whole category for failed sign-ins.
+ */
 const ADDRESSES_MAX = 20;
 const WRITES_BURST = 10;
 const WRITES_PER_SECOND = 2 / 60;
 
 interface Summary {
-  /** Undefined in the summary that the further addresses share. */
+  /** The IP address, or undefined in the shared summary. */
   readonly address: string | undefined;
   attempts: number;
   /** The administrator's name, if all attempts were for the same account. */
@@ -25,10 +32,6 @@ interface Summary {
   event?: StoredEvent | undefined;
 }
 
-/**
- * Counts wrong passwords, and keeps one audit event up to date for each address. Anyone can cause
- * these events, so their writes are limited, and the figures lag behind during a flood.
- */
 export class FailedSignIns implements Service {
   private readonly summaries = new Map<string | undefined, Summary>();
   /** The summaries whose events are out of date, starting with the one that has waited longest. */

@@ -1,3 +1,7 @@
+// The table that stores the audit log. Each Pi has a fixed number of slots for each category of
+// event, and reuses them, so that the log's size is bounded. When a Pi is removed, other Pis copy
+// its events.
+
 import { nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -62,7 +66,7 @@ const readEvent = oncePer((entry: Entry): StoredEvent | undefined => {
   return row && { ...row.value, ...row.key, pi: row.value.pi ?? row.origin, holder: row.origin };
 });
 
-/** Returns the events of all Pis, including those that their Pis have yet to delete. */
+/** Returns the events of all Pis, including old events that are still waiting to be deleted. */
 export function listStoredEvents(replica: Replica): StoredEvent[] {
   return [...replica.origins()]
     .flatMap((state) => auditTable.entriesIn(state))
@@ -70,8 +74,8 @@ export function listStoredEvents(replica: Replica): StoredEvent[] {
 }
 
 /**
- * Finds slots on the Pi `self` for those of the added events that the office keeps. It reuses the
- * slots of the events that they push out.
+ * Assigns a slot on the Pi `self` to each added event that the log has room for. The slots of old
+ * events that are pushed out of the log are reused.
  */
 export function assignSlots(
   self: NodeId,
@@ -81,17 +85,17 @@ export function assignSlots(
   return [...groupBy(added, ({ category }) => category)].flatMap(([category, events]) => {
     const existing = stored.filter((event) => event.category === category);
     const retained = new Set(selectRetained([...existing, ...events]));
-    const own = existing.filter((event) => event.holder === self && retained.has(event));
-    const taken = new Set(own.map(({ slot }) => slot));
+    const ownEvents = existing.filter((event) => event.holder === self && retained.has(event));
+    const taken = new Set(ownEvents.map(({ slot }) => slot));
     const free = [...Array(SLOTS).keys()].filter((slot) => !taken.has(slot));
 
     return events
       .filter((event) => retained.has(event))
-      .map((event, at) => ({ ...event, slot: free[at] ?? 0 }));
+      .map((event, index) => ({ ...event, slot: free[index] ?? 0 }));
   });
 }
 
-/** Keeps the events of a Pi that is being removed. */
+/** Returns the writes that copy the events of a Pi that is being removed to the Pi `self`. */
 function copyEvents(
   replica: Replica,
   self: NodeId,

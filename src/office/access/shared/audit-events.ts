@@ -1,5 +1,6 @@
-// Says for each LWW map what a change of it did. `test/office/access/sentences.test.ts` fails for
-// an LWW map that is missing here.
+// Describes audit events in words. For each LWW map, a function turns a change into a phrase such
+// as "set Lab from 21 to 23 °C", to which `sentence.ts` adds the author.
+// `test/office/access/sentences.test.ts` fails if an LWW map is missing here.
 
 import { mappingOf } from "#base/settings/values";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
@@ -10,19 +11,19 @@ import { COMFORT_FIELDS } from "#config/shared/comfort-range";
 import { THERMOSTAT_MODES } from "#config/shared/thermostat-modes";
 import type { AuditEventName, Wording } from "./wording.ts";
 
-/** A change as the log has it. */
-export interface ToldChange {
+/** A change, as it is recorded in the audit log. */
+export interface LoggedChange {
   readonly key: string;
   readonly deleted: boolean;
   /** The IP address that the request came from. */
   readonly address?: string | undefined;
-  /** Missing if it is private. */
+  /** The new value. It is omitted if it is private. */
   readonly value?: unknown;
-  /** The value that it replaced. Null: there was none. Missing: unknown, or private. */
+  /** The previous value. It is null if there was none, and omitted if it is unknown or private. */
   readonly before?: unknown;
 }
 
-interface Told extends ToldChange {
+interface ParsedChange extends LoggedChange {
   /** The parts of the key after the LWW map's name. */
   readonly first: string;
   readonly second: string;
@@ -34,8 +35,11 @@ interface Told extends ToldChange {
 }
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns one phrase, or one for each part that changed. None: it only accompanies another. */
-type AuditEventText = (change: Told, words: Wording) => string | readonly string[];
+/**
+ * Returns one phrase, or a phrase for each part that changed. It returns an empty list for a change
+ * that only accompanies another change.
+ */
+type AuditEventText = (change: ParsedChange, words: Wording) => string | readonly string[];
 
 export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
   target,
@@ -58,7 +62,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     const name = state === "on" || state === "off" ? (`switch-${state}` as const) : "switch-auto";
     return words.say(name, { device: words.device(second), room: words.reader.room(first), span });
   },
-  // The log can still have these events from 0.5.0.
+  // The log can still contain these events from version 0.5.0.
   "chosen-sensor"({ first, second, deleted, value, before }, words) {
     // The key of a sensor is `DEVICE` or `DEVICE.PART`.
     const sensor = (key: unknown) => textOf(key) && words.device(String(key).split(".")[0] ?? "");
@@ -135,7 +139,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     return words.say(isAuthor(name) ? "own-password" : "password", { name });
   },
   token({ now }, words) {
-    const role = (["view", "use", "push", "admin"] as const).find((one) => one === now.role);
+    const role = (["view", "use", "push", "admin"] as const).find((name) => name === now.role);
     const figures = { name: textOf(now.name), role: role && words.say(`role-${role}`) };
     return words.say("token-created", figures);
   },
@@ -143,7 +147,7 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
 };
 
 /** Describes an event that isn't a change to an LWW map. `first` is the name of the action. */
-function action({ first, address, now, isAuthor }: Told, words: Wording): string {
+function action({ first, address, now, isAuthor }: ParsedChange, words: Wording): string {
   const name = textOf(now.name);
   if (first === "session-ended" && isAuthor(name)) return words.say("own-session-ended");
   if (first === "failed-sign-in" && Number(now.attempts) > 1) {
@@ -154,7 +158,7 @@ function action({ first, address, now, isAuthor }: Told, words: Wording): string
   return words.say(`action-${first}` as AuditEventName, { name, address }, "unknown");
 }
 
-function target({ first, second: kind, now, old }: Told, words: Wording): string {
+function target({ first, second: kind, now, old }: ParsedChange, words: Wording): string {
   const removed = now.value === undefined ? old.value : undefined;
   const from = now.from ?? now.before ?? removed;
   const amounts = words.amounts(kind, from === now.value ? undefined : from, now.value);
@@ -167,7 +171,10 @@ function target({ first, second: kind, now, old }: Told, words: Wording): string
 }
 
 /** `second` names what changed: a comfort temperature, standby, the working hours or the mode. */
-function thermostat({ first, second, deleted, value, before }: Told, words: Wording): string {
+function thermostat(
+  { first, second, deleted, value, before }: ParsedChange,
+  words: Wording,
+): string {
   const room = words.reader.room(first);
   if (second === "comfort" || second === "comfort_cooling") {
     const amounts = words.amounts("temperature", before, value);
@@ -186,7 +193,7 @@ function thermostat({ first, second, deleted, value, before }: Told, words: Word
   }
 
   const modeText = (given: unknown) => {
-    const mode = THERMOSTAT_MODES.find((one) => one === given);
+    const mode = THERMOSTAT_MODES.find((name) => name === given);
     return mode && words.say(mode);
   };
   const from = modeText(before);
@@ -194,15 +201,15 @@ function thermostat({ first, second, deleted, value, before }: Told, words: Word
   return words.say(deleted ? "mode-reset" : "mode", { room, from, to });
 }
 
-/** "Mon–Fri 08:00-18:00, Sat–Sun closed" */
+/** Formats working hours, such as "Mon–Fri 08:00-18:00, Sat–Sun closed". */
 function hoursText(hours: unknown, words: Wording): string {
   const names = WEEKDAYS.map((day) => words.say(day));
   const days = WEEKDAYS.map((day) => String(Object(hours)[day]));
 
   // Consecutive days with the same hours are written as one range.
-  const starts = [...days.keys()].filter((at) => days[at] !== days[at - 1]);
-  const parts = starts.map((start, at) => {
-    const end = (starts[at + 1] ?? days.length) - 1;
+  const starts = [...days.keys()].filter((index) => days[index] !== days[index - 1]);
+  const parts = starts.map((start, index) => {
+    const end = (starts[index + 1] ?? days.length) - 1;
     const range = start === end ? names[start] : `${names[start]}–${names[end]}`;
     if (days[start] === "closed") return `${range} ${words.say("closed")}`;
     return `${range} ${days[start]}`;
@@ -210,7 +217,7 @@ function hoursText(hours: unknown, words: Wording): string {
   return `“${parts.join(", ")}”`;
 }
 
-function room({ first, deleted, before, now, old }: Told, words: Wording) {
+function room({ first, deleted, before, now, old }: ParsedChange, words: Wording) {
   const room = words.reader.room(first);
   if (deleted) return words.say("room-reset", { room });
 
@@ -264,7 +271,7 @@ function bookableChanges(room: string, old: Fields, now: Fields, words: Wording)
   return [words.say(isBookable ? "bookable" : "not-bookable", { room })];
 }
 
-function device({ first, deleted, before, now, old }: Told, words: Wording) {
+function device({ first, deleted, before, now, old }: ParsedChange, words: Wording) {
   const name = textOf(now.name ?? old.name) ?? words.reader.device(first);
   const device = name === undefined ? words.device(first) : `“${name}”`;
   const roomOf = ({ room }: Fields) => textOf(room) && words.reader.room(String(room));
@@ -285,7 +292,8 @@ function device({ first, deleted, before, now, old }: Told, words: Wording) {
       return words.say("device-moved", { device, from, to });
     }
     if (field === "counts_for_room") return words.say("device-counting", { device });
-    if (field === "offsets") return offsets(device, Object(old[field]), Object(now[field]), words);
+    if (field === "offsets")
+      return offsetChanges(device, Object(old[field]), Object(now[field]), words);
     return words.say("device-changed", { device });
   });
   if (parts.length === 0) return words.say("device-changed", { device });
@@ -294,8 +302,8 @@ function device({ first, deleted, before, now, old }: Told, words: Wording) {
   return [...new Set(parts)];
 }
 
-/** The key of an offset is `KIND` or `PART.KIND`. */
-function offsets(device: string, old: Fields, now: Fields, words: Wording): string[] {
+/** Describes the changes to a device's offsets, whose keys are `KIND` or `PART.KIND`. */
+function offsetChanges(device: string, old: Fields, now: Fields, words: Wording): string[] {
   return changedKeys(old, now).map((channel) => {
     const kind = channel.split(".").at(-1) ?? "";
     const amounts = words.differences(kind, Number(old[channel] ?? 0), Number(now[channel] ?? 0));
@@ -304,7 +312,7 @@ function offsets(device: string, old: Fields, now: Fields, words: Wording): stri
 }
 
 /** A Pi can be renamed and moved to another room in the same change. */
-function pi({ first, now, old }: Told, words: Wording) {
+function pi({ first, now, old }: ParsedChange, words: Wording) {
   const name = textOf(now.name);
   const pi = name === undefined ? words.pi(first) : `“${name}”`;
   const from = textOf(old.room) && words.reader.room(String(old.room));
@@ -322,7 +330,7 @@ function pi({ first, now, old }: Told, words: Wording) {
   return parts;
 }
 
-function setting({ key, deleted, before, now, old }: Told, words: Wording): string {
+function setting({ key, deleted, before, now, old }: ParsedChange, words: Wording): string {
   const { reader } = words;
   const path = key.slice("setting/".length);
   const describe = (value: unknown) => {
@@ -359,7 +367,7 @@ function setting({ key, deleted, before, now, old }: Told, words: Wording): stri
 }
 
 /** An exclusion marks the readings of a device during some period as wrong. */
-function exclusion({ deleted, now, old }: Told, words: Wording): string {
+function exclusion({ deleted, now, old }: ParsedChange, words: Wording): string {
   const { device, kind, fromMs, toMs, zone } = deleted ? old : now;
   const timeOf = (atMs: unknown) =>
     typeof atMs === "number" ? zonedText(String(zone), atMs) : undefined;
@@ -376,6 +384,7 @@ function changedKeys(old: Fields, now: Fields): string[] {
   return keys.filter((key) => JSON.stringify(old[key]) !== JSON.stringify(now[key]));
 }
 
+/** Returns the value if it is a non-empty string, and otherwise undefined. */
 function textOf(value: unknown): string | undefined {
   return typeof value === "string" && value !== "" ? value : undefined;
 }

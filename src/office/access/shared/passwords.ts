@@ -1,3 +1,5 @@
+// The rules for passwords, which the API and its clients share.
+
 /** There are no rules about character classes (NIST SP 800-63B, section 5.1.1.2). */
 export const PASSWORD_LENGTH_MIN = 12;
 export const PASSWORD_LENGTH_MAX = 256;

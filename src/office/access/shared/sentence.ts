@@ -1,11 +1,11 @@
-// A change in words: "Ana set Lab from 21 to 23 °C." The dashboard and the commands build the
-// sentence from an audit event, in the reader's language and units.
+// Turns audit events into sentences such as "Ana set Lab from 21 to 23 °C." The dashboard and the
+// command line both use this, in the reader's language and units.
 
-import { AUDIT_EVENTS, type ToldChange } from "./audit-events.ts";
+import { AUDIT_EVENTS, type LoggedChange } from "./audit-events.ts";
 import type { AUTHOR_KINDS } from "./authors.ts";
 import { type ChangeReader, Wording } from "./wording.ts";
 
-export interface AuthoredChange extends ToldChange {
+export interface AuthoredChange extends LoggedChange {
   readonly kind: (typeof AUTHOR_KINDS)[number];
   readonly who: string | null;
   /** The Pi through which the change was made. */
@@ -13,8 +13,8 @@ export interface AuthoredChange extends ToldChange {
 }
 
 /**
- * Returns the sentence of each change. It is "" for one that only accompanies another, such as a
- * part of a picture. Removed devices and Pis keep the names that other changes have for them.
+ * Returns a sentence for each change, or "" for a change that only accompanies another, such as one
+ * part of a picture. The names of removed devices and Pis are looked up in the other changes.
  */
 export function changeSentences(
   changes: readonly AuthoredChange[],
@@ -22,7 +22,7 @@ export function changeSentences(
 ): string[] {
   const formerName = (key: string) =>
     changes
-      .filter((one) => `${one.key}/`.startsWith(`${key}/`))
+      .filter((change) => `${change.key}/`.startsWith(`${key}/`))
       .map(({ value }) => Object(value).name)
       .find((name): name is string => typeof name === "string");
   const withFormerNames: ChangeReader = {
@@ -30,16 +30,17 @@ export function changeSentences(
     device: (id) => reader.device(id) ?? formerName(`device/${id}`),
     pi: (id) => reader.pi(id) ?? formerName(`removed-pi/${id}`),
   };
+
   const words = new Wording(withFormerNames, (id) => formerName(`administrator/${id}`));
-  return changes.map((change) => sentenceOf(change, words));
+  return changes.map((change) => buildSentence(change, words));
 }
 
-function sentenceOf(change: AuthoredChange, words: Wording): string {
+function buildSentence(change: AuthoredChange, words: Wording): string {
   const [table = "", first = "", second = ""] = change.key.split("/");
   const eventText = Object.hasOwn(AUDIT_EVENTS, table) ? AUDIT_EVENTS[table] : undefined;
   const isAuthor = (name: string | undefined) =>
     change.kind === "administrator" && change.who === name;
-  const told = {
+  const parsed = {
     ...change,
     isAuthor,
     first,
@@ -47,17 +48,18 @@ function sentenceOf(change: AuthoredChange, words: Wording): string {
     now: Object(change.value),
     old: Object(change.before),
   };
-  const did = words.list([eventText?.(told, words) ?? words.say("unknown")].flat());
+
+  const did = words.list([eventText?.(parsed, words) ?? words.say("unknown")].flat());
   const sentence = did && words.say("sentence", { who: nameAuthor(change, words), did });
 
-  // The text of a rule brings its own full stop.
+  // A rule's text already ends with punctuation, so remove the extra full stop.
   return sentence.replace(/([.!?]”?)\.$/, "$1");
 }
 
 function nameAuthor({ key, kind, who, pi_name, address }: AuthoredChange, words: Wording): string {
   if (key === "action/failed-sign-in") return words.say("by-someone", { address });
 
-  // A command has no author of its own, so it is named after the Pi on which it ran.
+  // Root has no personal name, so identify it by the Pi on which the command ran.
   const name = kind === "root" ? pi_name : who;
   return words.say(`by-${kind}`, { name: name ?? undefined });
 }

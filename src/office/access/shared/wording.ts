@@ -1,4 +1,5 @@
-// The words that the sentence of a change is made of: names, amounts and phrases in one language.
+// Provides the building blocks for the audit log's sentences: names, amounts and phrases in the
+// reader's language.
 
 import type { Catalogues } from "#base/language/catalogues";
 import { type Degrees, differenceIn, fromCelsius } from "#base/language/degrees";
@@ -8,18 +9,18 @@ import { textsIn } from "#base/language/translate";
 import { isKind, UNITS, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 
-/** The reader's language and unit, and the names that things have now. */
+/** The reader's language and temperature unit, and lookups for the current names of things. */
 export interface ChangeReader {
   readonly language: LanguageCode;
   readonly locale?: string | undefined;
   readonly degrees: Degrees;
   room(key: string): string;
-  /** Undefined if the office has none with this id. */
+  /** Returns a Pi's name, or undefined if the office has no Pi with this ID. */
   pi(id: string): string | undefined;
   device(id: string): string | undefined;
-  /** The title of a setting, such as that of `presence.away_after`. */
+  /** Returns the label of a setting, given a key such as `presence.away_after`. */
   setting(key: string): string;
-  /** One value of a setting, or a whole rule. */
+  /** Formats the value of a setting, or a whole rule. */
   settingValue(key: string, value: unknown): string;
 }
 
@@ -30,11 +31,14 @@ export type AuditEventName = keyof Catalogues["audit-events"];
 export class Wording {
   constructor(
     readonly reader: ChangeReader,
-    /** The name of an administrator by id, if the audit log has it. */
+    /** Returns an administrator's name, if the audit log contains it. */
     readonly administrator: (id: string) => string | undefined = () => undefined,
   ) {}
 
-  /** Prefers a variant that tells more: "mode_from" to "mode", if the figure `from` is known. */
+  /**
+   * Translates a phrase and fills in its figures. It prefers a more detailed variant of the phrase,
+   * such as "mode_from" instead of "mode" if the figure `from` is known.
+   */
   say(name: AuditEventName, figures: Figures = {}, fallback = name): string {
     const known = Object.keys(figures).filter((figure) => figures[figure]);
     const variants = figures.from && figures.to ? ["from_to", ...known] : known;
@@ -45,7 +49,7 @@ export class Wording {
     });
   }
 
-  /** "a, b and c" */
+  /** Joins phrases, as in "a, b and c". */
   list(parts: readonly string[]): string {
     const first = parts.slice(0, -1).join(", ");
     const last = parts.at(-1) ?? "";
@@ -66,7 +70,10 @@ export class Wording {
     return isKind(kind) ? kindName(kind, this.reader.language) : kind;
   }
 
-  /** "21" and "23 °C": the unit stands once, at the end. It leaves out what is no number. */
+  /**
+   * Formats an old and a new value, such as "21" and "23 °C". Only the last value gets the unit,
+   * and a value that isn't a number is omitted.
+   */
   amounts(kind: string, from: unknown, to: unknown): Figures {
     const converted = (value: unknown) =>
       kind === "temperature" && typeof value === "number"

@@ -9,7 +9,7 @@ import type { Severity } from "#base/problems/order";
 import type { Kind } from "#base/readings/kind";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { Rule } from "#config/shared/rule";
-import { boundsOf, judge, type RoomFacts } from "../../control/rules.ts";
+import { boundsOf, type RoomFacts, updateStanding } from "../../control/rules.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import type { RoomRule } from "../../rooms/room-rule.ts";
 import { roomReading } from "../../rooms/rooms.ts";
@@ -140,7 +140,7 @@ function measureBreach(
 
   const state = before?.state === "pending" ? "waiting" : "active";
   const earlier = before && ({ lastedMs: nowMs - before.sinceMs, state } as const);
-  const standing = judge(rule, { readings: [reading], targets }, earlier);
+  const standing = updateStanding(rule, { readings: [reading], targets }, earlier);
   if (standing === undefined) return undefined;
 
   return {
@@ -181,7 +181,8 @@ function isUnknown(
 ): boolean {
   // Someone may have corrected the rule's limit since the last reading.
   const last = { kind: rule.kind, value: before.value, ageMs: 0, stale: false };
-  if (!judge(rule, { readings: [last], targets }, { lastedMs: 0, state: "active" })) return false;
+  if (!updateStanding(rule, { readings: [last], targets }, { lastedMs: 0, state: "active" }))
+    return false;
 
   if (isAwaited(before.sensorKey)) return true;
   if (readings.length === 0) return false;

@@ -1,3 +1,5 @@
+// The short titles of alerts, for places where the full description would be too long.
+
 import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 import type { Problem } from "#base/problems/problem";

@@ -1,3 +1,5 @@
+// Answers questions about actuators, such as "is the heating on?", and requests to switch them.
+
 import { type Degrees, fromCelsius, toCelsius } from "#base/language/degrees";
 import type { Switched } from "#base/readings/actuator";
 import { unitOf } from "#base/readings/kind";
@@ -8,13 +10,16 @@ import { isVisitorTarget } from "../../settings/shared/visitor-targets.ts";
 import type { ThermostatDocument } from "../../thermostats/schemas.ts";
 import { besidesOverride } from "../../thermostats/shared/next-change.ts";
 import { isThermostatJob, modeAfter, type ThermostatJob } from "../../thermostats/turn.ts";
-import { isWithin, type Of } from "../intent.ts";
+import { type IntentOfType, isWithin } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import type { Answering } from "./phrasing.ts";
-import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
+import { type AnswerLine, LINES_MAX, type Phrasing, truncationNote } from "./phrasing.ts";
 import { answerReading } from "./readings.ts";
 
-/** Says whether actuators are on, and why. "Is the heater on" also asks for a radiator. */
+/**
+ * Says whether actuators are on, and why. It matches by name or by kind, so "is the heater on?"
+ * also covers a radiator.
+ */
 export const answerActuator: Answering<"actuator"> = (view, phrasing, asked) => {
   const { actuatorName, actuatorKind } = asked.actuator;
   const { where } = asked;
@@ -23,19 +28,20 @@ export const answerActuator: Answering<"actuator"> = (view, phrasing, asked) => 
       isWithin(where, room) && (name === actuatorName || kind === actuatorKind),
   );
   if (found.length === 0) {
-    if (actuatorKind !== "light") return [missing(phrasing, asked)];
-    // A light sensor tells if it is on.
+    if (actuatorKind !== "light") return [missingActuatorLine(phrasing, asked)];
+    // Without a switchable light, a light sensor can still show whether the light is on.
     return answerReading(view, phrasing, { type: "reading", kind: "light", where, isRated: true });
   }
+
   const isOn = ({ state }: ActuatorView) => Number(state === "on");
-  const shown = found.toSorted((one, other) => isOn(other) - isOn(one)).slice(0, LINES_MAX);
+  const shown = found.toSorted((left, right) => isOn(right) - isOn(left)).slice(0, LINES_MAX);
   return [
-    ...shown.map((one) => stateLine(withCurrentValue(one, view.rooms), phrasing)),
-    ...notAll(phrasing, found, LINES_MAX),
+    ...shown.map((actuator) => stateLine(withCurrentValue(actuator, view.rooms), phrasing)),
+    ...truncationNote(phrasing, found, LINES_MAX),
   ];
 };
 
-/** Says how to switch an actuator, if exactly one is meant. Answering switches nothing. */
+/** Proposes how to switch an actuator, or asks which is meant. It doesn't switch anything. */
 export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
   const { where, state, forMs } = asked;
   const { actuatorName, actuatorKind } = asked.actuator;
@@ -44,25 +50,27 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
       isWithin(where, room) &&
       (actuatorName === undefined ? kind === actuatorKind : name === actuatorName),
   );
-  const [one, ...others] = found;
-  if (one === undefined) return [missing(phrasing, asked)];
+  const [first, ...others] = found;
+  if (first === undefined) return [missingActuatorLine(phrasing, asked)];
 
-  // We prefer the thermostat, because it stops at the target. Only a manual override has a length.
+  // Prefer the thermostat, because it stops at the target. A request with a duration needs a manual
+  // override instead.
   const [thermostat, ...more] = view.thermostats.filter(
     ({ room, actuators }) =>
       isWithin(where, room) && found.some(({ actuator }) => actuators.includes(actuator)),
   );
-  if (thermostat && more.length === 0 && isThermostatJob(one.kind) && forMs === undefined) {
-    return turnLines(view, phrasing, thermostat, { job: one.kind, state });
+  if (thermostat && more.length === 0 && isThermostatJob(first.kind) && forMs === undefined) {
+    return proposeThermostatChange(view, phrasing, thermostat, { job: first.kind, state });
   }
 
   if (others.length > 0) {
     const choices = found.map(({ room, name }) => `${name} (${phrasing.room(room)})`);
     return [{ text: phrasing.text("actuatorWhich", { choices: phrasing.list(choices) }) }];
   }
-  const { room, actuator, pi } = one;
-  if (one.mode === "manual" && one.state === state && forMs === undefined) {
-    return [stateLine(one, phrasing), { text: phrasing.text("nothingToChange") }];
+
+  const { room, actuator, pi } = first;
+  if (first.mode === "manual" && first.state === state && forMs === undefined) {
+    return [stateLine(first, phrasing), { text: phrasing.text("nothingToChange") }];
   }
 
   const text = phrasing.text("switchHow", {
@@ -70,11 +78,15 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
     actuator,
     value: state,
   });
-  const length = forMs !== undefined && { for: `${forMs / SECOND_MS}s` };
-  return [{ text, sources: [pi], switch: { room, actuator, state, ...length } }];
+  const duration = forMs !== undefined && { for: `${forMs / SECOND_MS}s` };
+  return [{ text, sources: [pi], switch: { room, actuator, state, ...duration } }];
 };
 
-function turnLines(
+/**
+ * Proposes the thermostat mode that turns heating or cooling on or off. If the thermostat would
+ * only keep an energy-saving temperature, turning it on also proposes the comfort preset.
+ */
+function proposeThermostatChange(
   view: AskView,
   phrasing: Phrasing,
   thermostat: ThermostatDocument,
@@ -84,6 +96,7 @@ function turnLines(
   const mode = modeAfter(before, job, state);
   const slots = { slug: phrasing.roomInCommand(room), mode };
   const text = phrasing.text("modeHow", slots);
+
   const wouldSave =
     preset === "eco" || reason === "standby" || (reason === "off" && !view.comfortIn(room).applies);
   if (state === "on" && wouldSave) {
@@ -103,7 +116,7 @@ const ALREADY = {
   cooling: { on: "alreadyCooling", off: "alreadyNotCooling", offer: "offerCooler" },
 } as const;
 
-/** Says that the thermostat has the wanted mode already, and offers a target that asks for more. */
+/** Says that the thermostat is already in that mode, and offers a warmer or cooler target. */
 function alreadyOnLine(
   phrasing: Phrasing,
   thermostat: ThermostatDocument,
@@ -113,17 +126,20 @@ function alreadyOnLine(
   const slots = { room: phrasing.room(room), value: phrasing.value("temperature", target) };
   const text = phrasing.withNextChange(phrasing.text(ALREADY[job].on, slots), next);
 
-  // No target helps while a window is open, or while the devices don't follow the thermostat.
-  const value = furtherTarget(thermostat, job, phrasing.isFahrenheit ? "F" : "C");
-  const isUsual = isVisitorTarget("temperature", value);
-  if (setpoint === null || override !== undefined || !isUsual) return { text };
+  // A new target won't help while a window is open, or while the devices ignore the thermostat.
+  const value = suggestTarget(thermostat, job, phrasing.isFahrenheit ? "F" : "C");
+  const isAllowedForVisitors = isVisitorTarget("temperature", value);
+  if (setpoint === null || override !== undefined || !isAllowedForVisitors) return { text };
 
   const offer = phrasing.text(ALREADY[job].offer, { value: phrasing.value("temperature", value) });
   return { text: `${text} ${offer}`, alternative: { room, kind: "temperature", value } };
 }
 
-/** A target in °C that is at least 1 °C beyond the present one and the room's temperature. */
-function furtherTarget(
+/**
+ * Returns a target in °C that is at least 1 °C beyond both the current target and the room's
+ * temperature. It is a whole number in the asker's unit.
+ */
+function suggestTarget(
   { target, temperature }: ThermostatDocument,
   job: ThermostatJob,
   degrees: Degrees,
@@ -136,15 +152,18 @@ function furtherTarget(
   return toCelsius(whole, degrees);
 }
 
-export function missing(
+export function missingActuatorLine(
   phrasing: Phrasing,
-  { actuator, where }: Omit<Of<"actuator">, "type">,
+  { actuator, where }: Omit<IntentOfType<"actuator">, "type">,
 ): AnswerLine {
   const rooms = where.scope === "rooms" ? phrasing.rooms(where.rooms) : phrasing.text("anyRoom");
   return { text: phrasing.text("actuatorMissing", { actuator: actuator.text, rooms }) };
 }
 
-/** "Lab: heating is on. Temperature is 19.4 degrees, and the target is 21 degrees." */
+/**
+ * Describes an actuator's state and the reason for it, as in "Lab: heating is on. Temperature is
+ * 19.4 degrees, and the target is 21 degrees."
+ */
 function stateLine(
   { room, name, kind, state, desired, since, reason, until, next, pi }: ActuatorView,
   phrasing: Phrasing,

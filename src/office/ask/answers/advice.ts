@@ -1,64 +1,73 @@
+// Answers requests for advice, such as "should I open a window?", "should I turn on the heating?"
+// and "I'm cold".
+
 import type { Kind } from "#base/readings/kind";
 import type { Side } from "../intent.ts";
 import type { AskView } from "../view.ts";
-import { isSo, withDrawbacks } from "./comfort.ts";
+import { matchesCondition, withDrawbacks } from "./comfort.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
 import { freeRooms } from "./presence.ts";
 import {
   answerReading,
   freshReadings,
-  kindInRoom,
   lineOf,
   readingOf,
+  roomReadingLine,
   roomsOf,
-  sorted,
+  sortByValue,
   withValues,
 } from "./readings.ts";
 
+/** For each question, the sentences to use if the air is stuffy and if it is fresh. */
 const WINDOW_ADVICE = {
   window: ["adviceWindow", "adviceNoWindow"],
   closing: ["adviceKeepOpen", "adviceClose"],
 } as const;
 
-/** "Should I open a window", "should I turn on the heating", "I'm cold". */
 export const answerAdvice: Answering<"advice"> = (view, phrasing, { about, kind, side, where }) => {
-  const asked = roomsOf(view, where);
-  const readings = freshReadings(view, kind).filter(({ room }) => asked.includes(room));
-  // "The ground floor feels cold"
+  const askedRooms = roomsOf(view, where);
+  const readings = freshReadings(view, kind).filter(({ room }) => askedRooms.includes(room));
+
+  // A remark about a place, such as "the ground floor feels cold", is answered with its readings.
   const isPlace = view.isPart === true && about === "feeling";
   if (readings.length === 0 || about === "heating" || isPlace) {
     return answerReading(view, phrasing, { type: "reading", kind, where, is: side });
   }
+
   if (about !== "feeling") {
-    // "Can I close the window" is about the rooms in which one is open.
+    // "Can I close the window?" refers to the rooms in which a window is open.
     const open = readings.filter(({ room }) => readingOf(view, room, "contact")?.value === false);
-    const meant = about === "closing" && open.length > 0 ? open : readings;
-    const stuffy = meant.filter((reading) => isSo(view, reading, side));
-    const shown = stuffy.length > 0 ? stuffy : sorted(meant, side).slice(0, 1);
+    const relevant = about === "closing" && open.length > 0 ? open : readings;
+    const stuffy = relevant.filter((reading) => matchesCondition(view, reading, side));
+    const shown = stuffy.length > 0 ? stuffy : sortByValue(relevant, side).slice(0, 1);
+
     const slots = { rooms: withValues(phrasing, shown) };
     const [ifStuffy, ifFresh] = WINDOW_ADVICE[about];
     const text = phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots);
     if (where.scope === "office") return [lineOf(text, shown)];
-    // A window also helps against heat, and it may be open or closed already.
-    const [only, ...others] = asked;
+
+    // Also mention other discomfort, such as heat, and windows that are already open or closed.
+    const [only, ...others] = askedRooms;
     const isFine = only !== undefined && others.length === 0 && stuffy.length === 0;
-    const already = asked.filter(
+    const already = askedRooms.filter(
       (room) => readingOf(view, room, "contact")?.value === (about === "closing"),
     );
     return [
       lineOf(isFine ? withDrawbacks(view, phrasing, only, text) : text, shown),
-      ...already.map((room) => kindInRoom(view, phrasing, room, "contact")),
+      ...already.map((room) => roomReadingLine(view, phrasing, room, "contact")),
     ];
   }
-  return [betterRoom(view, phrasing, kind, side)];
+
+  return [suggestBetterRoom(view, phrasing, kind, side)];
 };
 
-/** The best free room for somebody who is too hot or cold. */
-function betterRoom(view: AskView, phrasing: Phrasing, kind: Kind, side: Side): AnswerLine {
+/** Suggests the best free room for someone who is too hot or too cold. */
+function suggestBetterRoom(view: AskView, phrasing: Phrasing, kind: Kind, side: Side): AnswerLine {
   const free = new Set(freeRooms(view).map(({ room }) => room));
   const better = side === "above" ? "below" : "above";
-  const best = sorted(freshReadings(view, kind), better).find(({ room }) => free.has(room));
+  const best = sortByValue(freshReadings(view, kind), better).find(({ room }) => free.has(room));
   if (best === undefined) return { text: phrasing.text("noneFree") };
+
   const slots = {
     quality: phrasing.quality(kind, better, "degrees") ?? "",
     room: phrasing.room(best.room),

@@ -1,3 +1,6 @@
+// Describes alerts and offline Pis, for use in other answers. A "danger" is a warning or a critical
+// alert that one of the office's rules has raised.
+
 import { textsIn } from "#base/language/translate";
 import { isOfType } from "#base/problems/fault";
 import type { Problem } from "#base/problems/problem";
@@ -5,12 +8,15 @@ import { problemSentence, withoutFullStop } from "#base/problems/sentence";
 import type { AskView } from "../view.ts";
 import { type AnswerLine, capitalized, firstLines, type Lines, type Phrasing } from "./phrasing.ts";
 
-/** Picks the warnings and critical alerts of rules, which no answer may gloss over. */
+/** Returns the current dangers, which no answer may gloss over. */
 export function findDangers({ problems }: AskView): readonly Problem[] {
   return problems.filter((alert) => alert.severity !== "info" && isOfType(alert, "rule"));
 }
 
-/** A room can be in danger while its values are comfortable, because they are medians. */
+/**
+ * Whether a room has a danger. This is possible even while its values are comfortable, because they
+ * are the medians of its sensors.
+ */
 export function isInDanger(view: AskView, room: string): boolean {
   return findDangers(view).some((alert) => alert.room === room);
 }
@@ -30,7 +36,7 @@ export function problemLines(
 ): Lines {
   return firstLines(
     phrasing,
-    problems.map((one) => problemLine(view, phrasing, one)),
+    problems.map((problem) => problemLine(view, phrasing, problem)),
   );
 }
 

@@ -1,4 +1,5 @@
-// Puts the Pi's range of comfort into words.
+// Compares readings with a room's comfort range, and describes the result in words such as "hot" or
+// "stuffy".
 
 import type { Kind } from "#base/readings/kind";
 import type { ReadingView } from "../../rooms/views.ts";
@@ -11,10 +12,18 @@ import type { Phrasing } from "./phrasing.ts";
 type RoomValue = Pick<ReadingView, "room" | "kind" | "value">;
 
 /** The kinds that make a room unpleasant. Light is left out, because empty rooms are dark. */
-const FELT: readonly Kind[] = ["temperature", "co2", "sound"];
+const DISCOMFORT_KINDS: readonly Kind[] = ["temperature", "co2", "sound"];
 
-/** Whether a value is above, below or within its room's range, or else the asker's `limit`. */
-export function isSo(view: AskView, reading: RoomValue, is: Side | "fine", limit?: number) {
+/**
+ * Whether a value is above, below or within ("fine") its room's comfort range, as `is` specifies.
+ * If the question gave a `limit`, that replaces the range. For a contact, "above" means closed.
+ */
+export function matchesCondition(
+  view: AskView,
+  reading: RoomValue,
+  is: Side | "fine",
+  limit?: number,
+) {
   const { room, kind } = reading;
   const value = Number(reading.value);
   if (kind === "contact") return is === (value >= 0.5 ? "above" : "below");
@@ -25,7 +34,7 @@ export function isSo(view: AskView, reading: RoomValue, is: Side | "fine", limit
   return is === side || (is === "fine" && side === "below" && (kind === "co2" || kind === "sound"));
 }
 
-/** Whether a value is no problem only because its room is unused, outside working hours. */
+/** Whether an uncomfortable value is ignored because its room is unused outside working hours. */
 export function isUnrated(view: AskView, { room, kind, value }: RoomValue): boolean {
   if (isInDanger(view, room)) return false;
 
@@ -33,24 +42,28 @@ export function isUnrated(view: AskView, { room, kind, value }: RoomValue): bool
   return discomfortOf(comfort.limits, kind, Number(value)) !== undefined && !comfort.applies;
 }
 
-/** "hot", "stuffy". Undefined if nothing is wrong with a value. */
-export function ratingOf(view: AskView, phrasing: Phrasing, reading: RoomValue) {
+/** Returns a word such as "hot" or "stuffy", or undefined if nothing is wrong with the value. */
+export function describeDiscomfort(view: AskView, phrasing: Phrasing, reading: RoomValue) {
   const { kind } = reading;
-  if (kind === "contact" || isSo(view, reading, "fine") || isUnrated(view, reading))
+  if (kind === "contact" || matchesCondition(view, reading, "fine") || isUnrated(view, reading))
     return undefined;
-  return phrasing.quality(kind, isSo(view, reading, "above") ? "above" : "below", "qualities");
+  return phrasing.quality(
+    kind,
+    matchesCondition(view, reading, "above") ? "above" : "below",
+    "qualities",
+  );
 }
 
-/** Adds "The room is hot." to a text about a room that somebody wants to use, if it is so. */
+/** Appends a warning such as "The room is hot." to a text, if the room is uncomfortable. */
 export function withDrawbacks(
   view: AskView,
   phrasing: Phrasing,
   room: string,
   text: string,
 ): string {
-  const { readings = [] } = view.rooms.find((one) => one.room === room) ?? {};
-  const felt = readings.filter(({ kind, stale }) => FELT.includes(kind) && !stale);
-  const bad = felt.flatMap((reading) => ratingOf(view, phrasing, reading) ?? []);
-  if (bad.length === 0) return text;
-  return `${text} ${phrasing.text("roomNotFine", { qualities: phrasing.list(bad) })}`;
+  const { readings = [] } = view.rooms.find((candidate) => candidate.room === room) ?? {};
+  const felt = readings.filter(({ kind, stale }) => DISCOMFORT_KINDS.includes(kind) && !stale);
+  const drawbacks = felt.flatMap((reading) => describeDiscomfort(view, phrasing, reading) ?? []);
+  if (drawbacks.length === 0) return text;
+  return `${text} ${phrasing.text("roomNotFine", { qualities: phrasing.list(drawbacks) })}`;
 }

@@ -1,3 +1,6 @@
+// Answers questions about hosts on the network and about subnets. In this file, a "device" is a
+// host, such as a phone or a printer, because that is what people call them in their questions.
+
 import { splitAddress } from "#base/id";
 import { wordsOf } from "#base/text/words";
 import {
@@ -12,11 +15,13 @@ import { isWithin } from "../intent.ts";
 import { type AskView, hostAgeMs } from "../view.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";
 import { type AnswerLine, firstLines, type Phrasing } from "./phrasing.ts";
-import { refusal, whyUnknown } from "./presence.ts";
+import { explainMissingNames, whyUnknown } from "./presence.ts";
 
+/** Describes the host with a given MAC address. */
 export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
-  const device = view.devices.find((one) => one.mac === mac);
+
+  const device = view.devices.find((host) => host.mac === mac);
   if (device === undefined)
     return [
       { text: phrasing.noData("deviceUnknown", { mac }) },
@@ -25,7 +30,10 @@ export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
   return [deviceLine(view, phrasing, device)];
 };
 
-/** "Ip of ana's phone", "ip of the lab pi", "who has 192.168.1.20", "ip of the printer". */
+/**
+ * Looks up hosts and Pis by owner, room, name or address, or lists or counts them. It answers
+ * questions such as "IP of Ana's phone", "IP of the lab Pi" and "who has 192.168.1.20?".
+ */
 export const answerDevices: Answering<"devices"> = (
   view,
   phrasing,
@@ -38,16 +46,22 @@ export const answerDevices: Answering<"devices"> = (
   if ((where.scope === "rooms" || every === "node") && people.length === 0 && name === "") {
     return nodeLines(view.nodes.filter(({ room }) => isWithin(where, room)));
   }
-  const pis = view.nodes.filter((one) => one.name === name || hostsOf(one).includes(name));
+
+  const pis = view.nodes.filter((node) => node.name === name || ipsOf(node).includes(name));
   if (pis.length > 0) return nodeLines(pis);
+
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (people.length > 0) {
     return people.flatMap((person): Lines => {
-      const own = view.devices.filter((one) => one.person === person);
-      if (own.length > 0) return own.map((device) => deviceLine(view, phrasing, device));
-      return [refusal(view, phrasing) ?? { text: phrasing.noData("deviceNone", { person }) }];
+      const personHosts = view.devices.filter((host) => host.person === person);
+      if (personHosts.length > 0)
+        return personHosts.map((device) => deviceLine(view, phrasing, device));
+      return [
+        explainMissingNames(view, phrasing) ?? { text: phrasing.noData("deviceNone", { person }) },
+      ];
     });
   }
+
   if (name === "") {
     const owned = view.devices.filter(isRegistered);
     if (every === "count") {
@@ -60,14 +74,20 @@ export const answerDevices: Answering<"devices"> = (
         ...unreadableLines(view, phrasing),
       ];
     }
+
     if (every === undefined || owned.length === 0) return [{ text: phrasing.text("deviceWhich") }];
     const lines = owned.map((device) => deviceLine(view, phrasing, device));
     return [...firstLines(phrasing, lines), { text: phrasing.text("devicesWithoutPis") }];
   }
-  const part = name.replace(/(?<=...)s$/, "");
-  const fits = (text = "") => wordsOf(text).join(" ").includes(part);
-  const given = view.devices.filter((one) => one.ips.includes(name) || fits(namesOf(one)));
-  const named = [...new Set([...given, ...view.devices.filter(({ found }) => fits(found?.name))])];
+
+  // Search by name, ignoring a plural "s". Assigned names rank before discovered names.
+  const singular = name.replace(/(?<=...)s$/, "");
+  const matches = (text = "") => wordsOf(text).join(" ").includes(singular);
+  const given = view.devices.filter((host) => host.ips.includes(name) || matches(namesOf(host)));
+  const named = [
+    ...new Set([...given, ...view.devices.filter(({ found }) => matches(found?.name))]),
+  ];
+
   if (named.length === 0)
     return [
       { text: phrasing.noData("deviceUnnamed", { name }) },
@@ -79,10 +99,10 @@ export const answerDevices: Answering<"devices"> = (
   );
 };
 
-/** Without a verdict on what is new, an answer shows this many of the latest hosts. */
+/** How many recent hosts to show while the office is still learning which hosts are new. */
 const LATEST_COUNT = 3;
 
-/** "Any new devices": the latest first. */
+/** Lists the hosts that are new on the network, newest first. */
 export const answerNewHosts: Answering<"new-hosts"> = (view, phrasing) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (view.hidesDevices) return [{ text: phrasing.noData("devicesHidden") }];
@@ -110,7 +130,7 @@ export const answerNewHosts: Answering<"new-hosts"> = (view, phrasing) => {
   return [{ text }, ...firstLines(phrasing, lines), ...unreadableLines(view, phrasing)];
 };
 
-/** "Unknown devices": the same hosts as under that filter of the dashboard, the latest first. */
+/** Lists the unknown hosts, newest first. They are the same as in the dashboard's filter. */
 export const answerUnknownHosts: Answering<"unknown-hosts"> = (view, phrasing) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (view.hidesDevices) return [{ text: phrasing.noData("devicesHidden") }];
@@ -148,7 +168,7 @@ export const answerSubnets: Answering<"subnets"> = (view, phrasing) => {
   return firstLines(phrasing, lines);
 };
 
-/** Without these lines, a Pi that can't look would seem to have found nothing. */
+/** Lists the subnets that can't be read, which would otherwise appear to have no hosts. */
 function unreadableLines({ subnets }: AskView, phrasing: Phrasing): Lines {
   const lines = subnets
     .filter(({ state }) => state === "unreadable")
@@ -156,9 +176,10 @@ function unreadableLines({ subnets }: AskView, phrasing: Phrasing): Lines {
   return firstLines(phrasing, lines);
 }
 
-/** Counts the devices that nobody registered, except the Pis. Visitors' phones are not listed. */
+/** Counts the unregistered hosts other than Pis, without listing the phones of visitors. */
 function unownedLine(view: AskView, phrasing: Phrasing): AnswerLine {
   if (view.hidesDevices) return { text: phrasing.noData("devicesHidden") };
+
   const unowned = view.devices.filter(
     (device) => device.state === "here" && !isRegistered(device) && device.pi === undefined,
   );
@@ -175,7 +196,7 @@ function isRegistered({ person, name }: HostDocument): boolean {
   return person !== undefined || name !== undefined;
 }
 
-/** The word "router" is the same in both languages. */
+/** Joins a host's names. "Router" isn't translated, as it's the same in English and Portuguese. */
 function namesOf({ person, name, pi, device, router }: HostDocument): string {
   return [person, name ?? (router && "Router"), pi, device].filter(Boolean).join(", ");
 }
@@ -198,20 +219,20 @@ function seenText(phrasing: Phrasing, device: HostDocument): string {
   const { state, last_seen } = device;
   if (state === "here") return phrasing.text("deviceHere");
 
-  const now =
+  const status =
     state === "gone"
       ? phrasing.text("deviceGone")
       : phrasing.text("deviceUnsure", { why: whyUnknown(phrasing, device) });
-  if (last_seen === null) return now;
-  return `${now} ${phrasing.text("seenLast", { when: phrasing.moment(Date.parse(last_seen)) })}`;
+  if (last_seen === null) return status;
+  return `${status} ${phrasing.text("seenLast", { when: phrasing.moment(Date.parse(last_seen)) })}`;
 }
 
 function nodeLine(phrasing: Phrasing, node: NodeView): AnswerLine {
   const { name, ageMs, id } = node;
-  const ip = phrasing.list([...new Set(hostsOf(node))]);
+  const ip = phrasing.list([...new Set(ipsOf(node))]);
   return { text: phrasing.text("nodeAt", { node: name, ip }), ageMs, sources: [id] };
 }
 
-function hostsOf({ addresses }: NodeView): readonly string[] {
+function ipsOf({ addresses }: NodeView): readonly string[] {
   return addresses.flatMap((address) => splitAddress(address)?.host ?? []);
 }

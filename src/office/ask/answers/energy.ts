@@ -1,7 +1,9 @@
+// Answers questions about energy use, with figures from the report.
+
 import { type Answering, firstLines, type Lines } from "./phrasing.ts";
 import { roomsOf } from "./readings.ts";
 
-/** Gives the energy that was measured in a period, and the rooms that used most of it first. */
+/** Gives the total energy measured in a period, and then lists the rooms, highest use first. */
 export const answerEnergy: Answering<"energy", Promise<Lines>> = async (
   view,
   phrasing,
@@ -15,7 +17,7 @@ export const answerEnergy: Answering<"energy", Promise<Lines>> = async (
     .flatMap(({ room, energy_kwh: kwh }) =>
       kwh !== null && rooms.includes(room) ? { room, kwh } : [],
     )
-    .sort((one, other) => other.kwh - one.kwh);
+    .sort((left, right) => right.kwh - left.kwh);
   if (measured.length === 0) return [{ text: phrasing.noData("energyNone") }];
 
   const total = measured.reduce((sum, { kwh }) => sum + kwh, 0);

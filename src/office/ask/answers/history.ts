@@ -1,18 +1,21 @@
+// Reads the history of rooms for `past.ts` and `visits.ts`. It limits the resolution and the number
+// of rooms, so that answers stay fast on a small Pi.
+
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
 import type { Side, TimeSpan } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import type { AnswerLine, Phrasing } from "./phrasing.ts";
-import { noSensor, readingOf, sorted } from "./readings.ts";
+import { noSensor, readingOf, sortByValue } from "./readings.ts";
 
-/** Fine enough for "at 13:25", and still quick for a day. */
+/** The default resolution. It is fine enough for "at 13:25", and still fast for a whole day. */
 const STEP_MS = 5 * MINUTE_MS;
-/** Longer times are read in hours. */
+/** Periods longer than this are read in steps of one hour. */
 const STEPS_MS_MAX = 2 * DAY_MS;
 /**
- * An answer reads the past of this many rooms at most. One day of one room takes 6 ms (measured),
- * and up to ten times longer on a small Pi.
+ * The most rooms whose history is read at once. Reading one day of one room was measured at 6 ms,
+ * and takes up to ten times as long on a small Pi.
  */
 export const ROOMS_MAX = 40;
 
@@ -21,8 +24,8 @@ export interface RoomPast {
   readonly points: readonly ChartPoint[];
 }
 
-/** The past readings of rooms, of the first ones if there are too many. */
-export async function pastOf(
+/** Reads the history of one kind of reading, for the first `ROOMS_MAX` rooms. */
+export async function readRoomHistories(
   view: AskView,
   rooms: readonly string[],
   kind: Kind,
@@ -30,7 +33,7 @@ export async function pastOf(
 ): Promise<readonly RoomPast[]> {
   const { fromMs, toMs, stepMs = toMs - fromMs > STEPS_MS_MAX ? HOUR_MS : STEP_MS } = span;
   const query = { kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
-  // Together, because each may wait for readings from peers.
+  // Read the rooms in parallel, because each may have to wait for readings from other Pis.
   return Promise.all(
     rooms
       .slice(0, ROOMS_MAX)
@@ -39,8 +42,8 @@ export async function pastOf(
 }
 
 /**
- * Several days are read in hours. Replaces the hour of one point by its smaller steps, so that an
- * answer can name the time of a peak.
+ * Replaces the hourly point at `atMs` with finer points, so that an answer can give the time of a
+ * peak. A short period is returned unchanged, because it already has fine points.
  */
 export async function withExactHour(
   view: AskView,
@@ -49,14 +52,15 @@ export async function withExactHour(
   { span, atMs }: { readonly span: TimeSpan; readonly atMs: Millis },
 ): Promise<RoomPast> {
   if (span.toMs - span.fromMs <= STEPS_MS_MAX) return { room, points };
-  const [exact] = await pastOf(view, [room], kind, {
+
+  const [exact] = await readRoomHistories(view, [room], kind, {
     fromMs: atMs,
     toMs: Math.min(atMs + HOUR_MS, span.toMs),
   });
   const steps = exact?.points ?? [];
   return {
     room,
-    points: points.flatMap((one) => (one.atMs === atMs && steps.length > 0 ? steps : one)),
+    points: points.flatMap((point) => (point.atMs === atMs && steps.length > 0 ? steps : point)),
   };
 }
 
@@ -68,21 +72,27 @@ export function meanOf(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0) / values.length;
 }
 
-/** The rooms that measure a kind, the most likely ones first: an answer reads only some of them. */
+/**
+ * Returns the rooms that measure a kind. Those with the most extreme current value come first,
+ * because an answer may only read the history of the first few.
+ */
 export function roomsMeasuring(view: AskView, kind: Kind, side: Side = "above"): readonly string[] {
-  const readings = view.rooms.flatMap((room) => room.readings.filter((one) => one.kind === kind));
-  return sorted(readings, side).map(({ room }) => room);
+  const readings = view.rooms.flatMap((room) =>
+    room.readings.filter((reading) => reading.kind === kind),
+  );
+  return sortByValue(readings, side).map(({ room }) => room);
 }
 
-/** Why these rooms have no past values. */
-export function noPast(
+/** Explains why these rooms have no history: they lack either a sensor or stored readings. */
+export function noHistoryLine(
   view: AskView,
   phrasing: Phrasing,
   rooms: readonly string[],
   kind: Kind,
 ): AnswerLine {
-  if (!rooms.some((one) => readingOf(view, one, kind)))
+  if (!rooms.some((key) => readingOf(view, key, kind)))
     return noSensor(view, phrasing, rooms, kind);
+
   const room = phrasing.rooms(rooms);
   return { text: phrasing.noData("pastNone", { room }) };
 }

@@ -1,9 +1,12 @@
+// Answers questions about the health of Pis, sensors and batteries, such as "is everything
+// working?".
+
 import { isOfType } from "#base/problems/fault";
 import { isWithin, type Where } from "../intent.ts";
 import type { AskView } from "../view.ts";
 import { offlineLine, problemLines } from "./alerts.ts";
 import { type Answering, LINES_MAX, type Lines, type Phrasing } from "./phrasing.ts";
-import { kindInRoom, noSensor, readingOf, roomsOf } from "./readings.ts";
+import { noSensor, readingOf, roomReadingLine, roomsOf } from "./readings.ts";
 
 /** Names the problems of the office or of some rooms, then the Pis and sensors that work. */
 export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, about }) => {
@@ -16,13 +19,13 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
   }
 
   const alerts = view.problems.filter(({ room }) => isWithin(where, room));
-  // A suggestion such as "Open a window" is no failure, so it comes last.
-  const suggested = alerts.filter((one) => one.severity === "info" && isOfType(one, "rule"));
+  // A suggestion such as "Open a window" isn't a failure, so it comes last.
+  const suggested = alerts.filter((alert) => alert.severity === "info" && isOfType(alert, "rule"));
   const suggestions = problemLines(view, phrasing, suggested);
-  const problems = alerts.filter((one) => !suggested.includes(one));
+  const problems = alerts.filter((alert) => !suggested.includes(alert));
 
   const nodes = view.nodes.filter(({ room }) => isWithin(where, room));
-  // A Pi that was just lost is no problem yet, so it is named without advice.
+  // A Pi that has only just gone offline has no alert yet, so it is mentioned without advice.
   const justOffline = nodes.filter(
     ({ id, state }) => state !== "online" && !problems.some(({ subject }) => subject.id === id),
   );
@@ -35,12 +38,15 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
 
   const slots = { count: String(online.length), node: online[0]?.name ?? "" };
   const several = online.length < nodes.length ? "nodesOthers" : "nodesOnline";
-  const readings = view.rooms.flatMap((one) => (isWithin(where, one.room) ? one.readings : []));
+  const readings = view.rooms.flatMap((roomView) =>
+    isWithin(where, roomView.room) ? roomView.readings : [],
+  );
   const working = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
   const fine = [
     phrasing.text(online.length === 1 ? "nodeFine" : several, slots),
     ...(working.size === 0 ? [] : [phrasing.text("sensorsFine", { count: String(working.size) })]),
   ];
+
   const [only, ...others] = online;
   const age = only !== undefined && others.length === 0 ? { ageMs: only.ageMs } : {};
   return [
@@ -50,15 +56,15 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
   ];
 };
 
-/** The problems of batteries, then the voltages that sensors measure. */
+/** Lists the low batteries, followed by the voltages that sensors measure. */
 function batteryLines(view: AskView, phrasing: Phrasing, where: Where): Lines {
   const low = view.problems.filter(
-    (one) => isOfType(one, "battery-low") && isWithin(where, one.room),
+    (problem) => isOfType(problem, "battery-low") && isWithin(where, problem.room),
   );
   const measured = roomsOf(view, where).filter((room) => readingOf(view, room, "voltage"));
   const lines = [
     ...problemLines(view, phrasing, low),
-    ...measured.slice(0, LINES_MAX).map((room) => kindInRoom(view, phrasing, room, "voltage")),
+    ...measured.slice(0, LINES_MAX).map((room) => roomReadingLine(view, phrasing, room, "voltage")),
   ];
   return lines.length > 0 ? lines : [{ text: phrasing.text("batteriesFine") }];
 }

@@ -1,26 +1,38 @@
+// Answers questions about past readings, such as "how warm was the lab yesterday?" and "since when
+// has it been noisy?".
+
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
-import type { Of, Side, TimeSpan } from "../intent.ts";
+import type { IntentOfType, Side, TimeSpan } from "../intent.ts";
 import type { AskView } from "../view.ts";
-import { isSo, isUnrated } from "./comfort.ts";
+import { isUnrated, matchesCondition } from "./comfort.ts";
 import {
   meanOf,
-  noPast,
-  pastOf,
+  noHistoryLine,
   ROOMS_MAX,
   type RoomPast,
+  readRoomHistories,
   roomsMeasuring,
   withExactHour,
 } from "./history.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";
-import { type AnswerLine, LINES_MAX, notAll, type Phrasing, qualityText } from "./phrasing.ts";
-import { freshReadings, kindInRoom, readingOf, sorted, unratedLine } from "./readings.ts";
+import {
+  type AnswerLine,
+  LINES_MAX,
+  type Phrasing,
+  qualityText,
+  truncationNote,
+} from "./phrasing.ts";
+import { freshReadings, readingOf, roomReadingLine, sortByValue, unratedLine } from "./readings.ts";
 
-/** An answer mentions that the history lacks more than this share of the time. */
+/** If more than this fraction of a period is missing at its start, the answer says so. */
 const LATE_SHARE = 0.1;
 
-/** The report has decided these, by the limits and the working hours of that time. */
-const FIGURES: Readonly<Record<string, "too_warm_h" | "too_cold_h" | "bad_air_h">> = {
+/**
+ * The report's fields that answer questions such as "was it too warm?". We use the report because
+ * it applies the limits and working hours that were in effect at the time.
+ */
+const REPORT_FIELDS: Readonly<Record<string, "too_warm_h" | "too_cold_h" | "bad_air_h">> = {
   "temperature above": "too_warm_h",
   "temperature below": "too_cold_h",
   "co2 above": "bad_air_h",
@@ -34,13 +46,13 @@ interface Peak {
   readonly value: number;
 }
 
-/** Values of the past, or the highest or lowest of them with its time. */
+/** Gives the values during a period, or the highest or lowest value with its time. */
 export const answerPast: Answering<"past", Promise<Lines>> = async (view, phrasing, asked) => {
   const { kind, where, span, side } = asked;
   const rooms = where.scope === "rooms" ? where.rooms : roomsMeasuring(view, kind, side);
-  const all = await pastOf(view, rooms, kind, span);
-  const known = all.filter(({ points }) => points.length > 0);
-  if (known.length === 0) return [noPast(view, phrasing, rooms, kind)];
+  const histories = await readRoomHistories(view, rooms, kind, span);
+  const known = histories.filter(({ points }) => points.length > 0);
+  if (known.length === 0) return [noHistoryLine(view, phrasing, rooms, kind)];
 
   const exact = await withExactPeak(view, asked, known);
   const lines = await linesOfPast(view, phrasing, asked, rooms, exact);
@@ -61,41 +73,41 @@ function lateStartLines(phrasing: Phrasing, span: TimeSpan, known: readonly Room
 /** Reads the hour of the highest or lowest value in finer steps, to find its exact time. */
 async function withExactPeak(
   view: AskView,
-  { kind, span, side, form }: Of<"past">,
+  { kind, span, side, form }: IntentOfType<"past">,
   known: readonly RoomPast[],
 ): Promise<readonly RoomPast[]> {
   if (side === undefined || form !== "range") return known;
 
-  const peak = peakOf(known, side);
+  const peak = findPeak(known, side);
   return Promise.all(
-    known.map((one) => {
-      if (one.room !== peak?.room) return one;
-      return withExactHour(view, one, kind, { span, atMs: peak.atMs });
+    known.map((past) => {
+      if (past.room !== peak?.room) return past;
+      return withExactHour(view, past, kind, { span, atMs: peak.atMs });
     }),
   );
 }
 
-/** `known`: those of the `rooms` that have values. */
+/** Builds the answer's main lines. `known` holds the histories of the rooms that have values. */
 async function linesOfPast(
   view: AskView,
   phrasing: Phrasing,
-  asked: Of<"past">,
+  asked: IntentOfType<"past">,
   rooms: readonly string[],
   known: readonly RoomPast[],
 ): Promise<Lines> {
   const { kind, span, side, form } = asked;
-  if (kind === "contact") return known.map((one) => wasOpen(phrasing, one, span));
+  if (kind === "contact") return known.map((past) => wasOpenLine(phrasing, past, span));
 
-  const peak = side && peakOf(known, side);
+  const peak = side && findPeak(known, side);
   if (peak !== undefined && form === "range" && !span.isMoment) {
     const line = await peakLine(view, phrasing, asked, rooms, peak);
-    return [line, ...notAll(phrasing, rooms, ROOMS_MAX)];
+    return [line, ...truncationNote(phrasing, rooms, ROOMS_MAX)];
   }
 
   return [
     ...overallMeanLines(view, phrasing, asked, rooms, known),
-    ...known.slice(0, LINES_MAX).map((one) => roomLine(phrasing, asked, one)),
-    ...notAll(phrasing, known, LINES_MAX),
+    ...known.slice(0, LINES_MAX).map((past) => roomLine(phrasing, asked, past)),
+    ...truncationNote(phrasing, known, LINES_MAX),
   ];
 }
 
@@ -103,7 +115,7 @@ async function linesOfPast(
 async function peakLine(
   view: AskView,
   phrasing: Phrasing,
-  asked: Of<"past">,
+  asked: IntentOfType<"past">,
   rooms: readonly string[],
   peak: Peak,
 ): Promise<AnswerLine> {
@@ -117,33 +129,33 @@ async function peakLine(
   });
   if (!isYesNo) return { text };
 
-  const verdict = await verdictOn(view, asked, rooms, peak);
-  if (verdict === undefined) return { text };
-  return { text: `${phrasing.text(verdict)} ${text}` };
+  const yesOrNo = await decideYesOrNo(view, asked, rooms, peak);
+  if (yesOrNo === undefined) return { text };
+  return { text: `${phrasing.text(yesOrNo)} ${text}` };
 }
 
-/** Answers a question such as "was it too warm?". Undefined if the report rated no room. */
-async function verdictOn(
+/** Answers a question such as "was it too warm?". Returns undefined if the report can't tell. */
+async function decideYesOrNo(
   view: AskView,
-  { kind, span, limit }: Of<"past">,
+  { kind, span, limit }: IntentOfType<"past">,
   rooms: readonly string[],
   { room, value, side }: Peak,
 ): Promise<SentenceName | undefined> {
-  const figure = FIGURES[`${kind} ${side}`];
+  const figure = REPORT_FIELDS[`${kind} ${side}`];
   if (limit !== undefined || figure === undefined) {
-    return isSo(view, { room, kind, value }, side, limit) ? "yes" : "no";
+    return matchesCondition(view, { room, kind, value }, side, limit) ? "yes" : "no";
   }
 
   const rows = await view.report([span.fromMs, span.toMs]);
   const hours = rows.filter((row) => rooms.includes(row.room)).flatMap((row) => row[figure] ?? []);
   if (hours.length === 0) return undefined;
-  return hours.some((one) => one > 0) ? "yes" : "notWhileRated";
+  return hours.some((roomHours) => roomHours > 0) ? "yes" : "notWhileRated";
 }
 
 /** Gives one room's average, its value at a moment, or the range of its values. */
 function roomLine(
   phrasing: Phrasing,
-  { kind, span, form }: Of<"past">,
+  { kind, span, form }: IntentOfType<"past">,
   past: RoomPast,
 ): AnswerLine {
   const { room, points } = past;
@@ -153,8 +165,8 @@ function roomLine(
     return { text: phrasing.text("pastMean", { ...slots, value }) };
   }
 
-  const low = phrasing.value(kind, peakOf([past], "below")?.value ?? 0);
-  const high = phrasing.value(kind, peakOf([past], "above")?.value ?? 0);
+  const low = phrasing.value(kind, findPeak([past], "below")?.value ?? 0);
+  const high = phrasing.value(kind, findPeak([past], "above")?.value ?? 0);
   if (span.isMoment || low === high) {
     const value = phrasing.value(kind, points[0]?.mean ?? 0);
     return { text: phrasing.text("pastValue", { ...slots, value }) };
@@ -166,7 +178,7 @@ function roomLine(
 function overallMeanLines(
   view: AskView,
   phrasing: Phrasing,
-  { kind, where, span, form }: Of<"past">,
+  { kind, where, span, form }: IntentOfType<"past">,
   rooms: readonly string[],
   known: readonly RoomPast[],
 ): Lines {
@@ -182,8 +194,8 @@ function overallMeanLines(
   return [{ text }];
 }
 
-/** "Was the lab window open yesterday" */
-function wasOpen(phrasing: Phrasing, { room, points }: RoomPast, span: TimeSpan): AnswerLine {
+/** Says whether a door or window was open during a period, and when it was last open. */
+function wasOpenLine(phrasing: Phrasing, { room, points }: RoomPast, span: TimeSpan): AnswerLine {
   const open = points.findLast(({ min }) => min < 1);
   const slots = { room: phrasing.room(room), when: phrasing.during(span) };
   if (open === undefined) return { text: phrasing.text("wasClosed", slots) };
@@ -191,10 +203,10 @@ function wasOpen(phrasing: Phrasing, { room, points }: RoomPast, span: TimeSpan)
 }
 
 /** Finds the highest or lowest value in all the rooms. In a tie, the first one wins. */
-function peakOf(all: readonly RoomPast[], side: Side): Peak | undefined {
+function findPeak(histories: readonly RoomPast[], side: Side): Peak | undefined {
   const sign = side === "above" ? 1 : -1;
   let peak: Peak | undefined;
-  for (const { room, points } of all) {
+  for (const { room, points } of histories) {
     for (const { atMs, min, max } of points) {
       const value = side === "above" ? max : min;
       if (peak === undefined || sign * (value - peak.value) > 0) peak = { side, room, atMs, value };
@@ -203,31 +215,34 @@ function peakOf(all: readonly RoomPast[], side: Side): Peak | undefined {
   return peak;
 }
 
-/** Says since when it is hot, noisy and so on: in the given room, or where it is most so. */
+/** Says since when a room has been hot, noisy and so on, looking back at most one day. */
 export const answerSince: Answering<"since", Promise<Lines>> = async (view, phrasing, asked) => {
   const span = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs, isMoment: false };
-  const all = await pastOf(view, roomsInQuestion(view, asked), asked.kind, span);
-  return all.map((past) => sinceLine(view, phrasing, asked, past, span));
+  const histories = await readRoomHistories(view, roomsInQuestion(view, asked), asked.kind, span);
+  return histories.map((past) => sinceLine(view, phrasing, asked, past, span));
 };
 
-/** The rooms that the question names, or else the room with the most extreme reading. */
-function roomsInQuestion(view: AskView, { kind, side, where }: Of<"since">): readonly string[] {
+/** Returns the rooms that the question names, or else the room with the most extreme reading. */
+function roomsInQuestion(
+  view: AskView,
+  { kind, side, where }: IntentOfType<"since">,
+): readonly string[] {
   if (where.scope === "rooms") return where.rooms;
 
-  const [most] = sorted(freshReadings(view, kind), side);
-  return most === undefined ? [] : [most.room];
+  const [extreme] = sortByValue(freshReadings(view, kind), side);
+  return extreme === undefined ? [] : [extreme.room];
 }
 
 /** Describes when one room went beyond the limit, or when it last was beyond it. */
 function sinceLine(
   view: AskView,
   phrasing: Phrasing,
-  { kind, side, limit }: Of<"since">,
+  { kind, side, limit }: IntentOfType<"since">,
   { room, points }: RoomPast,
   span: TimeSpan,
 ): AnswerLine {
   const reading = readingOf(view, room, kind);
-  if (reading === undefined || reading.stale) return kindInRoom(view, phrasing, room, kind);
+  if (reading === undefined || reading.stale) return roomReadingLine(view, phrasing, room, kind);
   if (limit === undefined && isUnrated(view, reading)) return unratedLine(phrasing, [reading]);
 
   const quality = qualityText(phrasing, kind, side, limit);
@@ -235,11 +250,12 @@ function sinceLine(
   const line = (name: SentenceName, more = {}) => ({
     text: phrasing.text(name, { ...slots, ...more }),
   });
-  const peak = peakOf([{ room, points }], side);
+  const peak = findPeak([{ room, points }], side);
   if (peak === undefined) return { text: phrasing.noData("pastNone", slots) };
 
-  const isBeyond = ({ mean }: ChartPoint) => isSo(view, { room, kind, value: mean }, side, limit);
-  if (isSo(view, reading, side, limit)) {
+  const isBeyond = ({ mean }: ChartPoint) =>
+    matchesCondition(view, { room, kind, value: mean }, side, limit);
+  if (matchesCondition(view, reading, side, limit)) {
     const lastWithin = points.findLastIndex((point) => !isBeyond(point));
     if (lastWithin < 0) return line("sinceAlways");
     return line("since", { when: phrasing.moment(points[lastWithin + 1]?.atMs ?? view.wallMs) });
@@ -248,7 +264,7 @@ function sinceLine(
   // The room is within the limit now, so look for the last time that it was not.
   const last = points.findLast(isBeyond);
   if (last !== undefined) return line("sinceOver", { when: phrasing.moment(last.atMs) });
-  if (kind === "contact") return wasOpen(phrasing, { room, points }, span);
+  if (kind === "contact") return wasOpenLine(phrasing, { room, points }, span);
   return line("sinceNever", {
     peak: phrasing.value(kind, peak.value),
     when: phrasing.moment(peak.atMs),

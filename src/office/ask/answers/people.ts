@@ -1,36 +1,39 @@
+// Answers questions about registered people, such as "where is Ana?" and "who is away?".
+
 import { isGroupMac } from "#base/mac";
 import { wordsOf } from "#base/text/words";
 import { localMs } from "../reading/time.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import type { Answering, AnswerLine, Lines, Phrasing } from "./phrasing.ts";
-import { peopleLine, refusal, unknownLines, whyUnknown } from "./presence.ts";
+import { explainMissingNames, peopleLine, unknownLines, whyUnknown } from "./presence.ts";
 
 /** Says whether people are in, where and since when. */
 export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRoom }) => {
-  const refused = refusal(view, phrasing);
+  const refused = explainMissingNames(view, phrasing);
   if (refused !== undefined) return [refused];
 
-  const meant = people.map((person) => wordsOf(person).join(" "));
-  const found = view.people.filter((one) =>
-    meant.some((name) => wordsOf(one.person).join(" ").startsWith(name)),
+  const askedNames = people.map((person) => wordsOf(person).join(" "));
+  const found = view.people.filter((candidate) =>
+    askedNames.some((name) => wordsOf(candidate.person).join(" ").startsWith(name)),
   );
   if (found.length === 0) {
     return [{ text: phrasing.noData("personUnknown", { person: phrasing.list(people) }) }];
   }
 
-  return found.map((one) => {
-    if (one.isIn === null) return unsureLine(phrasing, one);
+  return found.map((person) => {
+    if (person.isIn === null) return unsureLine(phrasing, person);
 
-    const parts = [one.isIn ? presentText(phrasing, one) : awayText(phrasing, one)];
-    if (isInRoom && one.isIn && one.room === undefined) parts.push(phrasing.text("roomUnknown"));
-    return { text: parts.join(" "), ageMs: one.ageMs ?? 0, sources: one.seenBy };
+    const parts = [person.isIn ? presentText(phrasing, person) : awayText(phrasing, person)];
+    if (isInRoom && person.isIn && person.room === undefined)
+      parts.push(phrasing.text("roomUnknown"));
+    return { text: parts.join(" "), ageMs: person.ageMs ?? 0, sources: person.seenBy };
   });
 };
 
 /** Explains why no Pi can tell whether a person is in, and adds when they were last seen. */
-function unsureLine(phrasing: Phrasing, one: AskedPerson): AnswerLine {
-  const { person, sinceWallMs } = one;
-  const text = phrasing.text("personUnsure", { person, why: whyUnknown(phrasing, one) });
+function unsureLine(phrasing: Phrasing, presence: AskedPerson): AnswerLine {
+  const { person, sinceWallMs } = presence;
+  const text = phrasing.text("personUnsure", { person, why: whyUnknown(phrasing, presence) });
   if (sinceWallMs === undefined) return { text };
 
   const lastSeen = phrasing.text("seenLast", { when: phrasing.moment(sinceWallMs) });
@@ -59,14 +62,14 @@ function awayText(phrasing: Phrasing, { person, sinceWallMs }: AskedPerson): str
   return phrasing.text("personAway", { person, when: phrasing.moment(sinceWallMs) });
 }
 
-/** Says how to register a device. Answering registers nothing. */
+/** Explains how to register a phone or laptop. It doesn't register anything itself. */
 export const answerIam: Answering<"iam"> = (_view, phrasing, { mac }) => {
   return [{ text: phrasing.text(isGroupMac(mac) ? "iamNoDevice" : "iamHow", { mac }) }];
 };
 
-/** "Who is out", "is everyone in": the registered people who are away or unknown. */
+/** Answers "who is out?" and "is everyone in?" with the people who are away or unknown. */
 export const answerAway: Answering<"away"> = (view, phrasing, { isYesNo }) => {
-  const refused = refusal(view, phrasing);
+  const refused = explainMissingNames(view, phrasing);
   if (refused !== undefined) return [refused];
 
   const away = view.people.filter(({ isIn }) => isIn === false);
@@ -84,7 +87,7 @@ function awayListText(phrasing: Phrasing, away: readonly AskedPerson[]): string 
   if (away.length === 0) return phrasing.text("nobodyAway");
 
   const names = away
-    .toSorted((one, other) => earliestFirst(other, one))
+    .toSorted((left, right) => earliestFirst(right, left))
     .map(({ person, sinceWallMs }) => {
       if (sinceWallMs === undefined) return person;
       return phrasing.text("lastSeen", { person, when: phrasing.moment(sinceWallMs) });
@@ -92,13 +95,13 @@ function awayListText(phrasing: Phrasing, away: readonly AskedPerson[]): string 
   return phrasing.text("awayList", { people: phrasing.list(names) });
 }
 
-function earliestFirst(one: AskedPerson, other: AskedPerson): number {
-  return (one.sinceWallMs ?? 0) - (other.sinceWallMs ?? 0);
+function earliestFirst(left: AskedPerson, right: AskedPerson): number {
+  return (left.sinceWallMs ?? 0) - (right.sinceWallMs ?? 0);
 }
 
-/** "Who came in first", "who was here today": everybody who was in today, with times. */
+/** Answers "who came in first?" and "who was here today?" with today's people and their times. */
 export function answerArrivals(view: AskView, phrasing: Phrasing): Lines {
-  const refused = refusal(view, phrasing);
+  const refused = explainMissingNames(view, phrasing);
   if (refused !== undefined) return [refused];
 
   const today = localMs(view, 0, 0);

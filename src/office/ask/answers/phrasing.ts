@@ -1,3 +1,6 @@
+// The building blocks of all answers: translated sentences, room names, values, times and lists.
+// The sentences are in each language's `answers.json`, and their placeholders are called slots.
+
 import type { TFunction } from "i18next";
 import type { Catalogues } from "#base/language/catalogues";
 import { type Degrees, fromCelsius, toCelsius } from "#base/language/degrees";
@@ -14,7 +17,7 @@ import {
   type NextChange,
   type NextChangeFormat,
 } from "../../thermostats/shared/next-change.ts";
-import type { Intent, Of, Side, TimeSpan } from "../intent.ts";
+import type { Intent, IntentOfType, Side, TimeSpan } from "../intent.ts";
 import { type Language, phrasesOf } from "../languages/language.ts";
 import type { AnswerDocument } from "../schemas.ts";
 import type { AskView } from "../view.ts";
@@ -22,7 +25,7 @@ import type { AskView } from "../view.ts";
 export type SentenceName = keyof Catalogues["answers"]["sentences"];
 type TimeUnit = "second" | "minute" | "hour" | "day";
 
-/** A time is given in the largest unit with a value of at least 2, to keep it precise. */
+/** A duration uses the largest unit in which it is at least 2, so that rounding loses little. */
 const SPANS: readonly (readonly [TimeUnit, Millis])[] = [
   ["day", DAY_MS],
   ["hour", HOUR_MS],
@@ -31,7 +34,7 @@ const SPANS: readonly (readonly [TimeUnit, Millis])[] = [
 const UNITS_MIN = 2;
 const NOW_MS_MAX = 1_000;
 const WEEK_DAYS = 7;
-/** An answer is read on a phone. */
+/** The most lines or items in a list, so that an answer is easy to read on a phone. */
 export const LINES_MAX = 8;
 
 /** A line of an answer, with the age and sources of its data. */
@@ -44,11 +47,11 @@ export interface AnswerLine
 
 export type Lines = readonly AnswerLine[];
 
-/** Answers one type of question. Those that read the history return a promise. */
+/** A function that answers one type of question. It returns a promise if it reads the history. */
 export type Answering<Type extends Intent["type"], Result = Lines> = (
   view: AskView,
   phrasing: Phrasing,
-  asked: Of<Type>,
+  asked: IntentOfType<Type>,
 ) => Result;
 
 /** Writes answers in one language, with the names of an office's rooms and the asker's unit. */
@@ -58,7 +61,7 @@ export class Phrasing {
   readonly formats: Formats;
   private readonly nowMs: Millis;
   private readonly zone: string;
-  /** The rooms that people named. */
+  /** The display names of the rooms that have one, by key. */
   private readonly names: ReadonlyMap<string, string>;
 
   constructor(
@@ -77,13 +80,14 @@ export class Phrasing {
     );
   }
 
+  /** Translates a sentence and fills in its slots. The slot `count` selects the plural form. */
   text(name: SentenceName, slots: Readonly<Record<string, string>> = {}): string {
     const count = Number(slots.count ?? 0);
     const options = { replace: slots, count, missingInterpolationHandler: () => "" };
     const text = this.t(`sentences.${name}`, options);
     const template = this.t(`sentences.${name}`, { count, skipInterpolation: true });
 
-    // Names of Pis and people stay as they are.
+    // Capitalise a room or an adjective that starts the sentence, but not a Pi's or person's name.
     const isLowerCase = ["{{room", "{{quality"].some((slot) => template.startsWith(slot));
     return isLowerCase ? capitalized(text) : text;
   }
@@ -93,19 +97,22 @@ export class Phrasing {
     return this.text("noData", { why: this.text(why, slots) });
   }
 
-  /** A room's name. `meeting-room` becomes "meeting room". */
+  /** Returns a room's name. Without one, the key `meeting-room` becomes "meeting room". */
   room(room: string): string {
     return this.names.get(room) ?? room.replaceAll(/[-_]+/g, " ");
   }
 
-  /** A room as a command takes it: its key, unless another room has that as its name by now. */
+  /**
+   * Returns how to refer to a room in a command. This is its key, unless that key now matches
+   * another room's name.
+   */
   roomInCommand(room: string): string {
     const name = this.names.get(room) ?? room;
     const isTaken = [...this.names].some(([key, other]) => key !== room && roomKey(other) === room);
     return isTaken ? roomKey(name) : room;
   }
 
-  /** "lab and meeting room" */
+  /** Lists rooms by name, as in "lab and meeting room". */
   rooms(rooms: readonly string[]): string {
     return this.list(rooms.map((room) => this.room(room)));
   }
@@ -119,12 +126,15 @@ export class Phrasing {
     return phrasesOf(this.language.vocabulary.actuators[kind])[0] ?? "";
   }
 
-  /** "warm", or "warmest". Undefined if there is no such word for a kind. */
+  /**
+   * Returns an adjective such as "warm", or for the form "degrees" a superlative such as "warmest".
+   * Returns undefined if the kind has no such word.
+   */
   quality(kind: Kind, side: Side, form: "qualities" | "degrees"): string | undefined {
     return this.language.vocabulary[form][kind]?.[side].trim().split(",")[0];
   }
 
-  /** "21.5 degrees", "3 people", "no motion" */
+  /** Formats a reading's value, such as "21.5 degrees", "3 people" or "no motion". */
   value(kind: Kind, value: number | boolean): string {
     const count = Number(value);
     if (kind === "motion" || kind === "contact" || kind === "leak") {
@@ -140,31 +150,32 @@ export class Phrasing {
     const isFahrenheit = this.isFahrenheit && unit === "degC";
     const shown = isFahrenheit ? fromCelsius(value, "F") : value;
     const scale = 10 ** UNITS[unit].decimals;
-    const text = this.counted(Math.round(shown * scale) / scale, unit);
+    const text = this.withUnit(Math.round(shown * scale) / scale, unit);
     return isFahrenheit ? this.text("inFahrenheit", { value: text }) : text;
   }
 
-  /** The difference between two values: "2 degrees". */
+  /** Formats the difference between two values, such as "2 degrees". */
   apart(kind: Kind, apart: number): string {
     const unit = unitOf(kind);
-    // A difference in Fahrenheit has no offset.
+    // `quantity` adds 32 when it converts to Fahrenheit. Cancel that out for a difference.
     const offset = this.isFahrenheit && unit === "degC" ? toCelsius(0, "F") : 0;
     return this.quantity(apart + offset, unit);
   }
 
+  /** Formats a duration, such as "3 hours". */
   span(spanMs: Millis): string {
     for (const [name, unitMs] of SPANS) {
       if (spanMs < UNITS_MIN * unitMs) continue;
-      return this.counted(Math.round(spanMs / unitMs), name);
+      return this.withUnit(Math.round(spanMs / unitMs), name);
     }
-    return this.counted(Math.round(spanMs / SECOND_MS), "second");
+    return this.withUnit(Math.round(spanMs / SECOND_MS), "second");
   }
 
   ago(ageMs: Millis): string {
     return ageMs < NOW_MS_MAX ? this.text("now") : this.text("ago", { span: this.span(ageMs) });
   }
 
-  /** "15:05" or "3:05 PM" */
+  /** Formats a time of day, such as "15:05" or "3:05 PM". */
   clock(atMs: Millis): string {
     return this.formats.time(localDate(this.zone, atMs));
   }
@@ -181,36 +192,40 @@ export class Phrasing {
     return `${reason} ${sentence}`;
   }
 
-  /** "13:05", "yesterday 13:05", "Monday 13:05" */
+  /** Formats a time, with its day unless that is today: "13:05" or "yesterday 13:05". */
   moment(atMs: Millis): string {
-    const day = this.midnights(atMs, this.nowMs) === 0 ? "" : `${this.day(atMs)} `;
+    const day = this.daysBetween(atMs, this.nowMs) === 0 ? "" : `${this.day(atMs)} `;
     return day + this.clock(atMs);
   }
 
-  /** "yesterday", "Monday 06:00-12:00" */
+  /** Formats a period, such as "yesterday" or "Monday 06:00-12:00". */
   during({ fromMs, toMs, isMoment }: TimeSpan): string {
     if (isMoment) return this.moment(fromMs);
+
     if (this.isMidnight(fromMs) && this.isMidnight(toMs)) {
-      const isRecent = this.midnights(fromMs, this.nowMs) < WEEK_DAYS;
+      const isRecent = this.daysBetween(fromMs, this.nowMs) < WEEK_DAYS;
       const first = this.day(fromMs);
       const last = isRecent ? this.day(toMs - 1) : this.date(toMs - 1);
       return first === last ? first : `${first}-${last}`;
     }
+
     if (toMs === this.nowMs && this.isMidnight(fromMs)) {
       const when = this.day(fromMs);
-      return this.midnights(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
+      return this.daysBetween(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
     }
+
     if (toMs === this.nowMs) {
       const spanMs = toMs - fromMs;
       return spanMs > UNITS_MIN * HOUR_MS && spanMs % HOUR_MS > 0
         ? this.text("sinceTime", { when: this.moment(fromMs) })
         : this.text("lastSpan", { span: this.span(spanMs) });
     }
-    const isOneDay = this.midnights(fromMs, toMs) === 0;
+
+    const isOneDay = this.daysBetween(fromMs, toMs) === 0;
     return `${this.moment(fromMs)}-${isOneDay ? this.clock(toMs) : this.moment(toMs)}`;
   }
 
-  /** "a, b and c" */
+  /** Joins words, as in "a, b and c". A long list ends with the number of omitted words. */
   list(words: readonly string[]): string {
     if (words.length > LINES_MAX) {
       const count = String(words.length - LINES_MAX + 1);
@@ -225,9 +240,9 @@ export class Phrasing {
     return this.text("and", { first: words.slice(0, -1).join(", "), last });
   }
 
-  /** "today", "Monday", "18 Dec" */
+  /** Names a day, such as "today", "Monday" or "18 Dec". */
   private day(atMs: Millis): string {
-    const days = this.midnights(atMs, this.nowMs);
+    const days = this.daysBetween(atMs, this.nowMs);
     if (days === 0) return this.text("today");
     if (days === 1) return this.text("yesterday");
 
@@ -239,17 +254,17 @@ export class Phrasing {
     return localTime(this.zone, atMs).minute === 0;
   }
 
-  private midnights(fromMs: Millis, toMs: Millis): number {
+  private daysBetween(fromMs: Millis, toMs: Millis): number {
     return Math.round((timeOnDay(this.zone, toMs, 0) - timeOnDay(this.zone, fromMs, 0)) / DAY_MS);
   }
 
   private date(atMs: Millis): string {
-    const at = localDate(this.zone, atMs);
-    const isThisYear = at.getUTCFullYear() === localDate(this.zone, this.nowMs).getUTCFullYear();
-    return this.formats.date(at, isThisYear ? "day" : "dayAndYear");
+    const local = localDate(this.zone, atMs);
+    const isThisYear = local.getUTCFullYear() === localDate(this.zone, this.nowMs).getUTCFullYear();
+    return this.formats.date(local, isThisYear ? "day" : "dayAndYear");
   }
 
-  private counted(count: number, unit: Unit | TimeUnit): string {
+  private withUnit(count: number, unit: Unit | TimeUnit): string {
     const number = this.formats.number(count, 3);
     return unit === "1" || unit === "boolean" ? number : this.t(`units.${unit}`, { count, number });
   }
@@ -259,14 +274,18 @@ export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** Says that an answer is not about all rooms. */
-export function notAll(phrasing: Phrasing, rooms: readonly unknown[], countMax: number): Lines {
+/** Returns a note that the answer only covers `countMax` rooms, or no lines if it covers all. */
+export function truncationNote(
+  phrasing: Phrasing,
+  rooms: readonly unknown[],
+  countMax: number,
+): Lines {
   if (rooms.length <= countMax) return [];
   const slots = { count: String(countMax), all: String(rooms.length) };
   return [{ text: phrasing.text("notAll", slots) }];
 }
 
-/** "hot", "above 25 degrees" */
+/** Describes a condition, such as "hot" or, with a limit, "above 25 degrees". */
 export function qualityText(
   phrasing: Phrasing,
   kind: Kind,
@@ -278,7 +297,7 @@ export function qualityText(
   return phrasing.text(side === "above" ? "limitAbove" : "limitBelow", { value });
 }
 
-/** A long list ends with the number of lines that are left out. */
+/** Returns the first `LINES_MAX` lines, followed by the number of lines left out, if any. */
 export function firstLines(phrasing: Phrasing, lines: Lines): Lines {
   if (lines.length <= LINES_MAX) return lines;
   const more = phrasing.text("more", { count: String(lines.length - LINES_MAX) });

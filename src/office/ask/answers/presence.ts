@@ -1,25 +1,28 @@
+// Answers questions about who is in, which rooms are free and when they are booked. The answers
+// combine registered phones, motion sensors, door counters and calendars.
+
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import { endOfDay } from "#base/time/week";
 import type { UnknownReason } from "../../network/schemas.ts";
 import { roomState } from "../../rooms/room-state.ts";
 import type { FullRoomView } from "../../rooms/views.ts";
-import { isWithin, type Occupied, type Of, type Where } from "../intent.ts";
+import { type IntentOfType, isWithin, type Occupied, type Where } from "../intent.ts";
 import type { AskedPerson, AskView } from "../view.ts";
 import { withDrawbacks } from "./comfort.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";
-import { type AnswerLine, LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
+import { type AnswerLine, LINES_MAX, type Phrasing, truncationNote } from "./phrasing.ts";
 import {
   answerReading,
   freshReadings,
-  kindInRoom,
   noSensor,
   readingOf,
+  roomReadingLine,
   roomsOf,
-  sorted,
+  sortByValue,
 } from "./readings.ts";
 
-/** Says who is in, or whether anybody is: phones, motion sensors and counters together. */
+/** Says who is in the office or in certain rooms, or whether anyone is. */
 export const answerWho: Answering<"who"> = (view, phrasing, asked) => {
   if (asked.where.scope === "office") return whoIsInOffice(view, phrasing, asked.wanted);
   return whoIsInRooms(view, phrasing, asked, asked.where.rooms);
@@ -29,7 +32,7 @@ export const answerWho: Answering<"who"> = (view, phrasing, asked) => {
 function whoIsInRooms(
   view: AskView,
   phrasing: Phrasing,
-  { where, wanted, isAboutNames }: Of<"who">,
+  { where, wanted, isAboutNames }: IntentOfType<"who">,
   rooms: readonly string[],
 ): Lines {
   const named = rooms.flatMap((room) => peopleInRoomLines(view, phrasing, room));
@@ -55,7 +58,7 @@ function whoIsInRooms(
 }
 
 function peopleInRoomLines(view: AskView, phrasing: Phrasing, room: string): Lines {
-  const people = namesOf(view).filter((one) => one.isIn && one.room === room);
+  const people = visiblePeople(view).filter((person) => person.isIn && person.room === room);
   if (people.length === 0) return [];
 
   const value = phrasing.list(people.map(({ person }) => person));
@@ -74,10 +77,10 @@ function withoutBookings(view: AskView): AskView {
  */
 function whoIsInOffice(view: AskView, phrasing: Phrasing, wanted: Occupied | undefined): Lines {
   // People whose room is unknown may be outside the part that the question is about.
-  const mayBeElsewhere = (one: AskedPerson) =>
-    view.isPart && one.room === undefined && !one.isInNamedBuilding;
+  const mayBeElsewhere = (person: AskedPerson) =>
+    view.isPart && person.room === undefined && !person.isInNamedBuilding;
   const inside = view.people.filter(({ isIn }) => isIn);
-  const placed = inside.filter((one) => !mayBeElsewhere(one));
+  const placed = inside.filter((person) => !mayBeElsewhere(person));
 
   const seen = [...phoneLines(view, phrasing, placed), ...takenLines(view, phrasing)];
   const unplaced = unplacedLines(view, phrasing, inside.filter(mayBeElsewhere));
@@ -87,15 +90,15 @@ function whoIsInOffice(view: AskView, phrasing: Phrasing, wanted: Occupied | und
     return [{ ...first, text }, ...more, ...unplaced];
   }
 
-  // Only a question that asks for names needs to hear why there are none.
-  const refused = wanted === undefined && refusal(view, phrasing);
+  // Only explain why there are no names if the question asked for names.
+  const refused = wanted === undefined && explainMissingNames(view, phrasing);
   const opening = refused ? [refused] : [];
   const doubts = [...unplaced, ...unknownLines(view, phrasing)];
   if (seen.length > 0) return [...opening, ...seen, ...doubts];
 
   // While someone might be in, the answer only claims that nothing is moving.
   const nobody = nobodyLines(view, phrasing, doubts.length > 0 ? "nobodyMoves" : "nobodySeen");
-  return [...opening, ...nobody, ...blindLines(view, phrasing), ...doubts];
+  return [...opening, ...nobody, ...unmonitoredRoomLines(view, phrasing), ...doubts];
 }
 
 /** Names the people who are in, and adds that their room is unknown. */
@@ -106,7 +109,7 @@ function unplacedLines(view: AskView, phrasing: Phrasing, people: readonly Asked
   }));
 }
 
-/** "Yes." if the actual state is the one that the question asks about, and otherwise "No." */
+/** Returns "Yes." if the actual state is the one that was asked about, and otherwise "No." */
 function yesOrNo(phrasing: Phrasing, wanted: Occupied, actual: Occupied): string {
   return phrasing.text(wanted === actual ? "yes" : "no");
 }
@@ -128,13 +131,13 @@ export function whyUnknown(phrasing: Phrasing, { reason }: Pick<AskedPerson, "re
   return phrasing.text(REASONS[reason ?? "not-checked"]);
 }
 
-/** Names the people whom no Pi could see, in one line for each reason. */
+/** Names the people whose presence is unknown, with one line for each reason. */
 export function unknownLines(view: AskView, phrasing: Phrasing): Lines {
   const unknown = view.people.filter(({ isIn }) => isIn === null);
   if (unknown.length === 0) return [];
   if (view.audience === "public") return [{ text: phrasing.text("phonesUnsure") }];
 
-  return [...groupBy(unknown, (one) => whyUnknown(phrasing, one))].map(([why, group]) => {
+  return [...groupBy(unknown, (person) => whyUnknown(phrasing, person))].map(([why, group]) => {
     const people = phrasing.list(group.map(({ person }) => person));
     return { text: phrasing.text("peopleUnsure", { people, why }) };
   });
@@ -144,6 +147,7 @@ export function unknownLines(view: AskView, phrasing: Phrasing): Lines {
 function phoneLines(view: AskView, phrasing: Phrasing, inside: readonly AskedPerson[]): Lines {
   if (inside.length === 0) return [];
   if (view.audience === "public") return [{ text: phrasing.text("phonesIn") }];
+
   const people = phrasing.list(inside.map(({ person }) => person));
   const count = phrasing.value("count", inside.length);
   return [peopleLine(phrasing.text("peopleIn", { people, count }), inside)];
@@ -153,6 +157,7 @@ function phoneLines(view: AskView, phrasing: Phrasing, inside: readonly AskedPer
 function takenLines(view: AskView, phrasing: Phrasing): Lines {
   const taken = view.rooms.filter((room) => roomState(room).state === "in-use");
   if (taken.length === 0) return [];
+
   const rooms = phrasing.list(taken.map(({ room }) => phrasing.room(room)));
   return [sensorLine(phrasing.text("somebodyIn", { rooms }), taken)];
 }
@@ -164,42 +169,43 @@ function nobodyLines(view: AskView, phrasing: Phrasing, name: "nobodySeen" | "no
   return [sensorLine(phrasing.text(name), empty)];
 }
 
-/** The rooms of which no sensor tells whether somebody is there. */
-function blindLines(view: AskView, phrasing: Phrasing): Lines {
-  const blind = view.rooms.filter(({ occupancy }) => occupancy?.state === undefined);
-  if (blind.length === 0) return [];
-  const rooms = phrasing.list(blind.map(({ room }) => phrasing.room(room)));
+/** Lists the rooms in which no sensor can tell whether anyone is there. */
+function unmonitoredRoomLines(view: AskView, phrasing: Phrasing): Lines {
+  const unmonitored = view.rooms.filter(({ occupancy }) => occupancy?.state === undefined);
+  if (unmonitored.length === 0) return [];
+
+  const rooms = phrasing.list(unmonitored.map(({ room }) => phrasing.room(room)));
   return [{ text: phrasing.text("noSensorIn", { rooms }) }];
 }
 
-/** Time since somebody moved or went through a door. */
+/** Returns the time since someone last moved or passed a door, or Infinity if it is unknown. */
 export function quietMs(occupancy: FullRoomView["occupancy"]): Millis {
   return Math.min(occupancy?.movedMs ?? Infinity, occupancy?.passedMs ?? Infinity);
 }
 
-/** A line with the age and the sources of what motion sensors and counters say. */
+/** Builds a line with the age and sources of the rooms' motion and counter readings. */
 function sensorLine(text: string, rooms: readonly FullRoomView[]): AnswerLine {
   const sources = rooms.flatMap(({ occupancy }) => occupancy?.sources ?? []);
-  const ages = rooms.flatMap(({ readings }) =>
+  const freshSensorReadings = rooms.flatMap(({ readings }) =>
     readings.filter(({ kind, stale }) => !stale && (kind === "motion" || kind === "count")),
   );
-  const ageMs = Math.max(...ages.map((reading) => reading.ageMs));
-  return { text, sources, ...(ages.length > 0 && { ageMs }) };
+  const ageMs = Math.max(...freshSensorReadings.map((reading) => reading.ageMs));
+  return { text, sources, ...(freshSensorReadings.length > 0 && { ageMs }) };
 }
 
 /** Says whether rooms are free. For the whole office, lists the free or occupied ones. */
 export function answerOccupancy(
   view: AskView,
   phrasing: Phrasing,
-  { where, wanted, isYesNo }: Omit<Of<"occupancy">, "type">,
+  { where, wanted, isYesNo }: Omit<IntentOfType<"occupancy">, "type">,
 ): Lines {
   if (where.scope === "rooms") {
     const asked = isYesNo ? wanted : undefined;
-    return roomsOf(view, where).map((room) => occupancyOf(view, phrasing, room, asked));
+    return roomsOf(view, where).map((room) => describeOccupancy(view, phrasing, room, asked));
   }
 
   const isAnyKnown = view.rooms.some(
-    (room) => useOf(room) !== undefined || room.calendar !== undefined,
+    (room) => availabilityOf(room) !== undefined || room.calendar !== undefined,
   );
   if (!isAnyKnown) return [noSensor(view, phrasing, [], "motion")];
 
@@ -217,11 +223,11 @@ function listFreeRooms(view: AskView, phrasing: Phrasing): Lines {
 }
 
 function listTakenRooms(view: AskView, phrasing: Phrasing): Lines {
-  const taken = view.rooms.filter((room) => useOf(room) === "taken");
+  const taken = view.rooms.filter((room) => availabilityOf(room) === "taken");
   return [roomListLine(phrasing, "takenRooms", taken) ?? { text: phrasing.text("noneTaken") }];
 }
 
-/** A sentence that lists rooms. Undefined if there are none. */
+/** Builds a sentence that lists rooms. Returns undefined if there are no rooms. */
 function roomListLine(
   phrasing: Phrasing,
   sentence: SentenceName,
@@ -233,7 +239,7 @@ function roomListLine(
   return sensorLine(phrasing.text(sentence, { rooms: names, count: String(rooms.length) }), rooms);
 }
 
-/** "Meeting room (3 people)", where a door counter knows it. */
+/** Returns a room's name, with its headcount if that is known: "Meeting room (3 people)". */
 function withCount(phrasing: Phrasing, { room, occupancy }: FullRoomView): string {
   const { count = 0, state } = occupancy ?? {};
   const name = phrasing.room(room);
@@ -241,20 +247,20 @@ function withCount(phrasing: Phrasing, { room, occupancy }: FullRoomView): strin
 }
 
 /** Describes one room. If `wanted` is set, the line begins with yes or no. */
-function occupancyOf(
+function describeOccupancy(
   view: AskView,
   phrasing: Phrasing,
   room: string,
   wanted: Occupied | undefined,
 ): AnswerLine {
-  const found = view.rooms.find((one) => one.room === room);
+  const found = view.rooms.find((candidate) => candidate.room === room);
   if (found === undefined) return unknownOccupancy(view, phrasing, room);
   if (roomState(found).state_reason === "calendar-offline") {
     return { text: phrasing.text("calendarOffline", { room: phrasing.room(room) }) };
   }
 
-  const use = useOf(found);
-  if (use === undefined) return unknownOccupancy(view, phrasing, room);
+  const availability = availabilityOf(found);
+  if (availability === undefined) return unknownOccupancy(view, phrasing, room);
 
   const { count = 0, movedMs = 0 } = found.occupancy ?? {};
   const detected = phrasing.text(occupancySentence(view, found), {
@@ -263,7 +269,7 @@ function occupancyOf(
     moved: phrasing.ago(movedMs),
     span: phrasing.span(quietMs(found.occupancy)),
   });
-  const answer = wanted && yesOrNo(phrasing, wanted, use);
+  const answer = wanted && yesOrNo(phrasing, wanted, availability);
   const parts = [answer, detected, bookingText(view, phrasing, room)];
   return sensorLine(parts.filter(Boolean).join(" "), [found]);
 }
@@ -287,12 +293,12 @@ function occupancySentence(view: AskView, found: FullRoomView): SentenceName {
 /** Explains why a room's state is unknown: its reading is stale, or it has no sensor. */
 function unknownOccupancy(view: AskView, phrasing: Phrasing, room: string): AnswerLine {
   const kind = readingOf(view, room, "motion") === undefined ? "count" : "motion";
-  const line = kindInRoom(view, phrasing, room, kind);
+  const line = roomReadingLine(view, phrasing, room, kind);
   if (line.sources !== undefined && readingOf(view, room, kind)?.stale !== false) return line;
   return { text: phrasing.noData("noMotionSensor", { room: phrasing.room(room) }) };
 }
 
-/** Finds a free room. If the question names no quality, the quietest. */
+/** Suggests a free room. Unless the question asks for another quality, it picks the quietest. */
 export const answerFind: Answering<"find"> = (view, phrasing, asked) => {
   const { where, isForSome } = asked;
   const named = namedRoomLines(view, phrasing, asked);
@@ -312,11 +318,15 @@ function isNamed(where: Where, room: string): boolean {
 }
 
 /** Describes the rooms that the question names, with the reading that it asks about. */
-function namedRoomLines(view: AskView, phrasing: Phrasing, { where, quality }: Of<"find">): Lines {
+function namedRoomLines(
+  view: AskView,
+  phrasing: Phrasing,
+  { where, quality }: IntentOfType<"find">,
+): Lines {
   if (where.scope === "office") return [];
 
   const states = where.rooms.map((room) => {
-    const line = occupancyOf(view, phrasing, room, undefined);
+    const line = describeOccupancy(view, phrasing, room, undefined);
     return { ...line, text: withDrawbacks(view, phrasing, room, line.text) };
   });
   if (quality === undefined) return states;
@@ -330,11 +340,13 @@ function suggestRoom(
   view: AskView,
   phrasing: Phrasing,
   free: readonly FullRoomView[],
-  quality: Of<"find">["quality"],
+  quality: IntentOfType<"find">["quality"],
 ): AnswerLine | undefined {
   const { kind, side } = quality ?? ({ kind: "sound", side: "below" } as const);
   const names = free.map(({ room }) => room);
-  const best = sorted(freshReadings(view, kind), side).find(({ room }) => names.includes(room));
+  const best = sortByValue(freshReadings(view, kind), side).find(({ room }) =>
+    names.includes(room),
+  );
   const room = best?.room ?? names[0];
   if (room === undefined) return undefined;
 
@@ -344,7 +356,7 @@ function suggestRoom(
     : phrasing.text("findRoom", { room: name });
   const text = withDrawbacks(view, phrasing, room, found);
 
-  const others = names.filter((one) => one !== room).map((one) => phrasing.room(one));
+  const others = names.filter((key) => key !== room).map((key) => phrasing.room(key));
   if (others.length === 0) return sensorLine(text, free);
 
   const more = phrasing.text("findOthers", { rooms: phrasing.list(others) });
@@ -355,7 +367,7 @@ export function freeRooms(view: AskView): readonly FullRoomView[] {
   return view.rooms.filter((room) => roomState(room).state === "free");
 }
 
-const USES = {
+const AVAILABILITY = {
   free: "free",
   empty: "free",
   "in-use": "taken",
@@ -363,12 +375,12 @@ const USES = {
   unknown: undefined,
 } as const;
 
-/** The state of a room, as the answer to "is it free?" and "is it taken?". */
-function useOf(room: FullRoomView): Occupied | undefined {
-  return USES[roomState(room).state];
+/** Reduces a room's state to "free" or "taken". Returns undefined if the state is unknown. */
+function availabilityOf(room: FullRoomView): Occupied | undefined {
+  return AVAILABILITY[roomState(room).state];
 }
 
-/** Says what the calendars of rooms have for today. */
+/** Describes today's current or next booking of each room. */
 export const answerBookings: Answering<"bookings"> = (view, phrasing, { where }) => {
   const rooms = roomsOf(view, where);
   const none = phrasing.text("noCalendar");
@@ -379,10 +391,13 @@ export const answerBookings: Answering<"bookings"> = (view, phrasing, { where })
     const name = phrasing.text("roomOnly", { room: phrasing.room(room) });
     return { text: `${name} ${bookingText(view, phrasing, room) ?? none}` };
   });
-  return [...lines, ...notAll(phrasing, known, LINES_MAX)];
+  return [...lines, ...truncationNote(phrasing, known, LINES_MAX)];
 };
 
-/** Says until when a room is booked, or when it is next. Bookings without a gap count as one. */
+/**
+ * Says until when a room is booked, or when its next booking starts. Back-to-back bookings count as
+ * one. Returns undefined if the room has no calendar.
+ */
 export function bookingText(view: AskView, phrasing: Phrasing, room: string): string | undefined {
   const { now, bookings = [] } = view.bookings?.get(room) ?? {};
   const [first] = bookings;
@@ -395,24 +410,30 @@ export function bookingText(view: AskView, phrasing: Phrasing, room: string): st
     return phrasing.text(isSoon ? "bookedFrom" : "notBooked", { when: phrasing.clock(fromMs) });
   }
 
-  const end = bookings.reduce((at, { from, to }) => (from <= at && to > at ? to : at), first.to);
+  const end = bookings.reduce(
+    (until, { from, to }) => (from <= until && to > until ? to : until),
+    first.to,
+  );
   const when = phrasing.clock(Date.parse(end));
   if (Date.parse(end) >= endOfDay(view.zone, view.wallMs)) return phrasing.text("bookedToday");
   return phrasing.text(now === "nobody-came" ? "nobodyCame" : "bookedUntil", { when });
 }
 
-function namesOf(view: AskView): readonly AskedPerson[] {
+function visiblePeople(view: AskView): readonly AskedPerson[] {
   return view.audience === "public" ? [] : view.people;
 }
 
-/** A line about people, with the age of the oldest sighting and the Pis that saw them. */
+/** Builds a line about people, with the age of the oldest sighting and the Pis that saw them. */
 export function peopleLine(text: string, people: readonly AskedPerson[]): AnswerLine {
   const ageMs = Math.max(...people.map((person) => person.ageMs ?? 0));
   return { text, ageMs, sources: people.flatMap(({ seenBy }) => seenBy) };
 }
 
-/** Why there are no names. */
-export function refusal(view: AskView, phrasing: Phrasing): AnswerLine | undefined {
+/**
+ * Explains why an answer can't name people: either names are hidden from the asker, or nobody has
+ * registered. Returns undefined if it can name them.
+ */
+export function explainMissingNames(view: AskView, phrasing: Phrasing): AnswerLine | undefined {
   if (view.audience === "public") return { text: phrasing.noData("peopleWithheld") };
   if (view.people.length > 0) return undefined;
   return { text: phrasing.noData("peopleUnregistered") };

@@ -1,38 +1,48 @@
+// Answers questions about the targets of rooms, and requests to set a target.
+
 import { toCelsius } from "#base/language/degrees";
 import { type Kind, targetRange, unitOf } from "#base/readings/kind";
 import { translateAuthor } from "../../network/shared/unnamed-authors.ts";
 import { isIpAddress } from "../../network/shared/visitor-address.ts";
 import { isFollowed } from "../../rooms/room-state.ts";
-import { possibleTarget } from "../../rooms/shared/target-value.ts";
+import { checkTargetRange } from "../../rooms/shared/target-value.ts";
 import { explainThermostat } from "../../thermostats/shared/states.ts";
 import { MODE_FOR } from "../../thermostats/turn.ts";
 import type { AskView } from "../view.ts";
-import { missing } from "./actuators.ts";
+import { missingActuatorLine } from "./actuators.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
-import { kindInRoom, readingOf, roomsOf } from "./readings.ts";
+import { readingOf, roomReadingLine, roomsOf } from "./readings.ts";
 
 /** Gives the targets of rooms, and how far the values are from them. */
 export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where }) => {
   const { targets } = view;
-  if (where.scope === "office" && !targets.some((one) => (kind ?? one.kind) === one.kind)) {
+  if (
+    where.scope === "office" &&
+    !targets.some((target) => (kind ?? target.kind) === target.kind)
+  ) {
     return [
       { text: phrasing.noData("targetNone", { room: phrasing.kind(kind ?? "temperature") }) },
     ];
   }
+
   const rooms = roomsOf(view, where);
-  const without = rooms.filter((room) => !targets.some((one) => one.room === room));
-  const others = { rooms: phrasing.list(without.map((room) => phrasing.room(room))) };
+  const roomsWithoutTarget = rooms.filter(
+    (room) => !targets.some((target) => target.room === room),
+  );
+  const others = { rooms: phrasing.list(roomsWithoutTarget.map((room) => phrasing.room(room))) };
+
   const lines = rooms.flatMap((room): AnswerLine[] => {
     const found = targets.filter(
-      (one) => one.room === room && (kind === undefined || one.kind === kind),
+      (target) => target.room === room && (kind === undefined || target.kind === kind),
     );
     if (found.length === 0) {
       if (where.scope === "office") return [];
       const text = phrasing.noData("targetNone", { room: phrasing.room(room) });
       const none = { text: text + thermostatNote(view, phrasing, room, kind ?? "temperature") };
       const isMeasured = kind !== undefined && readingOf(view, room, kind) !== undefined;
-      return isMeasured ? [none, kindInRoom(view, phrasing, room, kind)] : [none];
+      return isMeasured ? [none, roomReadingLine(view, phrasing, room, kind)] : [none];
     }
+
     return found.map((target) => {
       const slots = {
         room: phrasing.room(room),
@@ -46,17 +56,17 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
       const text = phrasing.text(target.comfort ? "targetComfort" : "target", slots) + note;
       const setOn = view.nodes.filter(({ name }) => name === target.by);
       const sources = setOn.map(({ id }) => id);
-      const warning = notFollowed(view, phrasing, room, target.kind);
+      const warning = warnIfNotFollowed(view, phrasing, room, target.kind);
       if (warning !== undefined) return { text: `${text} ${warning}`, sources };
 
-      const now = readingOf(view, room, target.kind);
-      const isKnown = now !== undefined && !now.stale;
-      const value = isKnown ? phrasing.value(target.kind, now.value) : "";
-      const side = Number(now?.value) > Number(target.value) ? "targetAbove" : "targetBelow";
+      const reading = readingOf(view, room, target.kind);
+      const isKnown = reading !== undefined && !reading.stale;
+      const value = isKnown ? phrasing.value(target.kind, reading.value) : "";
+      const side = Number(reading?.value) > Number(target.value) ? "targetAbove" : "targetBelow";
       const name = value === slots.value ? "targetNow" : side;
       const apart = phrasing.apart(
         target.kind,
-        Math.abs(Number(now?.value) - Number(target.value)),
+        Math.abs(Number(reading?.value) - Number(target.value)),
       );
       return {
         text: isKnown ? `${text} ${phrasing.text(name, { value, apart })}` : text,
@@ -64,7 +74,8 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
       };
     });
   });
-  const isListed = where.scope === "office" && without.length > 0;
+
+  const isListed = where.scope === "office" && roomsWithoutTarget.length > 0;
   return isListed ? [...lines, { text: phrasing.text("withoutTarget", others) }] : lines;
 };
 
@@ -75,30 +86,37 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
 export const answerSetTarget: Answering<"set-target"> = (
   view,
   phrasing,
-  { kind, where, value: said, degrees, job },
+  { kind, where, value: requested, degrees, job },
 ) => {
-  const able = view.thermostats.filter(({ modes }) => job && modes.includes(MODE_FOR[job]));
-  const rooms = roomsOf(view, where).filter((one) => !job || able.some(({ room }) => room === one));
+  const capable = view.thermostats.filter(({ modes }) => job && modes.includes(MODE_FOR[job]));
+  const rooms = roomsOf(view, where).filter(
+    (key) => !job || capable.some(({ room }) => room === key),
+  );
   const [room] = rooms;
   if (room === undefined) {
-    return job ? [missing(phrasing, { actuator: { text: phrasing.actuator(job) }, where })] : [];
+    return job
+      ? [missingActuatorLine(phrasing, { actuator: { text: phrasing.actuator(job) }, where })]
+      : [];
   }
   if (rooms.length > 1)
     return [{ text: phrasing.text("setWhich", { rooms: phrasing.rooms(rooms) }) }];
-  // "Set the lab to 70", in an office with Fahrenheit.
-  const isUsual = phrasing.isFahrenheit && kind === "temperature" && said > targetRange(kind).max;
-  const isFahrenheit = degrees === undefined ? isUsual : degrees === "F";
-  const value = isFahrenheit ? toCelsius(said, "F") : said;
-  if (!possibleTarget(kind, value).ok) {
+
+  // For an asker who uses Fahrenheit, "set the lab to 70" means °F, as 70 is too high for °C.
+  const impliesFahrenheit =
+    phrasing.isFahrenheit && kind === "temperature" && requested > targetRange(kind).max;
+  const isFahrenheit = degrees === undefined ? impliesFahrenheit : degrees === "F";
+  const value = isFahrenheit ? toCelsius(requested, "F") : requested;
+  if (!checkTargetRange(kind, value).ok) {
     const slots = { kind: phrasing.kind(kind), value: phrasing.quantity(value, unitOf(kind)) };
     return [{ text: phrasing.text("setImplausible", slots) }];
   }
+
   const {
     mode,
     modes = [],
     setpoint = value,
-  } = view.thermostats.find((one) => one.room === room) ?? {};
-  const written = isFahrenheit ? `${said}F` : String(value);
+  } = view.thermostats.find((candidate) => candidate.room === room) ?? {};
+  const written = isFahrenheit ? `${requested}F` : String(value);
   const slots = {
     slug: phrasing.roomInCommand(room),
     kind,
@@ -106,6 +124,7 @@ export const answerSetTarget: Answering<"set-target"> = (
     mode: modes.at(-1) ?? "",
   };
   const line = { text: phrasing.text("setHow", slots), target: { room, kind, value } };
+
   if (job !== undefined && mode !== MODE_FOR[job]) {
     const thermostat = { room, mode: MODE_FOR[job] };
     return [
@@ -114,29 +133,35 @@ export const answerSetTarget: Answering<"set-target"> = (
     ];
   }
 
-  const present = view.targets.find((one) => one.room === room && one.kind === kind);
-  if (present?.value === value && (kind !== "temperature" || setpoint === value)) {
+  const current = view.targets.find((target) => target.room === room && target.kind === kind);
+  if (current?.value === value && (kind !== "temperature" || setpoint === value)) {
     const already = { room: phrasing.room(room), value: phrasing.value(kind, value) };
     return [{ text: phrasing.text("alreadyTarget", already) }];
   }
 
-  const warning = notFollowed(view, phrasing, room, kind);
+  const warning = warnIfNotFollowed(view, phrasing, room, kind);
   if (warning !== undefined) return [line, { text: warning }];
   if (kind !== "temperature" || mode === undefined) return [line];
   return [line, { text: phrasing.text(mode === "off" ? "setWhileOff" : "setToday", slots) }];
 };
 
-/** The warning for a target that has no effect. Undefined if something follows it. */
-function notFollowed(view: AskView, phrasing: Phrasing, room: string, kind: Kind) {
-  const found = view.rooms.find((one) => one.room === room);
+/** Returns a warning if nothing in the room acts on a target, and otherwise undefined. */
+function warnIfNotFollowed(view: AskView, phrasing: Phrasing, room: string, kind: Kind) {
+  const found = view.rooms.find((candidate) => candidate.room === room);
   if (isFollowed(found, kind)) return undefined;
   return phrasing.text("notFollowed", { room: phrasing.room(room) });
 }
 
-/** " Thermostat: Saving until Monday 6:30." Empty without a thermostat for this kind. */
+/**
+ * Returns a note to append, such as " Thermostat: Saving until Monday 6:30." The note is empty
+ * unless the kind is temperature and the room has a thermostat.
+ */
 function thermostatNote(view: AskView, phrasing: Phrasing, room: string, kind: Kind): string {
-  const thermostat = view.thermostats.find((one) => one.room === room && kind === "temperature");
+  const thermostat = view.thermostats.find(
+    (candidate) => candidate.room === room && kind === "temperature",
+  );
   if (thermostat === undefined) return "";
+
   const format = { nowMs: view.wallMs, degrees: (degC: number) => phrasing.value(kind, degC) };
   const reason = explainThermostat(thermostat, phrasing.formats, format);
   const why = phrasing.withNextChange(reason, thermostat.next);

@@ -1,22 +1,25 @@
+// Answers questions about the past use of rooms, such as "was anyone in the lab yesterday?", from
+// the history of their motion sensors.
+
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { pastOccupancy } from "../../rooms/occupancy.ts";
 import type { FullRoomView } from "../../rooms/views.ts";
-import type { Of, TimeSpan, Where } from "../intent.ts";
+import type { IntentOfType, TimeSpan, Where } from "../intent.ts";
 import { localMs } from "../reading/time.ts";
 import type { AskView } from "../view.ts";
 import {
   isMotion,
-  noPast,
-  pastOf,
+  noHistoryLine,
   ROOMS_MAX,
   type RoomPast,
+  readRoomHistories,
   roomsMeasuring,
   withExactHour,
 } from "./history.ts";
 import { answerPast } from "./past.ts";
 import { answerArrivals } from "./people.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";
-import { LINES_MAX, notAll, type Phrasing } from "./phrasing.ts";
+import { LINES_MAX, type Phrasing, truncationNote } from "./phrasing.ts";
 import { answerOccupancy, bookingText, freeRooms, quietMs } from "./presence.ts";
 import { readingOf } from "./readings.ts";
 
@@ -27,30 +30,30 @@ export const answerVisits: Answering<"visits", Promise<Lines>> = async (view, ph
   if (asked.span === undefined) return answerHowLong(view, phrasing, rooms);
 
   const span = spanToSearch(view, asked.span);
-  // The history has no names, only motion.
+  // The history contains no names, but for today we can use people's arrival times instead.
   const isToday = span.fromMs >= localMs(view, 0, 0);
   if (isAboutNames && isToday && where.scope === "office") return answerArrivals(view, phrasing);
 
-  const all = await readUntilMotion(view, rooms, span);
-  const known = all.filter(({ points }) => points.length > 0);
-  if (known.length === 0) return [noPast(view, phrasing, rooms, "motion")];
+  const histories = await readUntilMotion(view, rooms, span);
+  const known = histories.filter(({ points }) => points.length > 0);
+  if (known.length === 0) return [noHistoryLine(view, phrasing, rooms, "motion")];
 
   const when = phrasing.during(span);
-  const visited = await visitedRooms(view, phrasing, asked, all, span);
+  const visited = await visitedRooms(view, phrasing, asked, histories, span);
   if (visited.length > 0) {
     const sentence = isAboutFirst ? "visitedFirst" : "visited";
     const text = phrasing.text(sentence, { rooms: phrasing.list(visited), when });
     const answer = phrasing.text(wanted === "taken" ? "yes" : "no");
-    const unread = notAll(phrasing, rooms, all.length);
+    const unread = truncationNote(phrasing, rooms, histories.length);
     if (isYesNo) return [{ text: `${answer} ${text}` }, ...unread];
 
-    const people = isAboutNames ? await peopleThen(view, phrasing, where, asked.span) : [];
+    const people = isAboutNames ? await pastPeopleLines(view, phrasing, where, asked.span) : [];
     return [...people, { text }, ...unread];
   }
 
   const names = known.map(({ room }) => phrasing.room(room));
   const text = phrasing.text("notVisited", { rooms: phrasing.list(names), when });
-  const people = isAboutNames ? await peopleThen(view, phrasing, where, asked.span) : [];
+  const people = isAboutNames ? await pastPeopleLines(view, phrasing, where, asked.span) : [];
   // A clear yes or no needs the history of every room.
   if (!isYesNo || known.length !== rooms.length) return [...people, { text }];
 
@@ -72,45 +75,50 @@ async function readUntilMotion(
   rooms: readonly string[],
   span: TimeSpan,
 ): Promise<readonly RoomPast[]> {
-  const all: RoomPast[] = [];
-  // Somebody locks up when no room had motion. So only then all rooms are read.
-  while (all.length < rooms.length && !all.some(({ points }) => points.some(isMotion))) {
-    const next = rooms.slice(all.length, all.length + ROOMS_MAX);
-    all.push(...(await pastOf(view, next, "motion", span)));
+  const histories: RoomPast[] = [];
+  // Someone may lock up after hearing that there was no motion, so that answer must cover all
+  // rooms.
+  while (
+    histories.length < rooms.length &&
+    !histories.some(({ points }) => points.some(isMotion))
+  ) {
+    const next = rooms.slice(histories.length, histories.length + ROOMS_MAX);
+    histories.push(...(await readRoomHistories(view, next, "motion", span)));
   }
-  return all;
+  return histories;
 }
 
 /** Names each room that had motion, with the time of its first or last motion. */
 async function visitedRooms(
   view: AskView,
   phrasing: Phrasing,
-  { isAboutFirst }: Of<"visits">,
-  all: readonly RoomPast[],
+  { isAboutFirst }: IntentOfType<"visits">,
+  histories: readonly RoomPast[],
   span: TimeSpan,
 ): Promise<readonly string[]> {
   const motionIn = ({ points }: RoomPast) =>
     isAboutFirst ? points.find(isMotion) : points.findLast(isMotion);
   const exact = await Promise.all(
-    all.map((one) => {
-      const atMs = motionIn(one)?.atMs;
-      if (atMs === undefined) return one;
-      return withExactHour(view, one, "motion", { span, atMs });
+    histories.map((past) => {
+      const atMs = motionIn(past)?.atMs;
+      if (atMs === undefined) return past;
+      return withExactHour(view, past, "motion", { span, atMs });
     }),
   );
 
-  return exact.flatMap((one) => {
-    const point = motionIn(one);
+  return exact.flatMap((past) => {
+    const point = motionIn(past);
     if (point === undefined) return [];
-    return `${phrasing.room(one.room)} (${phrasing.moment(point.atMs)})`;
+    return `${phrasing.room(past.room)} (${phrasing.moment(point.atMs)})`;
   });
 }
 
-/** The history has no names. It has the number of people only for rooms with a door counter. */
-async function peopleThen(view: AskView, phrasing: Phrasing, where: Where, span: TimeSpan) {
+/** Explains that the history has no names, and gives headcounts if the rooms have door counters. */
+async function pastPeopleLines(view: AskView, phrasing: Phrasing, where: Where, span: TimeSpan) {
   const isCounted =
     where.scope === "rooms" && where.rooms.every((room) => readingOf(view, room, "count"));
   if (!isCounted) return [{ text: phrasing.noData("pastPeople") }];
+
   const about = { type: "past", kind: "count", form: "range", isYesNo: false } as const;
   const counts = await answerPast(view, phrasing, { ...about, where, span });
   return [...counts, { text: phrasing.text("pastNames") }];
@@ -123,13 +131,13 @@ async function answerHowLong(
   rooms: readonly string[],
 ): Promise<Lines> {
   const day = { fromMs: view.wallMs - DAY_MS, toMs: view.wallMs, stepMs: MINUTE_MS };
-  const pasts = await pastOf(view, rooms.slice(0, LINES_MAX), "motion", day);
+  const pasts = await readRoomHistories(view, rooms.slice(0, LINES_MAX), "motion", day);
   return pasts.flatMap((past) => howLongLines(view, phrasing, past));
 }
 
 function howLongLines(view: AskView, phrasing: Phrasing, past: RoomPast): Lines {
   const { room } = past;
-  const { occupancy } = view.rooms.find((one) => one.room === room) ?? {};
+  const { occupancy } = view.rooms.find((candidate) => candidate.room === room) ?? {};
   const spanMs = timeInStateMs(view, past, occupancy);
   if (spanMs === undefined) {
     // Without a duration, the room's present state is the best answer.
@@ -145,7 +153,7 @@ function howLongLines(view: AskView, phrasing: Phrasing, past: RoomPast): Lines 
   return [{ text: [seen, bookingText(view, phrasing, room)].join(" ").trim() }];
 }
 
-/** How long a room has been occupied or empty. Undefined if that is unknown. */
+/** Returns how long a room has been occupied or empty, or undefined if that is unknown. */
 function timeInStateMs(
   view: AskView,
   { points }: RoomPast,
@@ -174,6 +182,6 @@ function howLongSentence(
 ): SentenceName {
   if (occupancy?.state === "taken") return "takenFor";
 
-  const isFree = freeRooms(view).some((one) => one.room === room);
+  const isFree = freeRooms(view).some((candidate) => candidate.room === room);
   return isFree ? "roomFreeSince" : "roomQuietSince";
 }

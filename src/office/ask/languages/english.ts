@@ -1,3 +1,6 @@
+// The English vocabulary, command templates and suggested questions. `language.ts` explains what
+// each group of phrases is for.
+
 import type { CommandWords, Language, Vocabulary } from "./language.ts";
 
 const VOCABULARY: Vocabulary = {
@@ -300,7 +303,7 @@ const VOCABULARY: Vocabulary = {
     please: "plz",
     temperature: "tmp",
     pi: "rpi",
-    // As a word of its own, it would turn "scanner" into a typo.
+    // If "scanned" were in the vocabulary itself, "scanner" would be treated as a typo of it.
     searched: "scanned",
   },
   endings: /(?:s|es|d|ed|ing)$/,

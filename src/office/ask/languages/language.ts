@@ -1,22 +1,25 @@
+// Defines the words and templates that a language must provide, so that the parser can understand
+// questions in it. See `english.ts` for a complete example.
+
 import type { LanguageCode } from "#base/language/languages";
 import type { ActuatorKind, Switched } from "#base/readings/actuator";
 import type { Kind, RoomKind } from "#base/readings/kind";
 import type { ThermostatJob } from "../../thermostats/turn.ts";
 import type { Side, Write } from "../intent.ts";
 
-/** The grammar that reads questions in one language. Its answers are in `answers.json`. */
+/** Everything needed to parse questions in one language. Its answers are in `answers.json`. */
 export interface Language {
   readonly name: LanguageCode;
   readonly vocabulary: Vocabulary;
   readonly commands: CommandWords;
   /**
-   * Questions to suggest, with `{room}`, `{person}` and `{kind}`. Of equally fitting ones, the
-   * first is used.
+   * Questions to suggest, with the placeholders `{room}`, `{person}` and `{kind}`. If several fit
+   * equally well, the first is used.
    */
   readonly suggestions: readonly string[];
 }
 
-/** Phrases with commas between them. Accents, capitals and apostrophes don't matter. */
+/** A comma-separated list of phrases. Accents, capitals and apostrophes are ignored. */
 type Phrases = string;
 type Sides = Readonly<Record<Side, Phrases>>;
 /** Phrases for a high or low value. Answers use the first one of each. */
@@ -30,62 +33,69 @@ export function phrasesOf(text: Phrases = ""): readonly string[] {
 export interface Vocabulary {
   /** Suggestions use the first phrase of each kind. */
   readonly kinds: Readonly<Record<RoomKind, Phrases> & Partial<Record<Kind, Phrases>>>;
-  /** "hot" */
+  /** Adjectives, such as "hot". */
   readonly qualities: Qualities;
-  /** "hottest" */
+  /** Superlatives, such as "hottest". */
   readonly degrees: Qualities;
-  /** "hotter" */
+  /** Comparatives, such as "hotter". */
   readonly comparatives: Qualities;
-  /** "more" and "less", before a quality */
+  /** Words that come before an adjective, such as "more" and "less". */
   readonly more: Sides;
-  /** "highest" */
+  /** Superlatives that suit any kind of reading, such as "highest". */
   readonly most: Sides;
-  /** "high" */
+  /** Adjectives that suit any kind of reading, such as "high". */
   readonly levels: Sides;
-  /** "above", before a number */
+  /** Words that come before a number, such as "above". */
   readonly limits: Sides;
   /** Answers use the first phrase of each kind. */
   readonly actuators: Readonly<Record<Exclude<ActuatorKind, "switch">, Phrases>>;
   readonly words: Readonly<Record<WordTag, Phrases>>;
   readonly times: Readonly<Record<TimeWord, Phrases>>;
-  /** Number words, from one on. */
+  /** The words for numbers, in order, starting with one. */
   readonly counts: Phrases;
-  /** Words for floors, from the ground floor on. */
+  /** The words for floors, in order, starting with the ground floor. */
   readonly ordinals: Phrases;
-  /** Phrases, and other ways to write them. These are replaced before a question is read. */
+  /** Maps a phrase to its other spellings, which are replaced before a question is parsed. */
   readonly spellings: Readonly<Record<string, Phrases>>;
-  /** Endings that don't change the meaning of a word: "needed". */
+  /** Endings that don't change a word's meaning, such as the "ed" in "needed". */
   readonly endings: RegExp;
   /** Other words for common rooms: "cozinha" finds the room "kitchen". */
   readonly rooms: Readonly<Record<string, Phrases>>;
 }
 
 /**
- * The only sentences that change something. In a template, `[a]` is optional, `(a|b)` is a choice,
- * and `{slot}` is a name, a number or one of the phrases below. A slot occurs once at most.
+ * The only sentences that can request a change. In a template, `[a]` is optional, `(a|b)` is a
+ * choice, and `{slot}` stands for a name, a number or one of the phrases below. Each slot may occur
+ * at most once.
  */
 export interface CommandWords {
   readonly templates: Readonly<Record<Write["type"], readonly string[]>>;
   /** Templates for the polite words around each command. */
   readonly before: string;
   readonly after: string;
-  /** `{kind}` and `{unit}`. The first unit of temperature stands for "°", of humidity for "%". */
+  /**
+   * The phrases for `{kind}` and `{unit}`. "°" is read as the first unit of temperature, and "%" as
+   * the first unit of humidity.
+   */
   readonly targets: Readonly<
     Record<TargetKind, { readonly names: Phrases; readonly units: Phrases }>
   >;
-  /** `{unit}` too, for a temperature. */
+  /** Further phrases for `{unit}`, which name a temperature scale. */
   readonly scales: Readonly<Record<"C" | "F", Phrases>>;
-  /** `{state}` */
+  /** The phrases for `{state}`, such as "on". */
   readonly states: Readonly<Record<Switched, Phrases>>;
-  /** `{verb}`, which needs no state. */
+  /** The phrases for `{verb}`, which imply a state, such as "start". */
   readonly verbs: Readonly<Record<Switched, Phrases>>;
-  /** `{job}`, a verb before a room. */
+  /** The phrases for `{job}`, which is a verb before a room, as in "heat the lab". */
   readonly jobs: Readonly<Record<ThermostatJob, Phrases>>;
-  /** `{length}`, after a number. */
+  /** The phrases for `{length}`, which is a unit of time after a number. */
   readonly lengths: Readonly<Record<"minute" | "hour", Phrases>>;
 }
 
-/** Light and sound are left out: "set the sound to 20" means a loudspeaker. */
+/**
+ * The targets that a command can set. Light and sound are left out, because a sentence such as "set
+ * the sound to 20" would be about a loudspeaker.
+ */
 export type TargetKind = "temperature" | "humidity" | "co2";
 
 export const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] as const;
@@ -106,7 +116,7 @@ export type TimeWord =
   | "week"
   | "month"
   | "thisWeek"
-  /** From Monday to Sunday */
+  /** The previous calendar week, from Monday to Sunday. */
   | "lastWeek"
   | "weekend"
   | "noon"
@@ -116,7 +126,7 @@ export type TimeWord =
 
 /** Groups of words with the same role. `english.ts` shows each, and `rules.ts` combines them. */
 export type WordTag =
-  // Manners
+  // Politeness and small talk
   | "filler"
   | "help"
   | "hello"
@@ -142,7 +152,7 @@ export type WordTag =
   // Time
   /** Makes a question one about the past. */
   | "was"
-  /** Does so only together with a time: "did everybody leave" is about now. */
+  /** Only refers to the past if a time is given. "Did everybody leave?" is about the present. */
   | "did"
   | "future"
   | "at"

@@ -1,6 +1,9 @@
+// The Portuguese vocabulary, command templates and suggested questions. `language.ts` explains what
+// each group of phrases is for.
+
 import type { CommandWords, Language, Qualities, Vocabulary } from "./language.ts";
 
-/** "Mais quente" means both "warmer" and "warmest". */
+/** Serves as both comparatives and superlatives: "mais quente" is "warmer" and "warmest". */
 const DEGREES: Qualities = {
   temperature: {
     above: "mais quente",

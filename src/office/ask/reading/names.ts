@@ -1,3 +1,6 @@
+// Finds the office's own names in a question: those of rooms, floors, people, Pis, actuators and
+// hosts. The lexicon recognises all other words.
+
 import { editDistance } from "#base/text/edits";
 import { type Words, wordsOf } from "#base/text/words";
 import { RoomFinder } from "../../rooms/find-room.ts";
@@ -8,53 +11,62 @@ import type { AskView } from "../view.ts";
 import { placesOf } from "./scope.ts";
 import type { Term } from "./sentence.ts";
 
-/** A shorter word is too often no abbreviation. */
+/** The shortest abbreviation. Shorter words too often match the start of a name by accident. */
 const SHORT_LENGTH_MIN = 3;
-/** A shorter word is too often another name: "Ana" and "Ada". */
+/** Typos aren't corrected in shorter names, because "Ana" and "Ada" are different people. */
 const PERSON_TYPO_LENGTH_MIN = 4;
 
 type Name = readonly [words: Words, term: Omit<Term, "text">];
 type Synonyms = Readonly<Record<string, string>>;
 type Replacements = readonly (readonly [other: string, name: string])[];
 
-/** The names of rooms, floors, people, Pis, actuators and hosts that a question can contain. */
+/** An index of the names that the asker is allowed to know. */
 export class Names {
   readonly rooms: RoomFinder;
   /** All words of all names. */
   readonly words: ReadonlySet<string>;
   /** People by full name, then by first name. */
   private readonly people: readonly (readonly [name: Words, person: string])[];
-  /** These come before rooms, because "lab-pi" contains one. */
+  /** Pis are matched before rooms, because a name such as "lab-pi" contains a room's name. */
   private readonly pis: readonly Name[];
+  /** The names of people, actuators, floors and buildings. */
   private readonly others: readonly Name[];
-  /** The longest first. */
+  /** The names that people have given to hosts, longest first. */
   private readonly hosts: readonly Words[];
+  /** The host names that were discovered on the network. Anyone can choose such a name. */
   private readonly foundHosts: readonly Words[];
-  /** Searching 300 rooms takes milliseconds on a Pi, and questions are read several times. */
-  private readonly unclear = new Map<string, readonly string[]>();
+  /**
+   * Caches `findSimilarRooms`. Searching 300 rooms takes milliseconds on a Pi, and each question is
+   * read several times.
+   */
+  private readonly similarRooms = new Map<string, readonly string[]>();
   private readonly replacements = new Map<Synonyms, Replacements>();
 
   constructor(view: AskView) {
     const rooms = namedRooms(view);
-    // The public must not learn who is registered, also not from a suggestion.
+    // The public must not learn who is registered, not even from a suggestion.
     const people = view.audience === "public" ? [] : view.people.map(({ person }) => person);
     this.rooms = new RoomFinder(rooms);
+
     const full = people.map((person) => [wordsOf(person), person] as const);
     const first = full.map(([words, person]) => [words.slice(0, 1), person] as const);
     this.people = [...full, ...first].filter(([words]) => words.length > 0);
-    // "Ana's phone"
+    // Add the possessive forms, as in "Ana's phone". Apostrophes have already been removed.
     const owners = this.people.map(
       ([name, person]) => [[...name.slice(0, -1), `${name.at(-1)}s`], person] as const,
     );
-    // Names of Pis without a digit or a dash can be ordinary words.
+
+    // Skip Pis whose name has only letters or only digits, because it could be an ordinary word or
+    // number.
     this.pis = view.nodes
       .filter(({ name }) => !/^(?:[a-z]+|\d+)$/.test(name))
       .map(
         ({ name, room }): Name => [wordsOf(name), { tags: ["roomName", "nodes"], rooms: [room] }],
       )
       .filter(([words]) => this.rooms.named(words).length === 0);
+
     const actuators = [...new Set(view.actuators.map(({ name }) => name))];
-    // A floor that is only a number needs the word "floor".
+    // A floor whose name is only a number is recognised by the word "floor" next to it.
     const places = placesOf(view).filter((place) => /\p{L}/u.test(place));
     this.others = [
       ...[...this.people, ...owners].map(
@@ -63,18 +75,20 @@ export class Names {
       ...actuators
         .map((actuatorName): Name => [wordsOf(actuatorName), { tags: ["actuator"], actuatorName }])
         .filter(([words]) => words.length > 0)
-        .sort(([one], [other]) => other.length - one.length),
+        .sort(([a], [b]) => b.length - a.length),
       ...places.map((place): Name => [wordsOf(place), { tags: ["place"], place }]),
     ];
+
     const hosts = view.audience === "public" ? [] : view.devices;
     const longestFirst = (names: readonly string[]) =>
-      names.map(wordsOf).sort((one, other) => other.length - one.length);
+      names.map(wordsOf).sort((a, b) => b.length - a.length);
     this.hosts = longestFirst(
       hosts.flatMap(({ name, device, router }) =>
         [name ?? [], device ?? [], router ? "router" : []].flat(),
       ),
     );
     this.foundHosts = longestFirst(hosts.flatMap(({ found }) => found?.name ?? []));
+
     const roomNames = rooms.flatMap(({ room, name }) => [room, name ?? room]);
     const pis = this.pis.flatMap(([words]) => words);
     this.words = new Set([
@@ -83,7 +97,7 @@ export class Names {
     ]);
   }
 
-  /** Replaces other words for a room by its name, if no room is called so. */
+  /** Replaces synonyms with the room's name, unless the synonym is itself the name of a room. */
   withoutSynonyms(words: Words, synonyms: Synonyms): Words {
     let text = ` ${words.join(" ")} `;
     for (const [other, name] of this.replacementsOf(synonyms)) {
@@ -92,30 +106,37 @@ export class Names {
     return text.split(" ").filter((word) => word !== "");
   }
 
-  /** Whether a word is a part of a name, or the beginning of one. */
+  /** Whether a word belongs to a name, abbreviates one, or is a person's name with a typo. */
   knows(word: string): boolean {
-    const isShort = word.length >= SHORT_LENGTH_MIN;
+    const canBeAbbreviation = word.length >= SHORT_LENGTH_MIN;
     return (
-      this.misspeltPerson(word) !== undefined ||
+      this.findMisspeltPerson(word) !== undefined ||
       this.words.has(word.replace(/s$/, "")) ||
-      (isShort && [...this.words].some((name) => name.startsWith(word)))
+      (canBeAbbreviation && [...this.words].some((name) => name.startsWith(word)))
     );
   }
 
-  /** The person whose name has one typo in this word. Undefined if several people can be meant. */
-  misspeltPerson(word: string): Term | undefined {
+  /** Finds the person whose name is one typo away. Returns undefined unless exactly one fits. */
+  findMisspeltPerson(word: string): Term | undefined {
     if (word.length < PERSON_TYPO_LENGTH_MIN) return undefined;
-    const near = this.people.filter(([name]) => name.length === 1 && isNear(word, name[0] ?? ""));
+
+    const near = this.people.filter(
+      ([name]) => name.length === 1 && isWithinOneTypo(word, name[0] ?? ""),
+    );
     const [person, ...others] = new Set(near.map(([, person]) => person));
     if (person === undefined || others.length > 0) return undefined;
     return { text: word, tags: ["person"], person };
   }
 
-  /** Finds all exact names. The other words stay in groups. */
+  /** Returns a term for each exact name, and a group for each run of words between the names. */
   findExact(words: Words): readonly (Term | { readonly words: Words })[] {
     if (words.length === 0) return [];
-    const found = firstIn(words, this.pis) ?? this.exactRoom(words) ?? firstIn(words, this.others);
+    const found =
+      findFirstName(words, this.pis) ??
+      this.findExactRoom(words) ??
+      findFirstName(words, this.others);
     if (found === undefined) return [{ words }];
+
     const { at, length, term } = found;
     return [
       ...this.findExact(words.slice(0, at)),
@@ -124,39 +145,45 @@ export class Names {
     ];
   }
 
-  /** Finds the name of a host, or else one of the `unknown` words that is a part of such a name. */
+  /** Finds a host's full name, or otherwise an `unknown` word that is part of a host's name. */
   findHost(words: Words, unknown: readonly string[]) {
-    const among = (hosts: readonly Words[]) => {
+    const findAmong = (hosts: readonly Words[]) => {
       const parts = unknown.filter((word) => hosts.some((name) => name.includes(word)));
       return hostIn(words, [...hosts, ...parts.map((word) => [word])]);
     };
 
-    // A stranger can call a host "is-the", which must not change what a question means.
+    // A discovered name only counts if it contains an unknown word. Otherwise, a stranger could
+    // change the meaning of questions by naming their host "is-the".
     const found = this.foundHosts.filter((name) => name.some((word) => unknown.includes(word)));
-    return among(this.hosts) ?? among(found);
+    return findAmong(this.hosts) ?? findAmong(found);
   }
 
-  /** A found name that the text has with its hyphens, unless it imitates a room, Pi or person. */
-  spelledHost(text: string): Words | undefined {
-    const typed = (text.match(/\w+(?:-\w+)+/g) ?? []).map((one) => wordsOf(one).join());
+  /**
+   * Finds a discovered host name that was typed with its hyphens, such as "Anas-MacBook". It
+   * ignores host names that only imitate the name of a room, a Pi or a person.
+   */
+  findHyphenatedHost(text: string): Words | undefined {
+    const typed = (text.match(/\w+(?:-\w+)+/g) ?? []).map((match) => wordsOf(match).join());
     return this.foundHosts.find(
       (name) => typed.includes(name.join()) && !name.every((word) => this.words.has(word)),
     );
   }
 
-  /** Rooms whose name begins with these words, or nearly does. */
-  findUnclear(words: Words): readonly string[] {
+  /** Returns the rooms whose names start with these words, allowing for typos. */
+  findSimilarRooms(words: Words): readonly string[] {
     const text = words.join(" ");
     if (text.length < SHORT_LENGTH_MIN) return [];
-    const known = this.unclear.get(text);
-    if (known !== undefined) return known;
-    // "Labb" is too short for other typos.
+    const cached = this.similarRooms.get(text);
+    if (cached !== undefined) return cached;
+
+    // Try removing a doubled letter first, because "labb" is too short for normal typo correction.
     const single = this.rooms.named(words.map((word) => word.replace(/(\p{L})\1/u, "$1")));
     const rooms = single.length > 0 ? single : this.rooms.match(words);
-    this.unclear.set(text, rooms);
+    this.similarRooms.set(text, rooms);
     return rooms;
   }
 
+  /** Returns the pairs of synonym and room name that apply to this office. */
   private replacementsOf(synonyms: Synonyms): Replacements {
     const isRoom = (words: Words) => this.rooms.named(words).length > 0;
     const found =
@@ -174,37 +201,40 @@ export class Names {
     return found;
   }
 
-  private exactRoom(words: Words) {
+  private findExactRoom(words: Words) {
     const found = this.rooms.findIn(words);
     return found && { ...found, term: { tags: ["roomName"], rooms: found.rooms } as const };
   }
 }
 
-function firstIn(words: Words, names: readonly Name[]) {
+/** Returns the position, length and term of the first of `names` that occurs in `words`. */
+function findFirstName(words: Words, names: readonly Name[]) {
   for (const [name, term] of names) {
-    const at = words.findIndex((_, from) => name.every((part, on) => words[from + on] === part));
+    const at = words.findIndex((_, from) =>
+      name.every((part, offset) => words[from + offset] === part),
+    );
     if (at >= 0 && name.length > 0) return { at, length: name.length, term };
   }
   return undefined;
 }
 
-/** The rooms that a question can name: also those whose Pi measures nothing. */
+/** Returns the rooms that a question can name, including those with a Pi but no sensors. */
 function namedRooms({ rooms, nodes }: AskView): readonly KnownRoom[] {
   const others = new Set(nodes.map(({ room }) => room));
-  // "How warm is the office" is about all rooms, also if there is an office-pi.
-  const wholes = LANGUAGES.flatMap(({ vocabulary }) => phrasesOf(vocabulary.words.office));
-  for (const room of [...rooms.map((one) => one.room), ...wholes]) others.delete(room);
+  // "How warm is the office" is about all rooms, even if there is a Pi called "office-pi".
+  const wordsForOffice = LANGUAGES.flatMap(({ vocabulary }) => phrasesOf(vocabulary.words.office));
+  for (const room of [...rooms.map((view) => view.room), ...wordsForOffice]) others.delete(room);
   return [...rooms, ...[...others].map((room) => ({ room }))];
 }
 
-function isNear(word: string, name: string): boolean {
+function isWithinOneTypo(word: string, name: string): boolean {
   const isLong = name.length >= PERSON_TYPO_LENGTH_MIN;
   return isLong && Math.abs(word.length - name.length) <= 1 && editDistance(word, name) <= 1;
 }
 
-/** Finds one of these names of hosts in a question. */
+/** Finds the first of these host names that occurs in a question. */
 export function hostIn(words: Words, hosts: readonly Words[]) {
-  return firstIn(
+  return findFirstName(
     words,
     hosts.map((name): Name => [name, { tags: ["host"] }]),
   );

@@ -1,3 +1,9 @@
+// Turns the text of a question into an intent, which describes what the asker wants.
+//
+// Text that matches a command template is a request for a change. Any other text is read once in
+// each language: the lexicon splits it into terms, the scope and the time are extracted, and the
+// rules interpret the remaining terms. The language that leaves the fewest doubts wins.
+
 import { type Words, wordsOf } from "#base/text/words";
 import type { Intent } from "../intent.ts";
 import { LANGUAGES } from "../languages/all.ts";
@@ -12,7 +18,7 @@ import { is, Sentence, type Term } from "./sentence.ts";
 import { readWrite } from "./templates.ts";
 import { readTime } from "./time.ts";
 
-/** Longer questions are not read. Three lines of chat. */
+/** The length of the longest question, in characters. That is about three lines of chat. */
 export const QUESTION_LENGTH_MAX = 240;
 const SUGGESTIONS_MAX = 3;
 
@@ -25,31 +31,33 @@ export interface Parsed {
   readonly doubts: number;
 }
 
-/** Reads the questions to one office. */
+/** Parses questions, using the names of one office's rooms, people and devices. */
 export class Parser {
   private readonly names: Names;
   private readonly languages: readonly Language[];
 
-  /** `first`: the language of a question that could be in several, such as "temp lab". */
+  /** `preferredLanguage` is used if a question such as "temp lab" fits several languages. */
   constructor(
     private readonly view: AskView,
-    first: string | undefined,
+    preferredLanguage: string | undefined,
   ) {
     this.names = new Names(view);
     this.languages = LANGUAGES.toSorted(
-      (one, other) => Number(other.name === first) - Number(one.name === first),
+      (a, b) => Number(b.name === preferredLanguage) - Number(a.name === preferredLanguage),
     );
   }
 
-  /** Finds the meaning of any text, in the language that knows most of its words. */
+  /** Parses any text, in the language that recognises most of its words. */
   parse(question: string): Parsed {
-    // The end of a long text could change its meaning, so no part of it is read.
+    // Ignore overlong text instead of truncating it, because its end could change the meaning.
     const text = question.length > QUESTION_LENGTH_MAX ? "" : question;
+
     for (const language of this.languages) {
       const intent = readWrite(text, lexiconOf(language), this.names);
       if (intent === undefined) continue;
       return { intent, language, scope: { places: undefined, excepted: [] }, terms: [], doubts: 0 };
     }
+
     const words = wordsOf(text);
     const costOf = ({ intent, doubts }: Parsed) => doubts + (intent.type === "unknown" ? 0.5 : 0);
     const parsed = this.languages
@@ -57,30 +65,33 @@ export class Parser {
       .reduce((best, next) => (costOf(next) < costOf(best) ? next : best));
 
     // "Anas-MacBook" consists of known words, but means one host and not all of Ana's devices.
-    const isAboutOne = parsed.intent.type === "devices" && parsed.intent.every === undefined;
-    const spelled = isAboutOne ? this.names.spelledHost(text) : undefined;
-    return (spelled && this.readAboutHost(words, parsed, spelled)) ?? parsed;
+    const isAboutOneHost = parsed.intent.type === "devices" && parsed.intent.every === undefined;
+    const hostName = isAboutOneHost ? this.names.findHyphenatedHost(text) : undefined;
+    return (hostName && this.readAboutHost(words, parsed, hostName)) ?? parsed;
   }
 
   /**
-   * Up to three questions that are understood, with the room, person and kind of a text. Those that
-   * share most with it come first. The text may end in the middle of a word.
+   * Suggests up to three answerable questions, filled in with the room, person and kind of reading
+   * from the parsed text. The most similar questions come first. The text may end in the middle of
+   * a word.
    */
   suggest({ language, terms }: Parsed): readonly string[] {
-    // "Temp meet" ends with a word, but may become "temp meeting room".
-    const begun = this.names.findUnclear(wordsOf(terms.at(-1)?.text ?? ""));
-    const [room] = [...terms.flatMap(({ rooms = [] }) => rooms), ...begun];
+    // Even a complete last word can start a name: "temp meet" may become "temp meeting room".
+    const partlyTypedRooms = this.names.findSimilarRooms(wordsOf(terms.at(-1)?.text ?? ""));
+    const [room] = [...terms.flatMap(({ rooms = [] }) => rooms), ...partlyTypedRooms];
     const [kind] = terms.flatMap((term) => term.kind ?? []);
-    const known = this.view.rooms.find((one) => one.room === room);
+    const roomView = this.view.rooms.find((candidate) => candidate.room === room);
     const slots: Readonly<Record<string, string | undefined>> = {
-      room: known?.label ?? known?.name ?? room?.replace(/[-_]+/g, " "),
+      room: roomView?.label ?? roomView?.name ?? room?.replace(/[-_]+/g, " "),
       person: terms.find(({ person }) => person !== undefined)?.person,
       kind: kind && phrasesOf(language.vocabulary.kinds[kind])[0],
     };
+
     const typed = terms.filter(
-      (term, at) => !is(term, "filler", "here") || at === terms.length - 1,
+      (term, index) => !is(term, "filler", "here") || index === terms.length - 1,
     );
     const tags = terms.flatMap((term) => (is(term, ...ANYWHERE) ? [] : term.tags));
+
     const scored = language.suggestions.flatMap((template) => {
       const needed = [...template.matchAll(SLOT)].map(([, slot = ""]) => slots[slot]);
       if (needed.includes(undefined)) return [];
@@ -88,31 +99,43 @@ export class Parser {
       const words = wordsOf(question);
       const parsed = this.read(words, language);
       if (parsed.intent.type === "unknown" || parsed.intent.type === "refusal") return [];
-      const same = typed.filter(({ text }) => ` ${words.join(" ")}`.includes(` ${text}`));
-      const shared = parsed.terms.filter(
+
+      const sharedWords = typed.filter(({ text }) => ` ${words.join(" ")}`.includes(` ${text}`));
+      const sharedTerms = parsed.terms.filter(
         (term) => is(term, ...tags) && (term.kind === undefined || term.kind === kind),
       );
-      return [{ question, score: needed.length + 2 * same.length + shared.length }];
+      return [{ question, score: needed.length + 2 * sharedWords.length + sharedTerms.length }];
     });
-    const best = scored.sort((one, other) => other.score - one.score);
+
+    const best = scored.sort((a, b) => b.score - a.score);
     return [...new Set(best.map(({ question }) => question))].slice(0, SUGGESTIONS_MAX);
   }
 
+  /** Reads a question in one language. */
   private read(typed: Words, language: Language): Parsed {
     const lexicon = lexiconOf(language);
-    const { words, typos } = lexicon.spelled(typed, this.names);
+    const { words, typos } = lexicon.correctSpelling(typed, this.names);
+
     const readIn = (order: ReadingOrder): Parsed => {
       const terms = lexicon.read(words, this.names, order);
       const { scope, rest: unscoped } = readScope(terms, this.view);
       const { time, rest } = readTime(unscoped, this.view);
       const unknown = terms.filter((term) => is(term, "unknown")).map(({ text }) => text);
       const intent = understand(new Sentence(rest, time)) ?? { type: "unknown", words: unknown };
-      // A word of one language can look like a shortened room in another.
-      const unclear = terms.filter(
+
+      // An inexact room name counts as a doubt, because it may be a word of another language.
+      const inexactRooms = terms.filter(
         ({ rooms, text }) => rooms && !wordsOf(text).every((word) => this.names.words.has(word)),
       );
-      return { intent, language, scope, terms, doubts: unknown.length + typos + unclear.length };
+      return {
+        intent,
+        language,
+        scope,
+        terms,
+        doubts: unknown.length + typos + inexactRooms.length,
+      };
     };
+
     const parsed = readIn("wordsFirst");
     if (parsed.intent.type !== "unknown" && parsed.doubts === 0) return parsed;
 
@@ -120,25 +143,26 @@ export class Parser {
     if (aboutHost !== undefined) return aboutHost;
     if (parsed.intent.type !== "unknown") return parsed;
 
-    // "Temp meeting" is about the meeting room.
-    const other = readIn("shortNamesFirst");
-    return other.intent.type === "unknown" ? parsed : other;
+    // As a last resort, read words as short room names: "temp meeting" is about the meeting room.
+    const retried = readIn("shortNamesFirst");
+    return retried.intent.type === "unknown" ? parsed : retried;
   }
 
   /**
-   * Reads a question that is unclear otherwise with the names of hosts. They come last, because a
-   * host can be called "Heater" or "Kitchen".
+   * Reads an unclear question again, this time looking for the name of a host. Returns undefined if
+   * the question isn't about a host. Hosts aren't considered at first, because a host can have a
+   * name such as "Heater" or "Kitchen".
    */
-  private readAboutHost(typed: Words, unclear: Parsed, spelled?: Words): Parsed | undefined {
+  private readAboutHost(typed: Words, unclear: Parsed, hostName?: Words): Parsed | undefined {
     const lexicon = lexiconOf(unclear.language);
     const known = unclear.terms.filter((term) => !is(term, "unknown")).map(({ text }) => text);
     const unknown = typed.filter((word) => !known.flatMap(wordsOf).includes(word));
-    const found = spelled ? hostIn(typed, [spelled]) : this.names.findHost(typed, unknown);
+    const found = hostName ? hostIn(typed, [hostName]) : this.names.findHost(typed, unknown);
     if (found === undefined) return undefined;
 
     const termsOf = (words: Words) =>
       lexicon.read(
-        lexicon.spelled(words, this.names).words.filter(Boolean),
+        lexicon.correctSpelling(words, this.names).words.filter(Boolean),
         this.names,
         "wordsFirst",
       );
@@ -153,4 +177,5 @@ export class Parser {
   }
 }
 
+/** A placeholder in a suggested question, such as `{room}`. */
 const SLOT = /\{(\w+)\}/g;

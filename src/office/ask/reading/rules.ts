@@ -1,24 +1,30 @@
-// The kinds of questions. A question means the first rule that explains all its words.
+// The grammar of questions: one rule for each kind of question that Watercooler can answer.
+//
+// A rule lists the tags that a question must have, and the tags that it may have. The first rule
+// that accounts for every term decides the intent, so the order of the rules matters. If no rule
+// does, the question isn't understood. The comments in quotes are examples of matching questions.
+
 import { isBooleanKind, type Kind } from "#base/readings/kind";
 import { isThermostatJob } from "../../thermostats/turn.ts";
 import { type Intent, type Side, type Write, whereOf } from "../intent.ts";
 import { type AskedTime, is, type Sentence, type Tag } from "./sentence.ts";
 
 interface QuestionRule {
-  /** One tag of each list has to be in the question. */
+  /** The question must contain at least one tag from each of these lists. */
   readonly needs: readonly (readonly Tag[])[];
-  /** Tags that it can also have. Any other word is left over. */
+  /** Optional tags, in addition to `ANYWHERE`. A term with no accepted tag prevents a match. */
   readonly takes?: readonly Tag[];
-  /** The times that it can be about. By default, only the present. */
+  /** The tenses that the rule accepts. The default is `PRESENT`. */
   readonly tenses?: readonly AskedTime["tense"][];
-  /** It explains a limit ("above 25"), or more than one kind. By default, it explains neither. */
+  /** Lets the rule accept a limit ("above 25"), or more than one kind of reading. */
   readonly explains?: "limit" | "kinds";
-  readonly applies?: (said: Sentence) => boolean;
-  /** A rule can't mean a write. */
-  readonly means: (said: Sentence) => Exclude<Intent, Write>;
+  /** An additional condition that the question must meet. */
+  readonly applies?: (sentence: Sentence) => boolean;
+  /** Builds the intent. It is never a write, because only command templates can ask for changes. */
+  readonly means: (sentence: Sentence) => Exclude<Intent, Write>;
 }
 
-/** Parts that any question can have. */
+/** The tags that are allowed in every question. */
 export const ANYWHERE: readonly Tag[] = [
   ...(["filler", "hello", "thanks", "be", "was", "did", "which", "how", "why", "where"] as const),
   ...(["or", "at", "from", "to", "all", "here", "office", "source", "fahrenheit"] as const),
@@ -28,8 +34,12 @@ const PRESENCE: readonly Tag[] = ["anyone", "nobody", "everyone", "free", "taken
 const PRESENT = ["now", "today"] as const;
 const UNTIL_NOW = [...PRESENT, "past"] as const;
 
-const MANNERS: readonly QuestionRule[] = [
-  { needs: [["help"]], applies: (said) => !said.has("thanks"), means: () => ({ type: "help" }) },
+const SMALL_TALK: readonly QuestionRule[] = [
+  {
+    needs: [["help"]],
+    applies: (sentence) => !sentence.has("thanks"),
+    means: () => ({ type: "help" }),
+  },
   {
     needs: [["thanks"]],
     takes: ["works", "help"],
@@ -39,7 +49,10 @@ const MANNERS: readonly QuestionRule[] = [
   { needs: [["hello"]], applies: isNoQuestion, means: () => ({ type: "greeting" }) },
 ];
 
-/** The answer about a host has its addresses and when it was seen, whichever was asked for. */
+/**
+ * The tags in questions about a host. They all lead to the same answer, which gives the host's
+ * addresses and when it was seen.
+ */
 const HOST_QUESTION: readonly Tag[] = [
   ...(["address", "device", "who", "nodes", "works", "broken", "gone", "when", "last"] as const),
 ];
@@ -75,27 +88,27 @@ const EQUIPMENT: readonly QuestionRule[] = [
     // "Is the printer online", "is 192.168.1.20 down"
     needs: [["host", "ip"]],
     takes: HOST_QUESTION,
-    means: devices,
+    means: toDevicesIntent,
   },
   {
     // "Whose is 3c:22:fb:01:02:03"
     needs: [["mac"]],
     takes: HOST_QUESTION,
-    applies: (said) => said.all("mac").length === 1,
-    means: (said) => ({ type: "device", mac: textOf(said, "mac") }),
+    applies: (sentence) => sentence.all("mac").length === 1,
+    means: (sentence) => ({ type: "device", mac: textOf(sentence, "mac") }),
   },
   {
     // "IP of Ana's phone", "who has 192.168.1.20"
     needs: [["address", "ip"]],
     takes: ["person", "device", "nodes", "roomName", "unknown", "who", "new"],
-    applies: (said) => said.all("unknown").length <= NAME_WORDS_MAX,
-    means: devices,
+    applies: (sentence) => sentence.all("unknown").length <= NAME_WORDS_MAX,
+    means: toDevicesIntent,
   },
   {
     // "How many devices are online"
     needs: [["device"], ["which", "all", "howMany"]],
     takes: ["person", "works", "nodes"],
-    means: devices,
+    means: toDevicesIntent,
   },
   {
     // "What is the lab set to"
@@ -107,11 +120,11 @@ const EQUIPMENT: readonly QuestionRule[] = [
     // "Should I turn the heating on"
     needs: [["should"], ["actuator"]],
     takes: [...PLACE, "act", "state"],
-    applies: (said) =>
-      said.all("actuator").every(({ actuatorKind }) => isThermostatJob(actuatorKind)),
-    means: (said) => {
-      const side = said.all("actuator")[0]?.actuatorKind === "cooling" ? "above" : "below";
-      return { type: "advice", about: "heating", kind: "temperature", side, where: said.where };
+    applies: (sentence) =>
+      sentence.all("actuator").every(({ actuatorKind }) => isThermostatJob(actuatorKind)),
+    means: (sentence) => {
+      const side = sentence.all("actuator")[0]?.actuatorKind === "cooling" ? "above" : "below";
+      return { type: "advice", about: "heating", kind: "temperature", side, where: sentence.where };
     },
   },
   {
@@ -129,11 +142,11 @@ const EQUIPMENT: readonly QuestionRule[] = [
       "howLong",
       "when",
     ],
-    applies: (said) =>
-      said.all("actuator").length === 1 && (!said.has("kind") || said.has("state")),
-    means: (said) => {
-      const [actuator = { text: "" }] = said.all("actuator");
-      return { type: "actuator", actuator, where: said.where };
+    applies: (sentence) =>
+      sentence.all("actuator").length === 1 && (!sentence.has("kind") || sentence.has("state")),
+    means: (sentence) => {
+      const [actuator = { text: "" }] = sentence.all("actuator");
+      return { type: "actuator", actuator, where: sentence.where };
     },
   },
   {
@@ -158,14 +171,15 @@ const EQUIPMENT: readonly QuestionRule[] = [
     needs: [["nodes", "broken"]],
     takes: [...PLACE, "works", "not", "kind", "howMany", "howLong", "when"],
     // "What does the CO2 sensor say" asks for a value.
-    applies: (said) => !said.has("kind") || (said.has("nodes") && said.has("broken", "works")),
+    applies: (sentence) =>
+      !sentence.has("kind") || (sentence.has("nodes") && sentence.has("broken", "works")),
     means: ({ where, kind }) => ({ type: "nodes", where, kind }),
   },
   {
     // "Is everything working"
     needs: [["works"]],
     takes: ["not"],
-    applies: (said) => !said.has("room", "office", "find", "taken"),
+    applies: (sentence) => !sentence.has("room", "office", "find", "taken"),
     means: ({ where }) => ({ type: "nodes", where }),
   },
 ];
@@ -175,9 +189,9 @@ const ADVICE: readonly QuestionRule[] = [
     // "Should we open a window", "can I close the window"
     needs: [["airing", "closing"]],
     takes: [...PLACE, "should", "find"],
-    means: (said) => {
-      const about = said.has("closing") ? "closing" : "window";
-      return { type: "advice", about, kind: "co2", side: "above", where: said.where };
+    means: (sentence) => {
+      const about = sentence.has("closing") ? "closing" : "window";
+      return { type: "advice", about, kind: "co2", side: "above", where: sentence.where };
     },
   },
   {
@@ -185,7 +199,12 @@ const ADVICE: readonly QuestionRule[] = [
     needs: [["self"], ["quality"]],
     takes: ["kind"],
     applies: ({ kind, side }) => kind !== "contact" && side !== undefined,
-    means: (said) => ({ type: "advice", about: "feeling", ...qualityOf(said), where: said.where }),
+    means: (sentence) => ({
+      type: "advice",
+      about: "feeling",
+      ...qualityOf(sentence),
+      where: sentence.where,
+    }),
   },
 ];
 
@@ -194,16 +213,16 @@ const PEOPLE: readonly QuestionRule[] = [
     // "Is the lab booked", "how long is it booked"
     needs: [["booked"]],
     takes: [...PLACE, "when", "howLong", "before"],
-    applies: (said) => !said.has("was", "did"),
+    applies: (sentence) => !sentence.has("was", "did"),
     means: ({ where }) => ({ type: "bookings", where }),
   },
   {
-    // Somebody who locks up needs to know about all rooms, whichever one the question names.
+    // "Can I lock up". The asker needs to know about all rooms, even if they only name one.
     needs: [["lockUp"]],
     takes: [...PRESENCE, ...PLACE, "should", "self", "who"],
-    means: (said) => {
-      const isAsked = said.isYesNo && said.roomCount === 0 && said.has("should");
-      return { type: "who", where: whereOf([]), wanted: isAsked ? said.wanted : undefined };
+    means: (sentence) => {
+      const isAsked = sentence.isYesNo && sentence.roomCount === 0 && sentence.has("should");
+      return { type: "who", where: whereOf([]), wanted: isAsked ? sentence.wanted : undefined };
     },
   },
   {
@@ -212,10 +231,10 @@ const PEOPLE: readonly QuestionRule[] = [
     takes: [...PLACE, "arrived", "gone", "absent", "not", "when", "howLong", "last", "device"],
     tenses: UNTIL_NOW,
     applies: ({ time }) => !time.isBeforeToday,
-    means: (said) => ({
+    means: (sentence) => ({
       type: "where",
-      people: said.people,
-      isInRoom: said.has("where", ...PLACE),
+      people: sentence.people,
+      isInRoom: sentence.has("where", ...PLACE),
     }),
   },
   {
@@ -224,35 +243,35 @@ const PEOPLE: readonly QuestionRule[] = [
       ["who", "everyone"],
       ["gone", "absent", "not", "here", "arrived"],
     ],
-    applies: (said) =>
-      !(said.has("not") && said.has("gone", "absent")) &&
-      (said.has("absent", "not") || said.has("who") === said.has("gone")),
-    means: (said) => ({ type: "away", isYesNo: said.isYesNo && !said.has("absent") }),
+    applies: (sentence) =>
+      !(sentence.has("not") && sentence.has("gone", "absent")) &&
+      (sentence.has("absent", "not") || sentence.has("who") === sentence.has("gone")),
+    means: (sentence) => ({ type: "away", isYesNo: sentence.isYesNo && !sentence.has("absent") }),
   },
   {
     // "Was anybody in the lab this morning", "how long has the lab been empty"
     needs: [[...PRESENCE, "who", "kind", "arrived"]],
     takes: [...PLACE, "when", "howLong", "first", "last", "howMany"],
     tenses: UNTIL_NOW,
-    applies: (said) =>
-      isAboutPeople(said) &&
-      // "Is the lab free on Thursday" is about a plan.
-      (said.time.tense === "past"
-        ? said.has("was", "did") || !said.has("be")
-        : said.has("when", "howLong", "first", "last", "arrived")),
-    means: (said) => {
-      const { time, whereAbout: where, wanted } = said;
+    applies: (sentence) =>
+      isAboutPeople(sentence) &&
+      // Reject "is the lab free on Thursday", which asks about next Thursday, not the last one.
+      (sentence.time.tense === "past"
+        ? sentence.has("was", "did") || !sentence.has("be")
+        : sentence.has("when", "howLong", "first", "last", "arrived")),
+    means: (sentence) => {
+      const { time, whereAbout: where, wanted } = sentence;
       const isUntilNow =
-        said.has("howLong", "last", "when") && !said.has("first", "arrived", "who");
+        sentence.has("howLong", "last", "when") && !sentence.has("first", "arrived", "who");
       return {
         type: "visits",
         where,
         span: isUntilNow && !time.isNamed ? undefined : time.span,
         wanted,
         // A yes would mean "at some time", which is wrong for "all rooms" and "everybody".
-        isYesNo: said.isYesNo && !said.has("everyone", "all", "gone"),
-        isAboutNames: said.has("who", "howMany") || said.kind === "count",
-        isAboutFirst: said.has("first", "arrived"),
+        isYesNo: sentence.isYesNo && !sentence.has("everyone", "all", "gone"),
+        isAboutNames: sentence.has("who", "howMany") || sentence.kind === "count",
+        isAboutFirst: sentence.has("first", "arrived"),
       };
     },
   },
@@ -261,29 +280,30 @@ const PEOPLE: readonly QuestionRule[] = [
     needs: [["find", "purpose"]],
     takes: [...PLACE, "quality", "degree", "free", "number", "anyone", "should", "works"],
     tenses: [...PRESENT, "length"],
-    applies: (said) => said.has("find", "should", "free", "room", "where"),
-    means: find,
+    applies: (sentence) => sentence.has("find", "should", "free", "room", "where"),
+    means: toFindIntent,
   },
   {
     // "A quiet free room"
     needs: [["free"], ["quality", "degree"], ["room", "office"]],
     applies: ({ kind }) => kind !== "contact",
-    means: find,
+    means: toFindIntent,
   },
   {
     // "Is the lab free", "which rooms have people", but not "is the office empty"
     needs: [["free", "taken", "anyone", "nobody"]],
     takes: [...PLACE, "howMany", "not"],
-    applies: (said) =>
-      said.whereAbout.scope === "rooms"
-        ? said.has("free", "taken")
-        : said.has("room") || (said.has("free", "taken") && !said.has("office", "here")),
-    means: (said) => ({
+    applies: (sentence) =>
+      sentence.whereAbout.scope === "rooms"
+        ? sentence.has("free", "taken")
+        : sentence.has("room") ||
+          (sentence.has("free", "taken") && !sentence.has("office", "here")),
+    means: (sentence) => ({
       type: "occupancy",
-      where: said.where,
+      where: sentence.where,
       // "Which rooms are not free"
-      wanted: (said.wanted === "free") === said.has("not") ? "taken" : "free",
-      isYesNo: said.isYesNo && said.roomCount === 1,
+      wanted: (sentence.wanted === "free") === sentence.has("not") ? "taken" : "free",
+      isYesNo: sentence.isYesNo && sentence.roomCount === 1,
     }),
   },
   {
@@ -291,11 +311,14 @@ const PEOPLE: readonly QuestionRule[] = [
     needs: [["who", "kind", ...PRESENCE]],
     takes: [...PLACE, "works", "howMany", "self"],
     applies: ({ kind = "count" }) => kind === "count",
-    means: (said) => ({
+    means: (sentence) => ({
       type: "who",
-      where: said.whereAbout,
-      isAboutNames: said.has("who", "howMany", "kind"),
-      wanted: said.isYesNo && (said.has("gone") || !said.has("everyone")) ? said.wanted : undefined,
+      where: sentence.whereAbout,
+      isAboutNames: sentence.has("who", "howMany", "kind"),
+      wanted:
+        sentence.isYesNo && (sentence.has("gone") || !sentence.has("everyone"))
+          ? sentence.wanted
+          : undefined,
     }),
   },
 ];
@@ -318,9 +341,15 @@ const VALUES: readonly QuestionRule[] = [
     takes: [...PLACE, "kind", "self"],
     tenses: UNTIL_NOW,
     explains: "limit",
-    applies: (said) => !said.time.isBeforeToday && hasValue(said) && said.side !== undefined,
-    means: (said) => {
-      return { type: "since", ...qualityOf(said), limit: said.limit?.value, where: said.where };
+    applies: (sentence) =>
+      !sentence.time.isBeforeToday && hasValue(sentence) && sentence.side !== undefined,
+    means: (sentence) => {
+      return {
+        type: "since",
+        ...qualityOf(sentence),
+        limit: sentence.limit?.value,
+        where: sentence.where,
+      };
     },
   },
   {
@@ -329,20 +358,22 @@ const VALUES: readonly QuestionRule[] = [
     takes: [...PLACE, "most", "mean", "level", "when", "howMany"],
     tenses: UNTIL_NOW,
     explains: "limit",
-    applies: (said) => {
-      const { tense } = said.time;
-      const isPeak = tense === "today" || said.has("when") || said.roomCount === 1;
-      const isPast = tense === "past" || said.has("mean") || (said.has("most", "degree") && isPeak);
-      return isPast && hasValue(said) && !isComparison(said);
+    applies: (sentence) => {
+      const { tense } = sentence.time;
+      const isPeak = tense === "today" || sentence.has("when") || sentence.roomCount === 1;
+      const isPast =
+        tense === "past" || sentence.has("mean") || (sentence.has("most", "degree") && isPeak);
+      return isPast && hasValue(sentence) && !comparesWithPast(sentence);
     },
-    means: (said) => {
-      const { where, time, limit } = said;
-      const { kind } = qualityOf(said);
-      // Every room is quiet and fresh at some time, so only the range tells something.
-      const isTrivial = (kind === "sound" || kind === "co2") && !said.has("most", "degree");
-      const side = isTrivial && said.side === "below" ? undefined : said.side;
-      const isYesNo = said.isYesNo && said.has("quality", "limit", "level") && !said.has("all");
-      const form = said.has("mean") ? "mean" : "range";
+    means: (sentence) => {
+      const { where, time, limit } = sentence;
+      const { kind } = qualityOf(sentence);
+      // Every room is quiet and has fresh air at some point, so report the range instead.
+      const isTrivial = (kind === "sound" || kind === "co2") && !sentence.has("most", "degree");
+      const side = isTrivial && sentence.side === "below" ? undefined : sentence.side;
+      const isYesNo =
+        sentence.isYesNo && sentence.has("quality", "limit", "level") && !sentence.has("all");
+      const form = sentence.has("mean") ? "mean" : "range";
       return {
         type: "past",
         kind,
@@ -359,13 +390,15 @@ const VALUES: readonly QuestionRule[] = [
     // "Is the lab warmer than the kitchen"
     needs: [["degree", "most", "than"], ["roomName"]],
     takes: ["kind", "howMany", "room", "limit"],
-    applies: (said) => said.roomCount > 1 && said.kind !== undefined,
-    means: (said) => {
-      const at = said.terms.findIndex(({ side }) => side !== undefined);
-      // A yes is about the first room.
-      const isAboutFirst = said.terms.slice(0, at).filter((one) => one.rooms).length === 1;
-      const isYesNo = said.isYesNo && at > 0 && isAboutFirst && said.isBefore("roomName", "than");
-      return { type: "compare", ...qualityOf(said), rooms: said.rooms, isYesNo };
+    applies: (sentence) => sentence.roomCount > 1 && sentence.kind !== undefined,
+    means: (sentence) => {
+      const sideIndex = sentence.terms.findIndex(({ side }) => side !== undefined);
+      // A yes or no refers to the first room, so only that room may precede the comparison.
+      const isAboutFirst =
+        sentence.terms.slice(0, sideIndex).filter((term) => term.rooms).length === 1;
+      const isYesNo =
+        sentence.isYesNo && sideIndex > 0 && isAboutFirst && sentence.isBefore("roomName", "than");
+      return { type: "compare", ...qualityOf(sentence), rooms: sentence.rooms, isYesNo };
     },
   },
   {
@@ -373,38 +406,41 @@ const VALUES: readonly QuestionRule[] = [
     needs: [["limit", "comparative"]],
     takes: [...PLACE, "kind", "than", "howMany"],
     explains: "limit",
-    applies: (said) => said.limit !== undefined && hasValue(said),
-    means: (said) => {
-      const { kind, side } = qualityOf(said);
-      const isOpen = said.roomCount > 0 && !said.isYesNo;
-      const asked = isOpen ? {} : { is: side, limit: said.limit?.value };
-      return { type: "reading", kind, where: said.where, ...asked };
+    applies: (sentence) => sentence.limit !== undefined && hasValue(sentence),
+    means: (sentence) => {
+      const { kind, side } = qualityOf(sentence);
+      const isOpen = sentence.roomCount > 0 && !sentence.isYesNo;
+      const asked = isOpen ? {} : { is: side, limit: sentence.limit?.value };
+      return { type: "reading", kind, where: sentence.where, ...asked };
     },
   },
   {
     // "Warmest room", "highest CO2"
     needs: [["degree", "most"]],
     takes: ["room", "kind"],
-    applies: (said) =>
-      !isBooleanKind(said.kind ?? "motion") && said.side !== undefined && !isComparison(said),
-    means: (said) => ({ type: "extreme", ...qualityOf(said) }),
+    applies: (sentence) =>
+      !isBooleanKind(sentence.kind ?? "motion") &&
+      sentence.side !== undefined &&
+      !comparesWithPast(sentence),
+    means: (sentence) => ({ type: "extreme", ...qualityOf(sentence) }),
   },
   {
     // "Meeting room temp", "is it noisy in the open space"
     needs: [["kind", "quality"]],
     takes: [...PLACE, "level", "works", "nodes", "howMany", "self"],
-    means: (said) => {
-      const isListed = said.roomCount === 0 && !said.has("how");
-      // "It's freezing in reception" is no question, and "warm enough" is not "too warm".
-      const isOpen = said.has("self") || (said.has("works") && said.side !== undefined);
-      const isAsked = (said.isYesNo || isListed) && !isOpen;
-      const fine = said.has("works") ? "fine" : undefined;
+    means: (sentence) => {
+      const isListed = sentence.roomCount === 0 && !sentence.has("how");
+      // Don't answer yes or no to a statement ("it's freezing in reception"), or to "warm enough",
+      // which doesn't mean "too warm".
+      const isOpen = sentence.has("self") || (sentence.has("works") && sentence.side !== undefined);
+      const isAsked = (sentence.isYesNo || isListed) && !isOpen;
+      const fine = sentence.has("works") ? "fine" : undefined;
       return {
         type: "reading",
-        kind: qualityOf(said).kind,
-        where: said.where,
-        is: isAsked ? (said.side ?? fine) : undefined,
-        isRated: said.has("works", "self", "why"),
+        kind: qualityOf(sentence).kind,
+        where: sentence.where,
+        is: isAsked ? (sentence.side ?? fine) : undefined,
+        isRated: sentence.has("works", "self", "why"),
       };
     },
   },
@@ -412,47 +448,51 @@ const VALUES: readonly QuestionRule[] = [
     // "Kitchen", "how are all rooms"
     needs: [["roomName", "room", "office"]],
     takes: ["works", "howMany"],
-    applies: (said) => !said.has("where"),
-    means: (said) => ({ type: "room", where: said.where, isRated: said.has("works") }),
+    applies: (sentence) => !sentence.has("where"),
+    means: (sentence) => ({ type: "room", where: sentence.where, isRated: sentence.has("works") }),
   },
 ];
 
-/** "Where is Zoe", "is Zoe in". The answer says that nobody has this name. */
+/** Matches "where is Zoe" and "is Zoe in". The answer says that nobody has this name. */
 const STRANGER: QuestionRule = {
   needs: [["unknown"], ["where", "here"]],
-  applies: (said) =>
-    said.all("unknown").length <= NAME_WORDS_MAX &&
-    (is(said.terms[0], "where") || (is(said.terms[0], "be") && is(said.terms.at(-1), "here"))),
-  means: (said) => ({ type: "where", people: [textOf(said, "unknown")], isInRoom: false }),
+  applies: (sentence) =>
+    sentence.all("unknown").length <= NAME_WORDS_MAX &&
+    (is(sentence.terms[0], "where") ||
+      (is(sentence.terms[0], "be") && is(sentence.terms.at(-1), "here"))),
+  means: (sentence) => ({ type: "where", people: [textOf(sentence, "unknown")], isInRoom: false }),
 };
 
-export const RULES = [...MANNERS, ...EQUIPMENT, ...ADVICE, ...PEOPLE, ...VALUES, STRANGER];
+export const RULES = [...SMALL_TALK, ...EQUIPMENT, ...ADVICE, ...PEOPLE, ...VALUES, STRANGER];
 
-/** More unknown words are no name of a person or a device. */
+/** At most this many unknown words are accepted as the name of a person or a device. */
 const NAME_WORDS_MAX = 2;
 
-/** The meaning of a question. Undefined if every rule leaves a word over. */
-export function understand(said: Sentence): Exclude<Intent, Write> | undefined {
-  if (isCommand(said) || said.has("future") || said.time.tense === "future") {
+/**
+ * Returns a question's intent, or undefined if no rule accounts for all its terms. Commands that
+ * matched no template, and questions about the future, result in a refusal.
+ */
+export function understand(sentence: Sentence): Exclude<Intent, Write> | undefined {
+  if (isCommand(sentence) || sentence.has("future") || sentence.time.tense === "future") {
     return { type: "refusal" };
   }
-  return RULES.find((rule) => explainsAll(rule, said))?.means(said);
+  return RULES.find((rule) => matchesRule(rule, sentence))?.means(sentence);
 }
 
-function explainsAll(rule: QuestionRule, said: Sentence): boolean {
+function matchesRule(rule: QuestionRule, sentence: Sentence): boolean {
   const { needs, takes = [], tenses = PRESENT, explains, applies } = rule;
   const known = [...ANYWHERE, ...needs.flat(), ...takes];
   return (
-    needs.every((tags) => said.has(...tags)) &&
-    said.terms.every((term) => is(term, ...known)) &&
-    tenses.some((tense) => tense === said.time.tense) &&
-    (said.limit === undefined || explains === "limit") &&
-    (said.kinds.length < 2 || explains === "kinds") &&
-    applies?.(said) !== false
+    needs.every((tags) => sentence.has(...tags)) &&
+    sentence.terms.every((term) => is(term, ...known)) &&
+    tenses.some((tense) => tense === sentence.time.tense) &&
+    (sentence.limit === undefined || explains === "limit") &&
+    (sentence.kinds.length < 2 || explains === "kinds") &&
+    applies?.(sentence) !== false
   );
 }
 
-/** "Please open the door", but not "is the door open". */
+/** Whether a sentence is an order, such as "please open the door" but not "is the door open". */
 function isCommand({ terms }: Sentence): boolean {
   const first = terms.find((term) => is(term, "be", "did", "should") || !is(term, ...POLITE));
   return is(first, "act");
@@ -460,61 +500,69 @@ function isCommand({ terms }: Sentence): boolean {
 
 const POLITE: readonly Tag[] = ["filler", "hello", "thanks"];
 
-function isNoQuestion(said: Sentence): boolean {
-  return !said.has("which", "where", "why", "how", "all", "office");
+function isNoQuestion(sentence: Sentence): boolean {
+  return !sentence.has("which", "where", "why", "how", "all", "office");
 }
 
-function isAboutPeople(said: Sentence): boolean {
-  const { kind = "motion" } = said;
+function isAboutPeople(sentence: Sentence): boolean {
+  const { kind = "motion" } = sentence;
   return kind === "motion" || kind === "count";
 }
 
-/** "Is it warmer" compares with an earlier time. "Which room is warmer" does not. */
-function isComparison(said: Sentence): boolean {
-  return said.has("comparative") && !said.has("room", "where", "which", "when");
+/**
+ * Whether a question compares with an earlier time. "Is it warmer" does, but "which room is warmer"
+ * doesn't.
+ */
+function comparesWithPast(sentence: Sentence): boolean {
+  return sentence.has("comparative") && !sentence.has("room", "where", "which", "when");
 }
 
-function hasValue(said: Sentence): boolean {
-  const kind = said.kind ?? kindOfLimit(said);
+/** Whether the question is about a kind of reading other than motion. */
+function hasValue(sentence: Sentence): boolean {
+  const kind = sentence.kind ?? guessKindFromLimit(sentence);
   return kind !== undefined && kind !== "motion";
 }
 
-/** The kind of a limit without a unit: "above 25", "above 1200". */
-function kindOfLimit({ limit }: Sentence): Kind | undefined {
+/** Guesses the kind from a limit's size: "above 25" is a temperature, and "above 1200" is CO₂. */
+function guessKindFromLimit({ limit }: Sentence): Kind | undefined {
   const value = limit?.value ?? 0;
   if (value >= 10 && value <= 35) return "temperature";
   return value >= 400 ? "co2" : undefined;
 }
 
-function qualityOf(said: Sentence): { readonly kind: Kind; readonly side: Side } {
-  return { kind: said.kind ?? kindOfLimit(said) ?? "temperature", side: said.side ?? "above" };
+/** Returns the kind and side that a question asks about. The default is a high temperature. */
+function qualityOf(sentence: Sentence): { readonly kind: Kind; readonly side: Side } {
+  return {
+    kind: sentence.kind ?? guessKindFromLimit(sentence) ?? "temperature",
+    side: sentence.side ?? "above",
+  };
 }
 
-function textOf(said: Sentence, tag: Tag): string {
-  return said
+function textOf(sentence: Sentence, tag: Tag): string {
+  return sentence
     .all(tag)
     .map(({ text }) => text)
     .join(" ");
 }
 
-function find(said: Sentence): Extract<Intent, { type: "find" }> {
-  const { kind, side, where } = said;
+function toFindIntent(sentence: Sentence): Extract<Intent, { type: "find" }> {
+  const { kind, side, where } = sentence;
   // Nobody wants a noisy or stuffy room.
   const wanted = kind === "sound" || kind === "co2" ? "below" : side;
   const quality = kind && wanted && { kind, side: wanted };
-  const isForSome = said.all("number").some((term) => !is(term, "room", "filler"));
+  const isForSome = sentence.all("number").some((term) => !is(term, "room", "filler"));
   return { type: "find", quality, where, isForSome };
 }
 
-function devices(said: Sentence): Extract<Intent, { type: "devices" }> {
-  const { people, where } = said;
-  const name = textOf(said, "ip") || textOf(said, "host") || textOf(said, "unknown");
-  return { type: "devices", people, where, name, every: everyOf(said) };
+function toDevicesIntent(sentence: Sentence): Extract<Intent, { type: "devices" }> {
+  const { people, where } = sentence;
+  const name = textOf(sentence, "ip") || textOf(sentence, "host") || textOf(sentence, "unknown");
+  return { type: "devices", people, where, name, every: decideListing(sentence) };
 }
 
-/** Whether a question asks for all Pis, for the number of devices, or for a list of them. */
-function everyOf(said: Sentence): "node" | "count" | "device" | undefined {
-  if (said.has("nodes") && !said.has("device")) return "node";
-  if (said.has("howMany")) return "count";
-  return said.has("device") && said.has("which", "all") ? "device" : undefined;
+/** Decides whether a question asks for all Pis, the number of devices, or a list of devices. */
+function decideListing(sentence: Sentence): "node" | "count" | "device" | undefined {
+  if (sentence.has("nodes") && !sentence.has("device")) return "node";
+  if (sentence.has("howMany")) return "count";
+  return sentence.has("device") && sentence.has("which", "all") ? "device" : undefined;
 }

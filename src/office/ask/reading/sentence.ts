@@ -1,3 +1,6 @@
+// Defines terms and their tags, which the lexicon produces, and `Sentence`, through which the rules
+// in `rules.ts` inspect a question.
+
 import { toCelsius } from "#base/language/degrees";
 import type { Kind } from "#base/readings/kind";
 import {
@@ -15,9 +18,9 @@ export type Tag =
   | WordTag
   | "kind"
   | "quality"
-  /** "warmest" and "warmer" */
+  /** A superlative or a comparative, such as "warmest" or "warmer". */
   | "degree"
-  /** Only "warmer" */
+  /** A comparative, such as "warmer". */
   | "comparative"
   | "most"
   | "level"
@@ -33,7 +36,7 @@ export type Tag =
   /** The name of a floor or a building. */
   | "place"
   | "person"
-  /** The name of a host on the network, or a word of it. */
+  /** The name of a host on the network, or one word of that name. */
   | "host"
   | "unknown";
 
@@ -44,12 +47,13 @@ export interface Term extends NamedActuator {
   readonly side?: Side;
   readonly time?: TimeWord;
   readonly number?: number;
-  /** Several, if the name fits them equally well. */
+  /** The room that the term names, or several rooms if the name fits them equally well. */
   readonly rooms?: readonly string[];
   readonly place?: string;
   readonly person?: string;
 }
 
+/** Whether a term has at least one of these tags. */
 export function is(term: Term | undefined, ...tags: readonly Tag[]): boolean {
   return term?.tags.some((tag) => tags.includes(tag)) === true;
 }
@@ -57,26 +61,28 @@ export function is(term: Term | undefined, ...tags: readonly Tag[]): boolean {
 /** The time that a question is about. */
 export interface AskedTime {
   /**
-   * `today`: "who is in today" is about now, but "highest CO2 today" is not. `length`: "for an
-   * hour", "in 10 minutes".
+   * `today` is a separate tense because its meaning depends on the question: "who is in today" is
+   * about now, but "highest CO2 today" is about the past. `length` is a duration, as in "for an
+   * hour" or "in 10 minutes".
    */
   readonly tense: "now" | "today" | "past" | "future" | "length";
-  /** Today, if the question names no time. */
+  /** Defaults to today if the question names no time. */
   readonly span: TimeSpan;
+  /** Whether the question names a time. */
   readonly isNamed: boolean;
   readonly isBeforeToday: boolean;
 }
 
-/** With one of these, a question asks for more than yes or no, or a no could mean both. */
-const OPEN: readonly Tag[] = [
+/** A question with one of these tags needs more than yes or no, or a no would be ambiguous. */
+const OPEN_QUESTION_TAGS: readonly Tag[] = [
   ...(["which", "how", "why", "where", "who", "howMany", "when", "howLong"] as const),
   ...(["not", "or", "first", "last"] as const),
 ];
 
-/** A question for the rules, after its time, floor and exceptions were taken out. */
+/** The terms of a question that remain after its time and its scope have been extracted. */
 export class Sentence {
   readonly terms: readonly Term[];
-  /** 25 in "above 25" and "warmer than 25". Temperatures are in Celsius. */
+  /** The limit in a phrase such as "above 25" or "warmer than 25". Temperatures are in Celsius. */
   readonly limit: { readonly value: number; readonly side: Side } | undefined;
 
   constructor(
@@ -84,27 +90,30 @@ export class Sentence {
     readonly time: AskedTime,
   ) {
     const word = terms.find(
-      (term, at) => is(term, "limit", "comparative") && numberAfter(terms, at) !== undefined,
+      (term, index) => is(term, "limit", "comparative") && numberAfter(terms, index) !== undefined,
     );
     const number = word && numberAfter(terms, terms.indexOf(word));
     this.terms = terms.filter((term) => term !== number);
+
     const written = number?.number ?? 0;
     const value = this.has("fahrenheit") ? toCelsius(written, "F") : written;
     this.limit = word?.side && { value, side: word.side };
   }
 
+  /** Whether any term has one of these tags. */
   has(...tags: readonly Tag[]): boolean {
     return this.terms.some((term) => is(term, ...tags));
   }
 
+  /** Returns all terms that have this tag. */
   all(tag: Tag): readonly Term[] {
     return this.terms.filter((term) => is(term, tag));
   }
 
-  /** Whether both are there, in this order. */
-  isBefore(one: Tag, other: Tag): boolean {
-    const at = (tag: Tag) => this.terms.findIndex((term) => is(term, tag));
-    return at(one) >= 0 && at(one) < at(other);
+  /** Whether the question has both tags, and `first` appears before `second`. */
+  isBefore(first: Tag, second: Tag): boolean {
+    const indexOf = (tag: Tag) => this.terms.findIndex((term) => is(term, tag));
+    return indexOf(first) >= 0 && indexOf(first) < indexOf(second);
   }
 
   /** The named rooms, in the order of the question. */
@@ -112,7 +121,7 @@ export class Sentence {
     return [...new Set(this.terms.flatMap(({ rooms = [] }) => rooms))];
   }
 
-  /** How many names of rooms there are. One name can fit several rooms. */
+  /** The number of room names in the question. One name can fit several rooms. */
   get roomCount(): number {
     return this.all("roomName").length;
   }
@@ -121,7 +130,7 @@ export class Sentence {
     return whereOf(this.rooms);
   }
 
-  /** Like `where`, but a room called "office" means all rooms. */
+  /** Like `where`, except that "office" means all rooms even if a room has that name. */
   get whereAbout(): Where {
     return this.all("roomName").some((term) => is(term, "office")) ? whereOf([]) : this.where;
   }
@@ -130,7 +139,7 @@ export class Sentence {
     return this.terms.flatMap(({ person }) => person ?? []);
   }
 
-  /** All kinds in the question, also by a word such as "hot". */
+  /** The kinds of reading that the question names, or implies with a word such as "hot". */
   get kinds(): readonly Kind[] {
     return [...new Set(this.terms.flatMap(({ kind }) => kind ?? []))];
   }
@@ -139,7 +148,10 @@ export class Sentence {
     return this.kinds[0];
   }
 
-  /** Undefined also if both sides are named: "min and max" is the range. */
+  /**
+   * Whether the question is about high or low values. It is undefined if the question names
+   * neither, or both: "min and max" asks for the range.
+   */
   get side(): Side | undefined {
     if (this.limit !== undefined) return this.limit.side;
     const words = this.terms.filter((term) => is(term, "quality", "degree", "most", "level"));
@@ -149,11 +161,11 @@ export class Sentence {
 
   /** Whether the answer may begin with yes or no. */
   get isYesNo(): boolean {
-    // "Can I lock up, is anybody in", "has anybody left"
-    const isBoth =
+    // A yes would be ambiguous after "can I lock up, is anybody in" or "has anybody left".
+    const isAmbiguous =
       this.has("anyone", "taken") &&
       (this.has("nobody", "free", "lockUp") || (this.has("gone") && !this.has("here", "office")));
-    return this.kind !== "count" && !this.has(...OPEN) && !isBoth;
+    return this.kind !== "count" && !this.has(...OPEN_QUESTION_TAGS) && !isAmbiguous;
   }
 
   /** Whether a yes means that the rooms are free, or that somebody is there. */
@@ -163,8 +175,8 @@ export class Sentence {
   }
 }
 
-/** The number right after a term. Only "than" and fillers can be between them. */
-function numberAfter(terms: readonly Term[], at: number): Term | undefined {
-  const next = terms.slice(at + 1).find((term) => !is(term, "than", "filler"));
+/** Returns the number that follows the term at `index`, skipping "than" and filler words. */
+function numberAfter(terms: readonly Term[], index: number): Term | undefined {
+  const next = terms.slice(index + 1).find((term) => !is(term, "than", "filler"));
   return is(next, "number") && !is(next, "room") ? next : undefined;
 }

@@ -1,5 +1,8 @@
-// Finds the sentences that change something. The whole sentence has to match a template of the
-// language, with exact names. One more word or sign means no write.
+// Recognises writes: sentences that ask for a change, such as "set the lab to 21".
+//
+// Writes are read much more strictly than questions. The whole sentence must match one of the
+// language's command templates, and all names must be exact. A single extra word or symbol prevents
+// the match. `CommandWords` in `language.ts` describes the syntax of the templates.
 
 import { oncePer } from "#base/once-per";
 import { wordsOf } from "#base/text/words";
@@ -10,27 +13,33 @@ import { type Language, phrasesOf, type TargetKind } from "../languages/language
 import type { Lexicon } from "./lexicon.ts";
 import type { Names } from "./names.ts";
 
-/** Other signs can change the meaning, and splitting into words would lose them: "+2", "20 €". */
+/**
+ * The characters that a command may contain. Other symbols can change the meaning, as in "+2" or
+ * "20 €", and would be lost when the text is split into words.
+ */
 const PLAIN = /^[\p{L}\p{M}\p{N}\s.,!?:'’&_°%-]*$/u;
-/** A slot, a word, or a sign of a template. */
+/** Matches a slot, a word or any other single character in a template. */
 const TEMPLATE_PART = /\{(\w+)\}|[\p{L}\p{N}'-]+|./gu;
 const OPEN_SLOT = /\{([a-z]+)\}/g;
+/** Translates the syntax of templates into that of regular expressions. */
 const SIGNS: Readonly<Record<string, string>> = { "[": "(?:", "]": ")?", "(": "(?:", " ": "" };
 const NUMBER = " \\d+(?:\\.\\d+)?";
 const MAC = " (?:[0-9a-f]{2}:){5}[0-9a-f]{2}";
 
 type Slots = Readonly<Partial<Record<string, string>>>;
 
-/** The write that a sentence asks for. Undefined if it matches no template. */
+/** Returns the write that a sentence asks for, or undefined if it matches no template. */
 export function readWrite(question: string, lexicon: Lexicon, names: Names): Write | undefined {
   if (!PLAIN.test(question)) return undefined;
+
   const { commands, vocabulary } = lexicon.language;
   const { targets, states, verbs, lengths } = commands;
-  const signs = question
+  const withUnitWords = question
     .replace(/[°º]/g, ` ${phrasesOf(targets.temperature.units)[0]} `)
     .replace(/%/g, ` ${phrasesOf(targets.humidity.units)[0]} `);
-  const words = lexicon.writtenOut(wordsOf(signs), names);
+  const words = lexicon.expandWords(wordsOf(withUnitWords), names);
   const text = words.map((word) => ` ${word}`).join("");
+
   const found = names.findExact(words).flatMap((part) => ("tags" in part ? part : []));
   const rooms = found.filter((term) => term.rooms && !term.tags.includes("nodes"));
   const actuators = found.filter(({ actuatorName }) => actuatorName !== undefined);
@@ -41,56 +50,71 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
       ...Object.values(vocabulary.actuators),
     ]),
   };
-  const slotsOf = (type: Write["type"]): Slots | undefined => {
+
+  const matchTemplates = (type: Write["type"]): Slots | undefined => {
     for (const source of patternsOf(lexicon.language).get(type) ?? []) {
       const pattern = source.replace(OPEN_SLOT, (_, slot: string) => named[slot] ?? "");
       const groups = new RegExp(pattern).exec(text)?.groups;
       if (groups === undefined) continue;
-      return Object.fromEntries(Object.entries(groups).map(([slot, one]) => [slot, one?.trim()]));
+      return Object.fromEntries(
+        Object.entries(groups).map(([slot, value]) => [slot, value?.trim()]),
+      );
     }
     return undefined;
   };
-  const whereIn = ({ room }: Slots) => whereOf(rooms.find((one) => one.text === room)?.rooms ?? []);
+  const whereIn = ({ room }: Slots) =>
+    whereOf(rooms.find((term) => term.text === room)?.rooms ?? []);
 
-  const mac = slotsOf("iam")?.mac;
+  const mac = matchTemplates("iam")?.mac;
   if (mac !== undefined) return { type: "iam", mac };
-  const set = slotsOf("set-target");
-  const target = set && targetIn(set, lexicon.language);
+
+  const set = matchTemplates("set-target");
+  const target = set && readTarget(set, lexicon.language);
   if (set && target) return { type: "set-target", ...target, where: whereIn(set) };
-  const slots = slotsOf("switch");
-  const state = groupOf(states, slots?.state) ?? groupOf(verbs, slots?.verb);
+
+  const slots = matchTemplates("switch");
+  const state = findGroup(states, slots?.state) ?? findGroup(verbs, slots?.verb);
   if (slots?.actuator === undefined || state === undefined) return undefined;
+
   const actuator = {
     text: slots.actuator,
     actuatorName: actuators.find((term) => term.text === slots.actuator)?.actuatorName,
-    actuatorKind: groupOf(vocabulary.actuators, slots.actuator),
+    actuatorKind: findGroup(vocabulary.actuators, slots.actuator),
   };
-  const unitMs = groupOf(lengths, slots.length) === "hour" ? HOUR_MS : MINUTE_MS;
+  const unitMs = findGroup(lengths, slots.length) === "hour" ? HOUR_MS : MINUTE_MS;
   const forMs = slots.number === undefined ? undefined : Math.round(Number(slots.number) * unitMs);
   return forMs === 0
     ? undefined
     : { type: "switch", actuator, where: whereIn(slots), state, forMs };
 }
 
-/** The kind is the temperature unless another is named. Undefined if the unit does not fit it. */
-function targetIn(slots: Slots, { commands, vocabulary }: Language) {
+/**
+ * Reads a target from a template's slots. It is a temperature unless the sentence names another
+ * kind. Returns undefined if the unit doesn't fit the kind, or if the named actuator neither heats
+ * nor cools.
+ */
+function readTarget(slots: Slots, { commands, vocabulary }: Language) {
   const { kind: name, unit, actuator, number = "" } = slots;
-  const job = groupOf(commands.jobs, slots.job) ?? groupOf(vocabulary.actuators, actuator);
+  const job = findGroup(commands.jobs, slots.job) ?? findGroup(vocabulary.actuators, actuator);
   if (actuator !== undefined && !isThermostatJob(job)) return undefined;
 
   const { targets, scales } = commands;
   const kinds = Object.keys(targets) as TargetKind[];
-  const kind = kinds.find((one) => isAmong(targets[one].names, name)) ?? "temperature";
-  const degrees = kind === "temperature" ? groupOf(scales, unit) : undefined;
+  const kind = kinds.find((candidate) => isAmong(targets[candidate].names, name)) ?? "temperature";
+  const degrees = kind === "temperature" ? findGroup(scales, unit) : undefined;
   if (unit !== undefined && degrees === undefined && !isAmong(targets[kind].units, unit)) {
     return undefined;
   }
-  // "1,000 ppm" and "1.000 ppm"
+
+  // In "1,000 ppm" and "1.000 ppm", the separator marks thousands rather than decimals.
   const value = Number(kind === "co2" ? number.replace(/\.(?=\d{3}$)/, "") : number);
   return { kind, value, degrees, ...(isThermostatJob(job) && { job }) };
 }
 
-/** The templates of a language as patterns. The slots for rooms and actuators stay open. */
+/**
+ * Compiles a language's templates into the source text of regular expressions, by type of write.
+ * The slots for rooms and actuators are left open, because they depend on the office.
+ */
 const patternsOf = oncePer(({ commands }: Language) => {
   const { targets, scales, states, verbs, lengths, templates } = commands;
   const slots: Slots = {
@@ -103,18 +127,23 @@ const patternsOf = oncePer(({ commands }: Language) => {
     number: NUMBER,
     mac: MAC,
   };
+
   const translate = (part: string, slot?: string) => {
     if (slot !== undefined) return `(?<${slot}>${slots[slot] ?? part})`;
     return /[\p{L}\p{N}]/u.test(part) ? anyOf([part]) : (SIGNS[part] ?? part);
   };
   const patternOf = (template: string) =>
     `^${`${commands.before} ${template} ${commands.after}`.replace(TEMPLATE_PART, translate)}$`;
-  return new Map(Object.entries(templates).map(([type, all]) => [type, all.map(patternOf)]));
+  return new Map(
+    Object.entries(templates).map(([type, variants]) => [type, variants.map(patternOf)]),
+  );
 });
 
-/** A pattern for one of these phrases, after a space. Without phrases, it never matches. */
+/** Returns a pattern for a space and any of these phrases. Without phrases, it never matches. */
 function anyOf(lists: readonly string[]): string {
-  const phrases = lists.flatMap((list) => phrasesOf(list)).map((one) => wordsOf(one).join(" "));
+  const phrases = lists
+    .flatMap((list) => phrasesOf(list))
+    .map((phrase) => wordsOf(phrase).join(" "));
   return phrases.length === 0 ? "(?!)" : ` (?:${phrases.join("|").replaceAll(".", "\\.")})`;
 }
 
@@ -122,8 +151,8 @@ function isAmong(list: string, text: string | undefined): boolean {
   return phrasesOf(list).some((phrase) => wordsOf(phrase).join(" ") === text);
 }
 
-/** The name of the list that has a phrase. */
-function groupOf<Name extends string>(
+/** Returns the name of the list that contains a phrase. */
+function findGroup<Name extends string>(
   lists: Readonly<Record<Name, string>>,
   text: string | undefined,
 ): Name | undefined {

@@ -1,4 +1,6 @@
-// Reads the time in a question. Days begin at midnight in the office's time zone.
+// Converts the time in a question, such as "yesterday afternoon" or "since 9:30", into a time span.
+// Days begin at midnight in the office's time zone.
+
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { localDate, localTime, timeOnDay } from "#base/time/week";
 import type { TimeSpan } from "../intent.ts";
@@ -13,8 +15,8 @@ const UNITS_MS: Readonly<Partial<Record<TimeWord, Millis>>> = {
   week: 7 * DAY_MS,
   month: 30 * DAY_MS,
 };
-/** The hours of the parts of a day. Friday night ends on Saturday at 7. */
-const PARTS: Readonly<Partial<Record<TimeWord, readonly [from: number, to: number]>>> = {
+/** The parts of a day, in hours after midnight. Friday night ends on Saturday at 7:00. */
+const DAY_PARTS: Readonly<Partial<Record<TimeWord, readonly [from: number, to: number]>>> = {
   morning: [6, 12],
   afternoon: [12, 18],
   evening: [18, 24],
@@ -22,86 +24,100 @@ const PARTS: Readonly<Partial<Record<TimeWord, readonly [from: number, to: numbe
 };
 const DAYS: readonly TimeWord[] = ["today", "yesterday", "dayBefore", ...WEEKDAYS];
 const WEEKS: readonly TimeWord[] = ["thisWeek", "lastWeek", "weekend"];
-/** Nobody asks about an earlier hour without "am": "at 6" is in the evening. */
+/** Without "am", earlier hours are assumed to be after noon: "at 6" means 18:00. */
 const EARLIEST_HOUR = 7;
-/** "At 21" is a temperature, "at 14" a time. */
-const WARM = 19;
+/** From this number on, "at" introduces a temperature ("at 21") rather than a time ("at 14"). */
+const LIKELY_TEMPERATURE_MIN = 19;
 const NOON = 12;
 
 type Moment = Pick<AskView, "wallMs" | "zone">;
 
 /**
- * Takes the time out of a question. The words of a time that is not clear, such as two days, stay
- * in `rest`, where no rule explains them.
+ * Extracts the time from a question. If the time is ambiguous, for example because two days are
+ * named, its words stay in `rest`. No rule accepts them there, so the question isn't understood.
  */
 export function readTime(
   terms: readonly Term[],
   now: Moment,
 ): { readonly time: AskedTime; readonly rest: readonly Term[] } {
   const nowMs = now.wallMs;
-  const clock = terms.filter((_, at) => isHourAt(terms, at));
+  const clock = terms.filter((_, index) => isHourAt(terms, index));
   const count = terms.find(
-    (term, at) => is(term, "number") && !clock.includes(term) && isUnit(terms[at + 1]),
+    (term, index) => is(term, "number") && !clock.includes(term) && isUnit(terms[index + 1]),
   );
   const numbers = count === undefined ? clock : [...clock, count];
-  const named = terms.filter((term, at) => {
-    const before = terms[at - 1] as Term;
-    // "Am" and "min" are also other words.
+  const named = terms.filter((term, index) => {
+    const before = terms[index - 1] as Term;
+    // "Am" and "min" have other meanings too, so they only count as times after a number.
     const needsNumber = term.time === "am" || term.time === "minute";
     return term.time !== undefined && (!needsNumber || numbers.includes(before));
   });
-  const isPart = (term: Term | undefined) => [...numbers, ...named].includes(term as Term);
-  const joints = terms.filter(
-    (term, at) =>
-      (is(term, "since", "before", "ago", "from", "to", "at") && isPart(terms[at + 1])) ||
-      (is(term, "ago") && isPart(terms[at - 1])),
+
+  const isPartOfTime = (term: Term | undefined) => [...numbers, ...named].includes(term as Term);
+  const prepositions = terms.filter(
+    (term, index) =>
+      (is(term, "since", "before", "ago", "from", "to", "at") && isPartOfTime(terms[index + 1])) ||
+      (is(term, "ago") && isPartOfTime(terms[index - 1])),
   );
   const has = (tag: "was" | "did") => terms.some((term) => is(term, tag));
-  // "Hours" after a time of day is no length.
+
+  // After a time of day, as in "at 14 hours", the word "hours" isn't a duration.
   const words = named.flatMap((term) =>
     term.time === "hour" && clock.length > 0 ? [] : (term.time ?? []),
   );
   const written: WrittenTime = {
     words,
-    hours: hoursOf(clock, terms, words),
+    hours: resolveHours(clock, terms, words),
     count: count?.number ?? 1,
-    isAgo: joints.some((term) => is(term, "ago")),
+    isAgo: prepositions.some((term) => is(term, "ago")),
   };
-  const today = upTo(nowMs, localMs(now, 0, 0), nowMs);
-  let span = spanOf(written, now);
-  const joint = (["since", "before"] as const).find((tag) => joints.some((one) => is(one, tag)));
-  const looksBack = has("was") || has("did") || joint === "since";
+
+  const today = spanUpTo(nowMs, localMs(now, 0, 0), nowMs);
+  let span = resolveSpan(written, now);
+  const preposition = (["since", "before"] as const).find((tag) =>
+    prepositions.some((term) => is(term, tag)),
+  );
+  const looksBack = has("was") || has("did") || preposition === "since";
   // In the morning, "how warm was it at 3 pm" is about yesterday.
   if (span !== undefined && span.fromMs > nowMs && looksBack) {
-    span = spanOf({ ...written, words: [...words, "yesterday"] }, now);
+    span = resolveSpan({ ...written, words: [...words, "yesterday"] }, now);
   }
-  if (span === undefined || (joint === "before" && !span.isMoment)) {
+
+  if (span === undefined || (preposition === "before" && !span.isMoment)) {
     const tense = has("was") ? "past" : "now";
     return { time: { tense, span: today, isNamed: false, isBeforeToday: false }, rest: terms };
   }
-  if (joint === "since") span = upTo(nowMs, span.fromMs, nowMs);
+
+  if (preposition === "since") span = spanUpTo(nowMs, span.fromMs, nowMs);
   const isFuture = span.fromMs > nowMs;
-  if (joint === "before") span = upTo(nowMs, timeOnDay(now.zone, span.fromMs, 0), span.fromMs);
-  const isOnly = (...some: readonly TimeWord[]) =>
-    clock.length === 0 && !written.isAgo && !looksBack && words.every((one) => some.includes(one));
-  const tenseOf = () => {
+  if (preposition === "before")
+    span = spanUpTo(nowMs, timeOnDay(now.zone, span.fromMs, 0), span.fromMs);
+
+  const isOnly = (...allowed: readonly TimeWord[]) =>
+    clock.length === 0 &&
+    !written.isAgo &&
+    !looksBack &&
+    words.every((word) => allowed.includes(word));
+  const decideTense = () => {
     if (isFuture) return "future";
     if (isOnly("today")) return "today";
     return isOnly("minute", "hour") ? "length" : "past";
   };
+
   return {
-    time: { tense: tenseOf(), span, isNamed: true, isBeforeToday: span.fromMs < today.fromMs },
-    rest: terms.filter((term) => !isPart(term) && !joints.includes(term)),
+    time: { tense: decideTense(), span, isNamed: true, isBeforeToday: span.fromMs < today.fromMs },
+    rest: terms.filter((term) => !isPartOfTime(term) && !prepositions.includes(term)),
   };
 }
 
+/** A time as the question words it, before it is converted into a span. */
 interface WrittenTime {
   readonly words: readonly TimeWord[];
-  /** A time of day, or the beginning and end of a range. In hours after midnight. */
+  /** A time of day, or the start and end of a range, in hours after midnight. */
   readonly hours: readonly number[];
-  /** 3 in "3 days" */
+  /** The number before a unit, such as the 3 in "3 days". */
   readonly count: number;
-  /** "3 days ago" is one day, and "the last 3 days" are three. */
+  /** Distinguishes "3 days ago", which is one day, from "the last 3 days". */
   readonly isAgo: boolean;
 }
 
@@ -109,24 +125,36 @@ function isUnit(term: Term | undefined): boolean {
   return term?.time !== undefined && term.time in UNITS_MS;
 }
 
-/** "9:30", "3 pm", "at 11", "noon", but neither "at 18 degrees" nor "since 2 hours ago". */
-function isHourAt(terms: readonly Term[], at: number): boolean {
-  const before = terms[at - 1];
-  const term = terms[at];
-  const next = terms[at + 1];
+/**
+ * Whether the term at `index` is a time of day. That is true for "9:30", "3 pm", "at 11" and
+ * "noon", but not for "at 18 degrees" or "since 2 hours ago".
+ */
+function isHourAt(terms: readonly Term[], index: number): boolean {
+  const before = terms[index - 1];
+  const term = terms[index];
+  const next = terms[index + 1];
   if (term?.time === "noon") return true;
+
   const hours = is(term, "number", "clock") ? (term?.number ?? -1) : -1;
   if (hours < 0 || hours > 24) return false;
   if (is(term, "clock") || next?.time === "am" || next?.time === "pm") return true;
   if (!Number.isInteger(hours) || is(next, "kind", "anyone", "fahrenheit")) return false;
   if (isUnit(next)) return next?.time === "hour" && is(before, "at", "from");
-  const isRangeEnd = is(before, "to") && terms.slice(0, at).some((one) => is(one, "from"));
-  const isAfterJoint = isRangeEnd || is(before, "at", "since", "before", "from");
-  return isAfterJoint && (hours < WARM || terms.some(({ time }) => time !== undefined));
+
+  const isRangeEnd =
+    is(before, "to") && terms.slice(0, index).some((earlier) => is(earlier, "from"));
+  const isAfterPreposition = isRangeEnd || is(before, "at", "since", "before", "from");
+  return (
+    isAfterPreposition &&
+    (hours < LIKELY_TEMPERATURE_MIN || terms.some(({ time }) => time !== undefined))
+  );
 }
 
-/** Decides between the morning and the afternoon. The end of a range can be above 24. */
-function hoursOf(
+/**
+ * Converts times of day into hours after midnight, deciding between am and pm. The end of a range
+ * can be above 24. Returns `[NaN]` for several times that don't form a range.
+ */
+function resolveHours(
   clock: readonly Term[],
   terms: readonly Term[],
   words: readonly TimeWord[],
@@ -140,9 +168,10 @@ function hoursOf(
     const isLate = words.includes("afternoon") || words.includes("evening");
     return isLate || written < EARLIEST_HOUR ? written + NOON : written;
   });
+
   const [from = 0, to] = hours;
   if (to === undefined) return hours;
-  // Two times without "from" are no range.
+  // Two times only form a range if the question says "from".
   const isRange = hours.length === 2 && terms.some((term) => is(term, "from"));
   if (!isRange) return [Number.NaN];
   if (to > from) return [from, to];
@@ -151,19 +180,21 @@ function hoursOf(
   return [from, to + NOON * (to + NOON > from ? 1 : 2)];
 }
 
-/** The time that some words mean, which can be in the future. Undefined if it is not clear. */
-function spanOf(written: WrittenTime, now: Moment): TimeSpan | undefined {
+/** Returns the span that the words mean, even in the future, or undefined if it is ambiguous. */
+function resolveSpan(written: WrittenTime, now: Moment): TimeSpan | undefined {
   const nowMs = now.wallMs;
   const { words, hours, count, isAgo } = written;
-  const long = words.filter((word) => word in UNITS_MS || WEEKS.includes(word));
+  const periods = words.filter((word) => word in UNITS_MS || WEEKS.includes(word));
   const days = words.filter((word) => DAYS.includes(word));
-  const parts = words.filter((word) => word in PARTS);
-  if (long.length + days.length > 1 || parts.length > 1 || hours.some(Number.isNaN)) {
+  const parts = words.filter((word) => word in DAY_PARTS);
+  if (periods.length + days.length > 1 || parts.length > 1 || hours.some(Number.isNaN)) {
     return undefined;
   }
-  const [word] = [...days, ...long];
+
+  const [word] = [...days, ...periods];
   const daysAgo = daysBefore(word, written, now);
-  const [from, to] = hours.length > 0 || parts[0] === undefined ? hours : (PARTS[parts[0]] ?? []);
+  const [from, to] =
+    hours.length > 0 || parts[0] === undefined ? hours : (DAY_PARTS[parts[0]] ?? []);
   if (from !== undefined) {
     if (word !== undefined && daysAgo === undefined) return undefined;
     // Last night began yesterday, but "at 2 last night" is today.
@@ -171,25 +202,28 @@ function spanOf(written: WrittenTime, now: Moment): TimeSpan | undefined {
     const day = isNight ? (daysAgo || 1) - Number(from < NOON) : (daysAgo ?? 0);
     const fromMs = localMs(now, day, from);
     if (to === undefined) return { fromMs, toMs: fromMs + MINUTE_MS, isMoment: true };
-    return upTo(nowMs, fromMs, localMs(now, day, to));
+    return spanUpTo(nowMs, fromMs, localMs(now, day, to));
   }
+
   const daysFrom = (first: number, length: number) =>
-    upTo(nowMs, localMs(now, first, 0), localMs(now, first - length, 0));
+    spanUpTo(nowMs, localMs(now, first, 0), localMs(now, first - length, 0));
   if (daysAgo !== undefined) return daysFrom(daysAgo, 1);
+
   const sinceMonday = localTime(now.zone, nowMs).weekday;
   if (word === "thisWeek") return daysFrom(sinceMonday, 7);
   if (word === "lastWeek") return daysFrom(sinceMonday + 7, 7);
   if (word === "weekend") return daysFrom((sinceMonday + 2) % 7, 2);
+
   const lengthMs = count * ((word && UNITS_MS[word]) ?? 0);
   if (lengthMs <= 0 || lengthMs > LENGTH_MS_MAX) return undefined;
   const fromMs = nowMs - lengthMs;
   return { fromMs, toMs: isAgo ? fromMs + MINUTE_MS : nowMs, isMoment: isAgo };
 }
 
-/** The history is read in hours, so longer times would take too long on a Pi. */
+/** The longest span. The history is read in hours, so more would be too slow on a Pi. */
 const LENGTH_MS_MAX = 366 * DAY_MS;
 
-/** How many days ago the named day was. Undefined if the word names no single day. */
+/** Returns how many days ago the named day was, or undefined if no single day is named. */
 function daysBefore(
   word: TimeWord | undefined,
   { count, isAgo }: WrittenTime,
@@ -199,16 +233,17 @@ function daysBefore(
   if (weekday >= 0) return (localDate(zone, wallMs).getUTCDay() - weekday + 7) % 7 || 7;
   if (word !== undefined && DAYS.includes(word)) return DAYS.indexOf(word);
   if (!isAgo || (word !== "day" && word !== "week")) return undefined;
+
   const days = Math.round(word === "week" ? 7 * count : count);
   return days > 0 && days * DAY_MS <= LENGTH_MS_MAX ? days : undefined;
 }
 
-/** An hour of the day that was some days before a time. */
+/** Returns the Unix time at which the office's clocks showed `hours`, `daysAgo` days ago. */
 export function localMs({ zone, wallMs }: Moment, daysAgo: number, hours: number): Millis {
   return timeOnDay(zone, wallMs, -daysAgo, Math.round(hours * 60));
 }
 
-/** A span that has begun ends now at the latest. */
-function upTo(nowMs: Millis, fromMs: Millis, toMs: Millis): TimeSpan {
+/** Creates a span. If it has already started, it ends no later than now. */
+function spanUpTo(nowMs: Millis, fromMs: Millis, toMs: Millis): TimeSpan {
   return { fromMs, toMs: fromMs < nowMs ? Math.min(nowMs, toMs) : toMs, isMoment: false };
 }

@@ -1,4 +1,5 @@
-// The question to the process that reads a feed, and its answer. Times are Unix milliseconds.
+// The messages between a node and the child process that reads a calendar feed. Times are Unix
+// times in milliseconds.
 
 import type { DiagnosisCode } from "#base/problems/diagnoses";
 import type { Result } from "#base/result";
@@ -14,8 +15,9 @@ export interface Booking {
 export interface BookingsQuery {
   readonly fromMs: Millis;
   readonly toMs: Millis;
-  /** For all-day events, and for times without a zone. */
+  /** The time zone to use for all-day events, and for times without a zone. */
   readonly zone: string;
+  /** Whether to include the titles of public events. */
   readonly hasTitles: boolean;
 }
 
@@ -25,20 +27,27 @@ export interface FeedRequest extends BookingsQuery {
 }
 
 export interface FeedContent {
-  /** The first `BOOKINGS_MAX`, sorted by their start. */
+  /** The first `BOOKINGS_MAX` bookings, sorted by start time. */
   readonly bookings: readonly Booking[];
-  /** The list is complete until then. */
+  /** The time up to which `bookings` is complete. */
   readonly untilMs: Millis;
-  /** The number of all bookings, and of the events that can't be read. */
+  /** The total number of bookings in the span, including any that didn't fit into `bookings`. */
   readonly count: number;
+  /** The number of events that couldn't be read. */
   readonly skipped: number;
   readonly etag?: string | undefined;
 }
 
-/** Null: the ETag still holds. An error says what is wrong and what to do, without the address. */
+/**
+ * The content is null if the ETag shows that the feed hasn't changed. An error says what is wrong
+ * and what to do, and never contains the feed's secret address.
+ */
 export type FeedAnswer = Result<FeedContent | null>;
 
-/** A failure has a code and its figures, so that the reader need not load the catalogues. */
+/**
+ * The child process's output. It describes a failure with a code and values rather than a sentence,
+ * so that it doesn't have to load the message catalogues.
+ */
 export type ReaderAnswer = Result<FeedContent | null, ReaderFailure>;
 
 interface ReaderFailure {

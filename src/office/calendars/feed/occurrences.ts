@@ -1,5 +1,9 @@
-// Finds the bookings in iCalendar text (RFC 5545). ical.js parses each event alone, so a broken one
-// costs no other, and memory stays small. It expands rules in local time, which is converted last.
+// Extracts the bookings from iCalendar text (RFC 5545), including the occurrences of recurring
+// events.
+//
+// We give ical.js one event at a time, so that a broken event doesn't affect the others and memory
+// use stays low. Recurrence rules are expanded in local time, and the results are converted to UTC
+// at the end.
 
 import ICAL from "ical.js";
 import { findIana } from "windows-iana";
@@ -10,30 +14,36 @@ import { isZone, localDate } from "#base/time/week";
 import { TITLE_BYTES_MAX } from "../../rooms/views.ts";
 import type { Booking, BookingsQuery } from "./messages.ts";
 
-/** Enough for a rule that has repeated each day for 80 years, or each hour for three. */
+/** Enough steps to expand a rule that has repeated daily for 80 years, or hourly for three. */
 const STEPS_MAX = 60_000;
-/** The library counts out an interval day by day, and may need long to start a rule. */
+/** A rule's interval is limited because ical.js counts through it day by day. */
 const INTERVAL_MAX = 100_000;
+/** The number of rules per event is limited because ical.js can be slow to start a rule. */
 const RULES_MAX = 4;
-/** The name of a calendar is among its first lines. */
+/** How much of the start of a feed is searched for the calendar's name. */
 const HEAD_BYTES = 4_096;
-/** Only these lines are parsed. Mistakes in others don't matter. */
+/** Only these properties are parsed, so that mistakes in other properties do no harm. */
 const NAMES = "DTSTART DTEND DURATION RRULE RDATE EXDATE RECURRENCE-ID UID SEQUENCE STATUS TRANSP";
-const USED = new RegExp(`^(?:${NAMES.replaceAll(" ", "|")}|CLASS|SUMMARY)[:;].*`, "gim");
+const USED_LINES = new RegExp(`^(?:${NAMES.replaceAll(" ", "|")}|CLASS|SUMMARY)[:;].*`, "gim");
 
-/** The time on a clock, as if it were UTC, and how to convert a time of that clock. */
+/** A time as a local clock shows it. */
 interface LocalTime {
+  /** The local date and time, encoded as if they were in UTC. */
   readonly localMs: Millis;
+  /** Whether this is a date without a time of day. */
   readonly isDate: boolean;
+  /** Converts a local time in this time's zone to Unix time. */
   readonly zone: (localMs: Millis) => Millis;
-  /** For a period: its length. */
+  /** The duration, if the value is a period. */
   readonly lengthMs?: Millis | undefined;
 }
 type ZoneFinder = (tzid: string) => LocalTime["zone"];
-type CalendarEvent = ReturnType<typeof eventOf>;
+type CalendarEvent = ReturnType<typeof parseEvent>;
 
-/** The steps of the library for the present event or series, also in the rules of time zones. */
+/** How many steps ical.js has taken for the current event or series, including its time zones. */
 let steps = 0;
+
+// Patch the library's iterator to throw when a rule takes too many steps.
 for (const name of ["next", "check_contracting_rules"] as const) {
   const step: () => unknown = ICAL.RecurIterator.prototype[name];
   Reflect.set(ICAL.RecurIterator.prototype, name, function (this: { rule: ICAL.Recur }) {
@@ -42,12 +52,16 @@ for (const name of ["next", "check_contracting_rules"] as const) {
   });
 }
 
-/** The bookings, sorted, and how many events can't be read. `bytes`: one character for each. */
+/**
+ * Returns the bookings in the query's span, sorted and without duplicates, and the number of events
+ * that couldn't be read. `bytes` is the feed in Latin-1, with one character per byte.
+ */
 export function bookingsIn(bytes: string, query: BookingsQuery) {
-  const zoneOf = zonesIn(bytes, query.zone);
-  const owner = /^X-WR-CALNAME[^:\n]*:(.*)/im.exec(
+  const zoneOf = createZoneFinder(bytes, query.zone);
+  const calendarName = /^X-WR-CALNAME[^:\n]*:(.*)/im.exec(
     bytes.slice(0, HEAD_BYTES).replace(/\r?\n[ \t]/g, ""),
   )?.[1];
+
   let skipped = 0;
   const attempt = <T>(step: () => T | T[]): T | T[] => {
     steps = 0;
@@ -58,54 +72,71 @@ export function bookingsIn(bytes: string, query: BookingsQuery) {
       return [];
     }
   };
+
   const events = Array.from(componentsIn(bytes, "VEVENT"), (text) =>
-    attempt(() => eventOf(text, zoneOf, owner)),
+    attempt(() => parseEvent(text, zoneOf, calendarName)),
   ).flat();
   const series = [...groupBy(events, (event) => event.uid ?? event).values()];
-  const all = series.flatMap((versions) => attempt(() => bookingsOf(versions, query)));
-  const found = new Map(all.map((one) => [`${one.fromMs} ${one.toMs}`, one]));
-  const bookings = [...found.values()].sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
+  const occurrences = series.flatMap((versions) => attempt(() => expandSeries(versions, query)));
+
+  const unique = new Map(
+    occurrences.map((booking) => [`${booking.fromMs} ${booking.toMs}`, booking]),
+  );
+  const bookings = [...unique.values()].sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
   return { bookings, skipped };
 }
 
+/** Yields the text of each component with this name, unfolded and decoded as UTF-8. */
 function* componentsIn(bytes: string, name: string): Generator<string> {
   for (const [text] of bytes.matchAll(new RegExp(`^BEGIN:${name}[^]*?^END:${name}`, "gim"))) {
     const unfolded = Buffer.from(text.replace(/\r?\n[ \t]/g, ""), "latin1").toString();
-    // These end a line for a regular expression, but not in iCalendar.
+    // These characters end a line in a regular expression, but not in iCalendar.
     yield unfolded.replace(/[\u2028\u2029]/g, " ");
   }
 }
 
-/** Looks for a zone on this machine, in the feed and among those of Windows. Else it throws. */
-function zonesIn(bytes: string, office: string): ZoneFinder {
-  const own = [...componentsIn(bytes, "VTIMEZONE")];
-  const known = new Map([["", namedZone(office)]]).set("UTC", namedZone("UTC"));
+/**
+ * Returns a function that resolves a time zone's ID. It tries the IANA names, then the feed's own
+ * definitions, and then the Windows names. An empty ID means the office's zone. Converting a time
+ * in an unknown zone throws.
+ */
+function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
+  const definitions = [...componentsIn(bytes, "VTIMEZONE")];
+  const known = new Map([["", namedZone(officeZone)]]).set("UTC", namedZone("UTC"));
   const find: ZoneFinder = (tzid) => {
     // Some programs put a prefix before the name.
-    const names = tzid.split("/").map((_, at, parts) => parts.slice(at).join("/"));
+    const names = tzid.split("/").map((_, index, parts) => parts.slice(index).join("/"));
     const name = names.find(isZone);
     if (name !== undefined) return namedZone(name);
-    const zone = own
+
+    const zone = definitions
       .map((text) => new ICAL.Timezone({ component: text }))
-      .find((one) => one.tzid === tzid);
+      .find((candidate) => candidate.tzid === tzid);
     if (zone !== undefined)
       return (localMs) => localMs - zone.utcOffset(timeAt(localMs)) * SECOND_MS;
-    const [ofWindows] = findIana(tzid, "001");
-    if (ofWindows !== undefined) return namedZone(ofWindows);
-    // A guess could be hours off, and then a booked room looks free.
+
+    const [ianaName] = findIana(tzid, "001");
+    if (ianaName !== undefined) return namedZone(ianaName);
+    // Don't guess the zone. A guess could be hours off, and make a booked room look free.
     return () => {
       throw new Error("unknown time zone");
     };
   };
-  return (tzid) => known.get(tzid) ?? known.set(tzid, find(tzid)).get(tzid) ?? namedZone(office);
+  return (tzid) =>
+    known.get(tzid) ?? known.set(tzid, find(tzid)).get(tzid) ?? namedZone(officeZone);
 }
 
-/** A time that is skipped or occurs twice has the offset from before the change. */
+/**
+ * Returns the converter for an IANA time zone. If a clock change skips or repeats a local time, the
+ * offset from before the change applies.
+ */
 function namedZone(name: string): LocalTime["zone"] {
   const offsetAt = (atMs: Millis) => localDate(name, atMs).getTime() - atMs;
   return (localMs) => {
     const offsets = [offsetAt(localMs - DAY_MS), offsetAt(localMs + DAY_MS)] as const;
-    return localMs - (offsets.find((one) => offsetAt(localMs - one) === one) ?? offsets[0]);
+    return (
+      localMs - (offsets.find((offset) => offsetAt(localMs - offset) === offset) ?? offsets[0])
+    );
   };
 }
 
@@ -114,20 +145,24 @@ const localMsOf = ({ year, month, day, hour, minute, second }: ICAL.Time) =>
 const timeAt = (localMs: Millis) =>
   ICAL.Time.fromDateTimeString(new Date(localMs).toISOString().slice(0, 19));
 const utcOf = ({ zone, localMs }: LocalTime) => zone(localMs);
-/** On the clock if both have the same zone, so that summer time moves nothing. */
-const between = (first: LocalTime, last: LocalTime) =>
+/**
+ * Returns the duration between two times. Within one zone, it compares the local times, so that
+ * daylight saving time doesn't shift an occurrence.
+ */
+const durationBetween = (first: LocalTime, last: LocalTime) =>
   first.zone === last.zone ? last.localMs - first.localMs : utcOf(last) - utcOf(first);
 
-/** Throws if the event can't be read. */
-function eventOf(text: string, zoneOf: ZoneFinder, owner: string | undefined) {
-  const own = text.replace(/^BEGIN:VALARM[\s\S]*?^END:VALARM/gim, "");
-  const lines = (own.match(USED) ?? [])
+/** Parses the text of one VEVENT. Throws if the event is invalid. */
+function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | undefined) {
+  const withoutAlarms = text.replace(/^BEGIN:VALARM[\s\S]*?^END:VALARM/gim, "");
+  const lines = (withoutAlarms.match(USED_LINES) ?? [])
     .join("\n")
-    // Many programs don't mark a date as one.
+    // Many programs omit `VALUE=DATE` on dates, so add it.
     .replace(/^(?:DTSTART|DTEND|EXDATE|RECUR)[^:\n]*(?=:\d{8}(?:,|$))/gim, "$&;VALUE=DATE");
   const event = ICAL.Component.fromString(`BEGIN:VEVENT\n${lines}\nEND:VEVENT`);
-  const word = (name: string) => event.getFirstPropertyValue(name)?.toString();
-  const times = (name: string) =>
+
+  const readText = (name: string) => event.getFirstPropertyValue(name)?.toString();
+  const readTimes = (name: string) =>
     event.getAllProperties(name).flatMap((property) =>
       property.getValues().map((value: ICAL.Time | ICAL.Period): LocalTime => {
         const isPeriod = value instanceof ICAL.Period;
@@ -138,43 +173,49 @@ function eventOf(text: string, zoneOf: ZoneFinder, owner: string | undefined) {
         return { localMs: localMsOf(time), isDate: time.isDate, zone, lengthMs };
       }),
     );
-  const [start] = times("dtstart");
-  const [end] = times("dtend");
-  const [replaces] = times("recurrence-id");
-  const rules = event.getAllProperties("rrule").map((one) => one.getFirstValue() as ICAL.Recur);
+
+  const [start] = readTimes("dtstart");
+  const [end] = readTimes("dtend");
+  const [replaces] = readTimes("recurrence-id");
+  const rules = event
+    .getAllProperties("rrule")
+    .map((property) => property.getFirstValue() as ICAL.Recur);
   if (start === undefined || rules.length > RULES_MAX) throw new Error("invalid event");
+
   const duration = event.getFirstPropertyValue("duration") as ICAL.Duration | null;
   const durationMs = (duration?.toSeconds() ?? 0) * SECOND_MS || (start.isDate ? DAY_MS : 0);
   return {
-    uid: word("uid"),
-    sequence: Number(word("sequence") ?? 0),
+    uid: readText("uid"),
+    sequence: Number(readText("sequence") ?? 0),
     start,
-    lengthMs: end ? between(start, end) : durationMs,
+    lengthMs: end ? durationBetween(start, end) : durationMs,
     rules,
-    added: times("rdate"),
-    removed: times("exdate"),
+    added: readTimes("rdate"),
+    removed: readTimes("exdate"),
     replaces,
     changesLater: event.getFirstProperty("recurrence-id")?.getParameter("range") !== undefined,
     isBusy:
-      !/^cancelled$/i.test(word("status") ?? "") &&
-      !/^transp/i.test(word("transp") ?? "") &&
-      !hasRoomDeclined(own, owner),
-    isPublic: /^public$/i.test(word("class") ?? "public"),
-    title: word("summary"),
+      !/^cancelled$/i.test(readText("status") ?? "") &&
+      !/^transp/i.test(readText("transp") ?? "") &&
+      !hasRoomDeclined(withoutAlarms, calendarName),
+    isPublic: /^public$/i.test(readText("class") ?? "public"),
+    title: readText("summary"),
   };
 }
 
 /**
- * Whether the room has declined an event, which then stays in its feed. The room is the attendee
- * that the calendar is named after. Without one, all rooms of the event must have declined.
+ * Whether the room has declined an event. A declined event stays in the room's feed.
+ *
+ * The room is the attendee that the calendar is named after. If there is no such attendee, all
+ * rooms that were invited must have declined.
  */
-function hasRoomDeclined(text: string, owner: string | undefined): boolean {
-  const name = Buffer.from(owner ?? "", "latin1")
+function hasRoomDeclined(text: string, calendarName: string | undefined): boolean {
+  const name = Buffer.from(calendarName ?? "", "latin1")
     .toString()
     .trim()
     .toLowerCase();
   const attendees = (text.match(/^ATTENDEE[:;].*/gim) ?? []).map((line) => {
-    // A name in quotes can look like any parameter.
+    // Remove quoted values that contain separators, because they could look like parameters.
     const plain = line
       .replace(/"[^"]*[;:][^"]*"/g, "")
       .replaceAll('"', "")
@@ -191,83 +232,103 @@ function hasRoomDeclined(text: string, owner: string | undefined): boolean {
   return rooms.length > 0 && rooms.every(({ hasDeclined }) => hasDeclined);
 }
 
-/** The bookings of the events with one UID: a series, and the changes of its occurrences. */
-function bookingsOf(versions: readonly CalendarEvent[], query: BookingsQuery): Booking[] {
+/**
+ * Returns the bookings of all events that share a UID. These events are a recurring series, and the
+ * changes to individual occurrences of it.
+ */
+function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery): Booking[] {
+  // Keep only the latest revision of the series and of each change.
   const events = versions.filter(({ replaces, sequence }) =>
     versions.every(
-      (one) => one.replaces?.localMs !== replaces?.localMs || one.sequence <= sequence,
+      (other) => other.replaces?.localMs !== replaces?.localMs || other.sequence <= sequence,
     ),
   );
+
+  // Ignore a change if a later revision has removed its occurrence.
   const changes = events
     .flatMap((event) => (event.replaces ? { event, at: event.replaces } : []))
     .filter(({ event, at }) =>
-      events.every((one) => one.sequence <= event.sequence || !isAmong(one.removed, at)),
+      events.every((other) => other.sequence <= event.sequence || !isAmong(other.removed, at)),
     )
     .sort((a, b) => a.at.localMs - b.at.localMs);
+  // A change with `RANGE=THISANDFUTURE` also moves all later occurrences.
   const moves = changes.filter(({ event }) => event.changesLater);
-  const all = changes.map(({ event }) => ({ event, start: event.start }));
+
+  const occurrences = changes.map(({ event }) => ({ event, start: event.start }));
   for (const series of events.filter(({ replaces }) => replaces === undefined)) {
+    // Search beyond the query's span, because long or moved occurrences can reach into it.
     const reaches = moves.map(
       ({ event, at }) => Math.abs(event.start.localMs - at.localMs) + event.lengthMs,
     );
     const marginMs = DAY_MS + Math.max(series.lengthMs, ...reaches);
-    const gone = [...series.removed, ...changes.map(({ at }) => at)];
-    for (const start of startsOf(series, query.fromMs - marginMs, query.toMs + marginMs)) {
-      if (isAmong(gone, start)) continue;
+    const excluded = [...series.removed, ...changes.map(({ at }) => at)];
+    for (const start of listStarts(series, query.fromMs - marginMs, query.toMs + marginMs)) {
+      if (isAmong(excluded, start)) continue;
       const move = moves.findLast(({ at }) => utcOf(at) < utcOf(start));
-      const localMs = start.localMs + (move ? between(move.at, move.event.start) : 0);
-      all.push({ event: move?.event ?? series, start: { ...start, localMs } });
+      const localMs = start.localMs + (move ? durationBetween(move.at, move.event.start) : 0);
+      occurrences.push({ event: move?.event ?? series, start: { ...start, localMs } });
     }
   }
-  // A changed occurrence need not repeat that its series is private.
+
+  // Hide all titles if any event is private, because a changed occurrence doesn't have to repeat
+  // that its series is private.
   const hasTitle = query.hasTitles && events.every(({ isPublic }) => isPublic);
-  return all.flatMap(({ event, start }) => {
+  return occurrences.flatMap(({ event, start }) => {
     const fromMs = Math.max(0, utcOf(start));
     const endMs = start.zone(start.localMs + (start.lengthMs ?? event.lengthMs));
     const toMs = Math.min(WALL_MS_MAX, endMs);
     if (!event.isBusy || !(toMs > Math.max(fromMs, query.fromMs) && fromMs < query.toMs)) return [];
-    return { fromMs, toMs, title: hasTitle && event.title ? shortTitle(event.title) : undefined };
+    return { fromMs, toMs, title: hasTitle && event.title ? shortenTitle(event.title) : undefined };
   });
 }
 
-/** A date stands for all occurrences on it. */
+/** Whether `times` contains `start`. A date without a time matches the whole day. */
 function isAmong(times: readonly LocalTime[], start: LocalTime): boolean {
-  return times.some((one) =>
-    one.isDate || start.isDate
-      ? Math.floor(one.localMs / DAY_MS) === Math.floor(start.localMs / DAY_MS)
-      : Math.abs(one.localMs - start.localMs) < 2 * DAY_MS && utcOf(one) === utcOf(start),
+  return times.some((time) =>
+    time.isDate || start.isDate
+      ? Math.floor(time.localMs / DAY_MS) === Math.floor(start.localMs / DAY_MS)
+      : Math.abs(time.localMs - start.localMs) < 2 * DAY_MS && utcOf(time) === utcOf(start),
   );
 }
 
-/** The starts of a series, at least those between two local times. Throws after too many steps. */
-function startsOf({ start, rules, added }: CalendarEvent, fromMs: Millis, toMs: Millis) {
-  const starts = [start, ...added].filter((one) => one.localMs + (one.lengthMs ?? 0) >= fromMs);
+/**
+ * Returns the start times of a series, including at least all those between two local times. Throws
+ * if that takes too many steps.
+ */
+function listStarts({ start, rules, added }: CalendarEvent, fromMs: Millis, toMs: Millis) {
+  const starts = [start, ...added].filter((time) => time.localMs + (time.lengthMs ?? 0) >= fromMs);
   for (const rule of rules) {
-    // The library counts some occurrences twice, and knows no zone for the end.
+    // We apply COUNT and UNTIL ourselves, because ical.js counts some occurrences twice and doesn't
+    // know the time zone for UNTIL.
     const { until, count } = rule;
     const restOfDayMs = until?.isDate ? DAY_MS - 1 : 0;
     const untilMs = until ? localMsOf(until) + restOfDayMs : Infinity;
     if (untilMs + DAY_MS < fromMs) continue;
+
     Object.assign(rule, { until: null, count: null });
     const iterator = rule.iterator(timeAt(start.localMs));
     const matches = iterator.check_contracting_rules.bind(iterator);
     let found = 0;
-    // The library would search for ever for a day that does not exist, such as 30 February.
+    // Stop at the end of the span. Otherwise, ical.js would search forever for a day that doesn't
+    // exist, such as 30 February.
     iterator.check_contracting_rules = () => localMsOf(iterator.last) > toMs || matches();
+
     for (let next = iterator.next(); next && localMsOf(next) <= toMs; next = iterator.next()) {
-      const one = { ...start, localMs: localMsOf(next) };
+      const occurrence = { ...start, localMs: localMsOf(next) };
       if (found++ === count) break;
-      if (one.localMs < fromMs) continue;
-      if ((until?.zone?.tzid === "UTC" ? utcOf(one) : one.localMs) > untilMs) break;
-      starts.push(one);
+      if (occurrence.localMs < fromMs) continue;
+      if ((until?.zone?.tzid === "UTC" ? utcOf(occurrence) : occurrence.localMs) > untilMs) break;
+      starts.push(occurrence);
     }
   }
   return starts;
 }
 
-function shortTitle(title: string): string {
+/** Returns a title as a single line of at most `TITLE_BYTES_MAX` bytes. */
+function shortenTitle(title: string): string {
   const line = visibleText(title.replace(/\s+/g, " ").trim());
   if (Buffer.byteLength(line) <= TITLE_BYTES_MAX) return line;
+
   const { read } = new TextEncoder().encodeInto(line, new Uint8Array(TITLE_BYTES_MAX - 3));
   return `${line.slice(0, read)}…`;
 }

@@ -1,4 +1,5 @@
-// The process that fetches and parses one feed. It turns a `FeedRequest` into a `ReaderAnswer`.
+// The child process that downloads and parses one calendar feed. It reads a `FeedRequest` from
+// standard input, and writes a `ReaderAnswer` to standard output. `start-reader.ts` starts it.
 
 import { json } from "node:stream/consumers";
 import { Agent, buildConnector, request as get } from "undici";
@@ -11,33 +12,37 @@ import { BOOKINGS_MAX } from "../../rooms/views.ts";
 import type { FeedRequest, ReaderAnswer } from "./messages.ts";
 import { bookingsIn } from "./occurrences.ts";
 
-/** Ten years of a busy room at Google, with all descriptions, take about 8 MB. */
+/** A busy room's Google calendar, with ten years of events and descriptions, is about 8 MB. */
 const MEGABYTES_MAX = 10;
 const DOWNLOAD_MS_MAX = 30 * SECOND_MS;
 const REDIRECTS_MAX = 5;
-/** Microsoft 365 answers HTTP 500 unless this names a browser that it knows. */
-const AGENT = "Mozilla/5.0 (Linux) Chrome/139.0.0.0 watercooler";
+/** Microsoft 365 responds with HTTP 500 unless the user agent names a browser that it knows. */
+const USER_AGENT = "Mozilla/5.0 (Linux) Chrome/139.0.0.0 watercooler";
 
 /**
- * A server must not send this Pi to a device in the office: a GET can switch a plug. So a redirect
- * needs HTTPS, or else stays at the same origin and at its IP address, whatever DNS says by then.
+ * Downloads and parses the feed.
+ *
+ * A server must not be able to redirect this Pi to a device in the office, because a GET request
+ * can switch a smart plug. So a redirect must either use HTTPS or stay at the same origin. Plain
+ * HTTP also keeps using the first IP address, even if the DNS record changes.
  */
 async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
   const headers = {
-    "User-Agent": AGENT,
+    "User-Agent": USER_AGENT,
     ...loginHeader(url),
     ...(etag && { "If-None-Match": etag }),
   };
   const dispatcher = url.protocol === "https:" ? secure : plain;
   const {
     statusCode: status,
-    headers: replied,
+    headers: responseHeaders,
     body,
   } = await get(url, { headers, signal, dispatcher });
-  // undici throws outside of any promise if a connection ends with a long body unread.
+  // Discard unused bodies. If a connection ends while a long body is unread, undici throws an error
+  // outside of any promise.
   if (status !== 200) void body.dump();
 
-  const [location] = [replied.location].flat();
+  const [location] = [responseHeaders.location].flat();
   if (status === 304 && etag) return ok(null);
   if (status >= 300 && status < 400 && location) {
     const next = new URL(location, url);
@@ -47,7 +52,8 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
   }
   if (status >= 500 || status === 429) return err({ code: "calendar-server-error", status });
   if (status !== 200) return err({ code: "calendar-refused", status });
-  // Lines may be folded within a character, so the bytes are decoded later.
+
+  // Decode UTF-8 later, because iCalendar can fold a line in the middle of a character.
   let bytes = "";
   for await (const chunk of body) {
     bytes += chunk.toString("latin1");
@@ -55,17 +61,19 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
       return err({ code: "calendar-too-large", megabytes: MEGABYTES_MAX });
     }
   }
+
   if (!/^BEGIN:VCALENDAR/im.test(bytes.replace(/^\xef\xbb\xbf/, ""))) {
     return err({ code: "calendar-not-ical" });
   }
   if (!/^END:VCALENDAR/im.test(bytes)) return err({ code: "calendar-incomplete" });
+
   const { bookings, skipped } = bookingsIn(bytes, request);
   const count = bookings.length;
   const untilMs = bookings.splice(BOOKINGS_MAX)[0]?.fromMs ?? request.toMs;
-  return ok({ bookings, untilMs, count, skipped, etag: [replied.etag].flat()[0] });
+  return ok({ bookings, untilMs, count, skipped, etag: [responseHeaders.etag].flat()[0] });
 }
 
-/** Opens every connection to the IP address of the first one. */
+/** Returns a connector that opens every connection to the same IP address as its first one. */
 function pinnedConnector(): buildConnector.connector {
   const connect = buildConnector({});
   let ip: string | undefined;
@@ -85,7 +93,7 @@ const address = request.address.replace(/^webcals?:/i, "https:");
 const answer: ReaderAnswer = !URL.canParse(address)
   ? err({ code: "calendar-invalid-address" })
   : await read(new URL(address)).catch((error): ReaderAnswer => {
-      // The message of another error can contain the address.
+      // Only a proxy failure's message is safe to show. Others can contain the secret address.
       const { code = error instanceof ProxyFailure ? error.message : "an invalid answer" } = error;
       const reason = signal.aborted ? "no answer in time" : reasonOf({ code });
       return err({ code: "calendar-unreachable", reason });

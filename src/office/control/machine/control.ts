@@ -59,6 +59,6 @@ export interface ControlPorts {
 }
 
 /** Waits for a device's response. Rejects with the fault `device-hanging` after `ANSWER_MS_MAX`. */
-export function answerOf<T>(timers: Timers, answer: Promise<T>): Promise<T> {
+export function awaitAnswer<T>(timers: Timers, answer: Promise<T>): Promise<T> {
   return withDeadline(timers, ANSWER_MS_MAX, answer, () => new FaultError(fault("device-hanging")));
 }

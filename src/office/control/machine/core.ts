@@ -110,8 +110,11 @@ export function afterDecision<Core extends ControlCore>(
     state: core.state,
     lastedMs: Math.floor(nowMs - core.sinceMs),
     standings: standings.map(
-      (one) =>
-        one && { state: one.state, lastedMs: Math.round(one.lastedMs + nowMs - core.checkedMs) },
+      (standing) =>
+        standing && {
+          state: standing.state,
+          lastedMs: Math.round(standing.lastedMs + nowMs - core.checkedMs),
+        },
     ),
   };
 

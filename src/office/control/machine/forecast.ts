@@ -5,7 +5,7 @@ import type { Switched } from "#base/readings/actuator";
 import { type Kind, unitOf } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
-import { aimOf } from "../../thermostats/aim.ts";
+import { decideAim } from "../../thermostats/aim.ts";
 import type { AwaitedEvent, NextChange, Threshold } from "../../thermostats/shared/next-change.ts";
 import { decide, overrideIn } from "../decide.ts";
 import type { ActuatorPolicy, Condition, ControlFacts } from "../inputs.ts";
@@ -48,7 +48,7 @@ export function forecast(present: Situation): NextChange {
   // Without a minimum off time, a new run starts immediately after the maximum run time.
   if (state !== present.decision.state) return { ...afterWait(situation, 0), to: state, ...job };
 
-  return { ...withRunEnd(changeOf(situation), situation), ...job };
+  return { ...withRunEnd(predictChange(situation), situation), ...job };
 }
 
 /** Returns the situation as it will be once the device has reached the desired state. */
@@ -61,7 +61,7 @@ function onceObeyed(situation: Situation): Situation {
 }
 
 /** Maps the reason to the event that ends it. The compiler requires a case for every reason. */
-function changeOf(situation: Situation): NextChange {
+function predictChange(situation: Situation): NextChange {
   const { policy, facts, decision } = situation;
   const { reason } = decision;
   const to = decision.state === "on" ? "off" : "on";
@@ -150,7 +150,7 @@ function changeBehindWindow(situation: Situation): NextChange | undefined {
   const facts = { ...situation.facts, thermostat: { ...thermostat, isWindowOpen: false } };
   const decision = decide(situation.policy, facts);
   const isUnused = ["thermostat-off", "other-mode"].includes(decision.reason.type);
-  return isUnused ? changeOf({ ...situation, facts, decision }) : undefined;
+  return isUnused ? predictChange({ ...situation, facts, decision }) : undefined;
 }
 
 /** Adds the end of the maximum run time if it is close, and may precede the predicted event. */
@@ -186,13 +186,13 @@ function endOfMinRunTime(situation: Situation): NextChange {
   const waitMs = lastedMs - situation.facts.lastedMs;
 
   const standings = decision.standings.map(
-    (one) => one && { ...one, lastedMs: one.lastedMs + waitMs },
+    (standing) => standing && { ...standing, lastedMs: standing.lastedMs + waitMs },
   );
   const facts = { ...situation.facts, lastedMs, standings };
   const later = decide(policy, facts);
   if (later.state === "off") return afterWait(situation, waitMs);
 
-  return changeOf({ ...situation, facts, decision: later });
+  return predictChange({ ...situation, facts, decision: later });
 }
 
 /** The time is rounded to the minute, to match the actuator's `until` field. */
@@ -246,7 +246,10 @@ function temperatureThreshold(situation: Situation, to: Switched): NextChange | 
 function withLastingEarlyStart({ policy, facts }: Situation, temperature: number): ControlFacts {
   if (policy.thermostat === undefined || facts.thermostat === undefined) return facts;
 
-  const { state } = aimOf(policy.thermostat, facts.thermostat, { temperature, isHeating: false });
+  const { state } = decideAim(policy.thermostat, facts.thermostat, {
+    temperature,
+    isHeating: false,
+  });
   if (state !== "early") return facts;
   return { ...facts, thermostat: { ...facts.thermostat, isEarly: true } };
 }
@@ -257,8 +260,8 @@ function withLastingEarlyStart({ policy, facts }: Situation, temperature: number
  */
 function startOfRule(situation: Situation, kind: Kind, value: number): NextChange {
   const { policy, facts, decision } = situation;
-  const delays = policy.rules.flatMap((rule, at) => {
-    const standing = decision.standings[at];
+  const delays = policy.rules.flatMap((rule, index) => {
+    const standing = decision.standings[index];
     const isDelayed = standing?.state === "waiting" && isAllowedNow(rule, facts);
     return isDelayed ? rule.forMs - standing.lastedMs : [];
   });
@@ -268,8 +271,8 @@ function startOfRule(situation: Situation, kind: Kind, value: number): NextChang
   const limits = rules
     .filter((rule) => isAllowedNow(rule, facts))
     .map((rule) => boundsOf(rule, facts));
-  const above = Math.min(...limits.map((one) => one.above));
-  const below = Math.max(...limits.map((one) => one.below));
+  const above = Math.min(...limits.map((bounds) => bounds.above));
+  const below = Math.max(...limits.map((bounds) => bounds.below));
 
   if (above - value < value - below) return { ...threshold(kind, "above", above), to: "on" };
   if (Number.isFinite(below)) return { ...threshold(kind, "below", below), to: "on" };
@@ -283,11 +286,11 @@ function startOfRule(situation: Situation, kind: Kind, value: number): NextChang
 function stoppingThreshold(situation: Situation, kind: Kind, value: number): Threshold {
   const { policy, facts, decision } = situation;
   const limits = policy.rules
-    .filter((rule, at) => rule.kind === kind && decision.standings[at]?.state === "active")
+    .filter((rule, index) => rule.kind === kind && decision.standings[index]?.state === "active")
     .filter((rule) => isAllowedNow(rule, facts))
     .map((rule) => ({ ...boundsOf(rule, facts), hysteresis: rule.hysteresis }));
-  const above = Math.min(...limits.map((one) => one.above - one.hysteresis));
-  const below = Math.max(...limits.map((one) => one.below + one.hysteresis));
+  const above = Math.min(...limits.map((bounds) => bounds.above - bounds.hysteresis));
+  const below = Math.max(...limits.map((bounds) => bounds.below + bounds.hysteresis));
 
   return value > above ? threshold(kind, "below", above) : threshold(kind, "above", below);
 }
@@ -299,7 +302,9 @@ function threshold(kind: Kind, direction: Threshold["direction"], exact: number)
 
 /** Returns the event that ends a rule without limits, such as a light for an occupied room. */
 function endOfRule({ policy, facts }: Situation): NextChange {
-  const rule = policy.rules.find((one) => one.kind === undefined && isAllowedNow(one, facts));
+  const rule = policy.rules.find(
+    (candidate) => candidate.kind === undefined && isAllowedNow(candidate, facts),
+  );
   if (rule?.while === "occupied") return { type: "room-empty", to: "off" };
   if (rule?.while === "empty") return { type: "room-occupied", to: "off" };
   if (rule !== undefined && needsTime(rule)) return { type: "hours-end", to: "off" };
@@ -318,8 +323,8 @@ function obstacleTo(rule: Condition, facts: ControlFacts): AwaitedEvent | undefi
     if (!isInTime(rule, facts.time)) return "hours-begin";
   }
 
-  const isWelcome = isWanted(rule, facts);
-  if (isWelcome === undefined) return "occupancy-known";
-  if (isWelcome) return undefined;
+  const matchesOccupancy = isWanted(rule, facts);
+  if (matchesOccupancy === undefined) return "occupancy-known";
+  if (matchesOccupancy) return undefined;
   return rule.while === "occupied" ? "room-occupied" : "room-empty";
 }

@@ -9,7 +9,7 @@ import type { Switched } from "#base/readings/actuator";
 import type { Millis } from "#base/time/time";
 import type { ActuatorStatus } from "#firmware-bridge/actuators/driver";
 import type { ActuatorPolicy } from "../inputs.ts";
-import { type Stance, stanceOf } from "../partition/stance.ts";
+import { decideStance, type Stance } from "../partition/stance.ts";
 import { type ActuatorMemory, type ControlCore, NEVER, NO_TRIP } from "./core.ts";
 import { REPORT_DELAY_MS_MAX } from "./timing.ts";
 
@@ -171,7 +171,7 @@ export function listUnreported({ commands }: SwitchMachine, nowMs: Millis): Comm
 
 /** Returns how firmly this Pi holds its last decision against a competing controller. */
 export function stanceIn({ verdict }: SwitchMachine): Stance | undefined {
-  return verdict && stanceOf(verdict.facts, verdict.decision);
+  return verdict && decideStance(verdict.facts, verdict.decision);
 }
 
 /** Starts a run or a pause that we have commanded or inferred, but the device hasn't reported. */

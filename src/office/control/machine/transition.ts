@@ -100,13 +100,16 @@ export function transition(machine: SwitchMachine, event: SwitchMachineEvent): S
     case "command-failed":
       return onCommandResult(machine, event);
     case "stop":
-      return quietly({ ...machine, phase: { name: "closing", pending: pendingCall(machine) } });
+      return withoutEffects({
+        ...machine,
+        phase: { name: "closing", pending: pendingCall(machine) },
+      });
     case "close":
       return onClose(machine, event);
     case "foreign-run-overruled":
-      return quietly({ ...machine, foreignRun: undefined });
+      return withoutEffects({ ...machine, foreignRun: undefined });
     default:
-      return quietly(afterOfficeEvent(machine, event));
+      return withoutEffects(afterOfficeEvent(machine, event));
   }
 }
 
@@ -121,12 +124,12 @@ function onCheck(before: SwitchMachine, check: Check): SwitchStep {
   switch (machine.phase.name) {
     case "idle":
     case "just-read":
-      return pursue(machine, decided.verdict.decision.state, check);
+      return startNextCall(machine, decided.verdict.decision.state, check);
     case "reading":
     case "switching":
     case "closing":
     case "closed":
-      return quietly(machine);
+      return withoutEffects(machine);
   }
 }
 
@@ -141,7 +144,7 @@ function withAssumptions(before: SwitchMachine, nowMs: Millis): SwitchMachine {
 }
 
 /** Starts the next call to the device, if one is due. Each command comes between two reads. */
-function pursue(before: SwitchMachine, desired: Switched, check: Check): SwitchStep {
+function startNextCall(before: SwitchMachine, desired: Switched, check: Check): SwitchStep {
   const { nowMs, policy } = check;
   const { last } = before.commands;
 
@@ -154,12 +157,12 @@ function pursue(before: SwitchMachine, desired: Switched, check: Check): SwitchS
     const { machine: switching, forMs } = startCommand(machine, desired, check);
     return { machine: switching, effects: [{ type: "switch", to: desired, forMs }] };
   }
-  if (mayCommand) return quietly({ ...machine, phase: IDLE });
+  if (mayCommand) return withoutEffects({ ...machine, phase: IDLE });
 
   // We only read early if the device is responding. Otherwise we would poll a failing device in a
   // tight loop.
   const isUrgent = isCommandDue && machine.contact.name === "reporting";
-  if (!isUrgent && nowMs < machine.nextReadMs) return quietly(machine);
+  if (!isUrgent && nowMs < machine.nextReadMs) return withoutEffects(machine);
 
   const phase: PendingRead = { name: "reading", askedMs: nowMs, policy };
   return {
@@ -175,7 +178,7 @@ function withoutCommandFailure(machine: SwitchMachine): SwitchMachine {
 
 function onReadResult(machine: SwitchMachine, result: ReadResult): SwitchStep {
   const call = pendingCall(machine);
-  if (call?.name !== "reading") return quietly(machine);
+  if (call?.name !== "reading") return withoutEffects(machine);
 
   if (result.type === "read-failed") {
     const { fault } = result;
@@ -197,7 +200,7 @@ function onReadResult(machine: SwitchMachine, result: ReadResult): SwitchStep {
 
 function onCommandResult(machine: SwitchMachine, result: CommandResult): SwitchStep {
   const call = pendingCall(machine);
-  if (call?.name !== "switching") return quietly(machine);
+  if (call?.name !== "switching") return withoutEffects(machine);
 
   if (result.type === "command-failed") {
     return endCall(afterCommandFailed(machine, call, result.fault), "idle");
@@ -230,11 +233,11 @@ function pendingCall({ phase }: SwitchMachine): PendingRead | PendingCommand | u
 /** Moves on to the phase `next` and asks for a check, unless the machine is closing. */
 function endCall(machine: SwitchMachine, next: "idle" | "just-read"): SwitchStep {
   if (machine.phase.name === "closing") {
-    return quietly({ ...machine, phase: { name: "closing", pending: undefined } });
+    return withoutEffects({ ...machine, phase: { name: "closing", pending: undefined } });
   }
   return { machine: { ...machine, phase: { name: next } }, effects: [{ type: "request-check" }] };
 }
 
-function quietly(machine: SwitchMachine): SwitchStep {
+function withoutEffects(machine: SwitchMachine): SwitchStep {
   return { machine, effects: [] };
 }

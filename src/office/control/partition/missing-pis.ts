@@ -9,7 +9,7 @@ import { absentNodes, SILENT_MS, silentNodes, unreachedNodes } from "../../nodes
 /**
  * Within this time of reconnecting, a Pi has released a device and its last command has arrived.
  */
-const LET_GO_MS = 15 * SECOND_MS;
+const RELEASE_MS = 15 * SECOND_MS;
 /** Both sides of a partition complete their failover within this time of each other. */
 const FAILOVER_MS = 20 * SECOND_MS;
 /** After a freeze this long, which misses two polls, other Pis may have taken over our devices. */
@@ -46,10 +46,13 @@ export const NO_COMPETITORS: Competitors = {
  */
 export class MissingPis {
   private polledMs: Millis | undefined;
+  /** The end of the last freeze that was longer than `FROZEN_MS`. */
   private thawedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The end of the last freeze that was long enough for another Pi to become silent. */
   private wokeMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The time of the last poll at which some Pi was unreachable. */
   private missedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The number of absent Pis plus the number of silent Pis, and when that sum last grew. */
   private givenUp = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
 
   constructor(private readonly context: FeatureContext) {}
@@ -57,7 +60,7 @@ export class MissingPis {
   /**
    * The remaining time after a freeze in which we can't tell whether our connections still work.
    */
-  get dazedMs(): Millis {
+  get uncertainForMs(): Millis {
     return Math.max(0, this.thawedMs + WAKING_MS.connections - this.context.clock.monotonicMs());
   }
 
@@ -92,7 +95,7 @@ export class MissingPis {
     const { missedMs, thawedMs } = this;
     const { count, grownMs } = this.givenUp;
     return {
-      maySwitchSince: (sinceMs) => sinceMs < missedMs + LET_GO_MS,
+      maySwitchSince: (sinceMs) => sinceMs < missedMs + RELEASE_MS,
       wasFrozenSince: (sinceMs) => sinceMs < thawedMs,
       mayFailOver: (readMs) => count > 0 && nowMs < Math.max(readMs, grownMs) + FAILOVER_MS,
     };

@@ -8,13 +8,13 @@ import type { FeatureContext } from "#feature/feature";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { rowsOf } from "../../devices/actuators/tables.ts";
 import type { ActuatorDevice } from "../../devices/devices.ts";
-import { memoryIn, pressIn } from "../actuator-publisher.ts";
+import { pressIn, restoreMemory } from "../actuator-publisher.ts";
 import type { ActuatorControl } from "../machine/control.ts";
 import { overrideMs } from "../machine/core.ts";
 import { OwnValve } from "../own-valve.ts";
 
 /** A row is considered recent for this long after it arrives. */
-const NEWS_MS = 30 * SECOND_MS;
+const RECENT_MS = 30 * SECOND_MS;
 
 /** Each handover row is only applied once, so that an override that has ended doesn't come back. */
 const comparedRows = oncePer((_: ActuatorControl) => new WeakSet<Entry>());
@@ -42,17 +42,19 @@ export function comparePresses(
     if (isHandover !== 1 || compared.has(row.entry)) continue;
     compared.add(row.entry);
 
-    const isNews = row.origin !== self && nowMs - row.heardMs < NEWS_MS;
-    if (!isNews || pressIn(row.value) !== "off" || heard?.wallMs !== heardWallMs) continue;
+    const isRecent = row.origin !== self && nowMs - row.heardMs < RECENT_MS;
+    if (!isRecent || pressIn(row.value) !== "off" || heard?.wallMs !== heardWallMs) continue;
+
     // The other side can't distinguish our command to an air conditioner from the remote control.
     const isOwnOff = control instanceof OwnValve && control.unit && control.sent === "off";
     if (isOwnOff && request?.isDoubtful === 1) continue;
     if (control.request !== undefined) continue;
-    control.handle({ type: "override-changed", request: memoryIn(row, clock).request });
+    control.handle({ type: "override-changed", request: restoreMemory(row, clock).request });
   }
 
   const { request } = control;
   if (!request?.isDoubtful) return;
+
   const pressedMs = request.untilMs - overrideMs(request.state, maxRunTimeMs);
   const isExplained = rows.some(({ origin, heardMs, value }) => {
     const isLater = origin !== self && heardMs > pressedMs;
@@ -60,6 +62,7 @@ export function comparePresses(
       const isSame = value.valve?.unit?.setting === control.unit.setting;
       return isLater && isSame && pressIn(value) === undefined;
     }
+
     // Every Pi that serves a valve sends it a setpoint, so any later row explains the change.
     if (value.valve !== undefined) return isLater;
     const isOwn = origin === self && value.isHandover !== 1;

@@ -20,7 +20,7 @@ export interface Stance {
   readonly basis: "binding" | "informed" | "lacking" | "stale";
 }
 
-export function stanceOf(facts: ControlFacts, { state, reason }: Decision): Stance {
+export function decideStance(facts: ControlFacts, { state, reason }: Decision): Stance {
   const isDelayed = reason.type === "min-run-time" || reason.type === "min-off-time";
   const other = state === "on" ? "off" : "on";
   const desired = isDelayed ? other : state;

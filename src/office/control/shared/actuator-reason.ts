@@ -93,7 +93,7 @@ export function explainReason(
   };
 
   const { until } = format;
-  const sentence = t(nameOf(reason, state), { replace: parts });
+  const sentence = t(chooseMessageKey(reason, state), { replace: parts });
   const text = until === undefined ? sentence : `${sentence} ${t("until", { until })}`;
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
@@ -109,7 +109,7 @@ export function explainInEnglish(
   return explainReason(reason, state, "en", { quantity, span: spanText });
 }
 
-function nameOf(reason: Reason, state: Switched): keyof Catalogues["actuator-reasons"] {
+function chooseMessageKey(reason: Reason, state: Switched): keyof Catalogues["actuator-reasons"] {
   if (reason.type === "manual") return `manual-${state}`;
   if (reason.type === "thermostat") {
     const { aim } = reason;

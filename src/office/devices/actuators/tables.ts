@@ -1,4 +1,8 @@
-// The feature `control` writes these rows. They lie here, because earlier features read them.
+// Defines the replicated row in which the serving Pi publishes an actuator's state. The `control`
+// feature writes these rows. They are defined here because features that can't import `control`
+// also read them.
+//
+// A flag is an optional field that is 1 when it is set.
 
 import { bytes, nested, oneOf, optional, type RecordOf, record, text, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
@@ -14,20 +18,21 @@ import type { ToWrite } from "#mesh/tables/table";
 import { type ActuatorDevice, isInNetwork, officeDevices } from "../devices.ts";
 
 /**
- * The strength of a request to run. If a room's heating and cooling both want to, the higher wins.
+ * The priorities of a request to run. If both the heating and the cooling of a room want to run,
+ * the higher claim wins.
  */
 export const CLAIMS = { none: 0, schedule: 1, person: 2, frost: 3 } as const;
 
 const WORD_BYTES_MAX = 64;
 /** The longest host name, with a port. */
 export const ADDRESS_BYTES_MAX = 260;
-/** A quarter of the largest entry each. */
+/** The policy and the facts can each take up a quarter of the largest possible entry. */
 const JSON_BYTES_MAX = 3_000;
 const NEXT_BYTES_MAX = 400;
 const HASH_BYTES = 32;
 export const OVERRIDE_MS_MAX = 7 * 24 * HOUR_MS;
 
-/** A name of 40 characters in any script. */
+/** Enough for a name of 40 characters in any writing system. */
 const WHO_BYTES_MAX = 160;
 
 const STATES: readonly Switched[] = ["off", "on"];
@@ -39,22 +44,22 @@ const switchEventFields = {
   policyHash: bytes(4, HASH_BYTES, HASH_BYTES),
   factsHash: bytes(5, HASH_BYTES, HASH_BYTES),
   resultHash: bytes(6, HASH_BYTES, HASH_BYTES),
-  /** When the node decided, by its clock. Only to show to people. */
+  /** When the decision was made, on the node's wall clock. It is only used for display. */
   wallMs: uint(7),
-  /** Counts the changes, from 1. */
+  /** The sequence number of the change, starting at 1. */
   number: uint(8),
 };
-/** A switch event (`switch-event.ts`). */
+/** The stored form of a switch event. See `control/switch-event.ts`. */
 export const switchEventRecord = record(switchEventFields);
 export type SwitchEventRecord = RecordOf<typeof switchEventFields>;
 
 const unitFields = {
   job: oneOf(1, ["heating", "cooling"] as const),
-  /** The mode that it reports. */
+  /** The mode that the air conditioner reports. */
   mode: optional(oneOf(2, UNIT_MODES)),
-  /** Its last report (`settingOf`). Missing while a command is on its way. */
+  /** The last reported setting, as text. It is missing while a command is on its way. */
   setting: optional(text(3, WORD_BYTES_MAX)),
-  /** The shift of its setpoint in °C, as text because it has a sign. */
+  /** The shift of the setpoint in °C. It is stored as text because it can be negative. */
   shift: text(4, WORD_BYTES_MAX),
 };
 /** The part of an actuator's row that only an air conditioner has. */
@@ -62,27 +67,31 @@ export type UnitRecord = RecordOf<typeof unitFields>;
 
 const actuatorFields = {
   /**
-   * Higher than in all rows of this actuator that the Pi knew. The next Pi continues the highest.
+   * This is higher than in any row for this actuator that the Pi knew of. After a failover, the
+   * next Pi resumes from the row with the highest version.
    */
   version: uint(1),
-  /** 1: the Pi has stopped switching it, or has restarted. */
+  /** Set when the Pi has stopped serving the actuator, or has restarted. */
   isOver: optional(uint(2, 1)),
-  /** 1: the Pi has just left it to another one, and has not restarted since. */
+  /** Set when the Pi has handed the actuator over, and hasn't restarted since. */
   isHandover: optional(uint(15, 1)),
-  /** The last change, if a Pi made it while another Pi was out of contact. */
+  /** The current state, if a Pi switched the device to it while another Pi was unreachable. */
   switchedApart: optional(oneOf(16, STATES)),
-  /** The state for which the safety limits count, and 1 if the device confirms it. */
+  /** The state to which the safety limits apply. */
   state: oneOf(3, STATES),
+  /** Set if the device has confirmed the state. */
   isConfirmed: optional(uint(8, 1)),
-  /** How long it had had this state when this was written, and since when by the node's clock. */
+  /** How long the state had lasted when the row was written. */
   ageMs: uint(4),
+  /** When the state began, on the node's wall clock. */
   wallMs: uint(5),
-  /** The last decision, with the desired state, and the last command. */
+  /** The last decision, which includes the desired state. */
   decision: nested(6, switchEventRecord),
+  /** The last command that was sent without an error. */
   sent: optional(oneOf(9, STATES)),
-  /** The event that will change that decision, as the JSON of a `NextChange`. */
+  /** The event that will change the decision, as the JSON of a `NextChange`. */
   next: optional(text(17, NEXT_BYTES_MAX)),
-  /** A person's request, and how long it still lasts. Without `who`: made at the device. */
+  /** The manual override and its remaining time. Without `who`, it was made on the device. */
   request: optional(
     nested(
       7,
@@ -90,51 +99,54 @@ const actuatorFields = {
         state: oneOf(1, STATES),
         who: optional(text(2, WHO_BYTES_MAX)),
         leftMs: uint(3, OVERRIDE_MS_MAX),
-        /** 1: it may also have been the command of a Pi that was out of contact. */
+        /** Set if the apparent button press may have been an unreachable Pi's command. */
         isDoubtful: optional(uint(4, 1)),
       }),
     ),
   ),
+  /** The name of the built-in protection that has switched the device off. */
   tripped: optional(text(10, WORD_BYTES_MAX)),
-  /** Grows with each trip and each reset. For `tripped`, the row with the highest one counts. */
+  /** Increases with each trip and each reset. The row with the highest value decides `tripped`. */
   tripVersion: optional(uint(14)),
   /** The first MAC address that answered at the plug's address. */
   plug: optional(
     nested(11, record({ address: text(1, ADDRESS_BYTES_MAX), mac: text(2, WORD_BYTES_MAX) })),
   ),
-  /** 1: it is not in its safe state, and nothing changes that if its node dies. */
+  /** Set if the device isn't in its safe state, and would stay that way if its Pi failed. */
   stays: optional(uint(12, 1)),
-  /** The last request that its node has heard (`last-request.ts`). */
+  /** The last request that the serving Pi has received. See `control/last-request.ts`. */
   heard: optional(
     nested(
       13,
       record({
-        /** The room in its key. Before any request: the first room of the device. */
+        /** The room in the request's key, or the device's first room if there was no request. */
         room: text(1, WORD_BYTES_MAX),
         wallMs: optional(uint(2)),
-        /** It is at least this old. This counts only while a Pi serves the actuator. */
+        /** The request's minimum age. Only time in which a Pi served the actuator counts. */
         ageMs: uint(3, OVERRIDE_MS_MAX),
-        /** 1: it should still last, but came too late or has ended early. */
+        /** Set if the request hasn't expired, but arrived too late or was ended early. */
         isLost: optional(uint(4, 1)),
-        /** The thermostat's mode when the device was last read (`lastModeChoice`). */
+        /** The thermostat's mode choice at the device's last read. See `lastModeChoice`. */
         modeId: optional(text(5, WORD_BYTES_MAX)),
       }),
     ),
   ),
-  /** For heating and cooling: how much it wants to run (`CLAIMS`), and 1 if it may be running. */
+  /** For a heater or cooler, the priority of its request to run. See `CLAIMS`. */
   claim: optional(uint(20, CLAIMS.frost)),
+  /** Set if the device is on, or might be on. */
   mayRun: optional(uint(21, 1)),
-  /** For a heater, in 0.01 K: its room when the run began, and when its limit ends (`RunLimit`). */
+  /** For a heater, the room's temperature when the run began, in 0.01 K. See `RunLimit`. */
   coldRunFrom: optional(uint(30)),
+  /** For a limited heater, the temperature at which the limit is lifted, in 0.01 K. */
   limitedUntil: optional(uint(31)),
-  /** For a valve: whether it reports that it heats, and its confirmed setpoint in 0.01 °C. */
+  /** For a valve, whether it reports that it is heating, and its confirmed setpoint in 0.01 °C. */
   valve: optional(
     nested(
       22,
       record({
         state: optional(oneOf(1, STATES)),
         setpoint: optional(uint(2)),
-        /** 1: the room's thermometer has shifted that setpoint away from the target. */
+        /** Set if the setpoint was shifted from the target, based on the room's thermometer. */
         isShifted: optional(uint(3, 1)),
         unit: optional(nested(4, record(unitFields))),
       }),
@@ -143,7 +155,7 @@ const actuatorFields = {
 };
 export type ActuatorRecord = RecordOf<typeof actuatorFields>;
 
-/** The state of an actuator, by the id of its device. Only the row of the serving Pi is shown. */
+/** The state of each actuator, by device ID. Only the serving Pi's row is shown to users. */
 export const actuatorTable = singleWriterTable({
   name: "actuator",
   key: nameKey,
@@ -160,7 +172,7 @@ export const actuatorTable = singleWriterTable({
 
 export type ActuatorRow = HeardRow<string, ActuatorRecord>;
 
-/** The rows of an actuator, the newest first. For a wired one only that of its own Pi counts. */
+/** Returns an actuator's rows, newest first. For a wired actuator, only its own Pi's row counts. */
 export function rowsOf(replica: Replica, device: ActuatorDevice): readonly ActuatorRow[] {
   const pis = isInNetwork(device)
     ? [...replica.origins()].map(({ origin }) => origin)

@@ -1,16 +1,21 @@
+// Computes a sensor's new settings when someone calibrates it, or chooses which channel to use.
+
 import type { DeviceSettings } from "../schemas.ts";
 
-/** No sensor here is more exact. */
+/** Offsets are rounded to this many decimals, because no supported sensor is more precise. */
 const OFFSET_DECIMALS = 2;
 
-/** The settings with another value counting for a kind. The correction of the former one ends. */
+/**
+ * Returns settings in which the channel `name` provides a kind of reading. The offset for that kind
+ * is removed, because it was meant for the previous channel.
+ */
 export function withChannel(settings: DeviceSettings, kind: string, name: string): DeviceSettings {
   const { [kind]: _, ...offsets } = settings.offsets ?? {};
   const channels = { ...settings.channels, [kind]: name };
   return { ...settings, channels, ...(settings.offsets && { offsets }) };
 }
 
-/** The settings with the offset that makes a channel show `reference` instead of `shown`. */
+/** Returns settings with the offset that makes a channel show `reference` instead of `shown`. */
 export function calibrated(
   settings: DeviceSettings,
   channel: string,

@@ -1,7 +1,9 @@
+// Names the sensor that is used when a script sends a reading for a room without choosing a sensor.
+
 import { hashOf, roomKey } from "#base/text/room-name";
 import { DEVICE_ID_PATTERN } from "./device-id.ts";
 
-/** The default sensor of `send`. Its id follows from the room, so nobody has to look it up. */
+/** Returns the sensor's ID. It is derived from the room, so that nobody has to look it up. */
 export function sensorOfRoom(room: string): string {
   const id = `script-${roomKey(room)}`;
   return DEVICE_ID_PATTERN.test(id) ? id : `script-${hashOf(id)}`;

@@ -1,3 +1,13 @@
+// Fetches the history that this node has missed, for example while it was offline.
+//
+// The node that recorded a reading is its origin. When a span of time is over, the origin closes
+// it, and publishes the signed hash of the span's manifest (see `manifest.ts`). If our own segments
+// produce a different hash, we fetch the manifest, and then the segments that we lack. Any peer can
+// send them, because the hashes prove that they are genuine.
+//
+// A "roll-up" summarises a finer tier in a coarser one, and a "holder" is a node that keeps an
+// origin's roll-ups for a long time. `open-hours.ts` handles the spans that aren't closed yet.
+
 import { equalBytes, toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { atMost, pause } from "#base/time/deadline";
@@ -23,9 +33,9 @@ const PEERS_TRIED_MAX = 4;
 /** A span that no peer has is requested again after 4 s, then 8 s, up to an hour. */
 const RETRY_MS_MIN = 4 * SECOND_MS;
 const RETRY_MS_MAX = 60 * MINUTE_MS;
-/** After this delay, roll-ups no longer wait for the span: maybe no peer has it. */
+/** Once the retry delay is this long, roll-ups stop waiting for the span, as it may be lost. */
 const GIVEN_UP_MS = 8 * MINUTE_MS;
-/** The repairs of other origins wait this long for those of one, which may never end. */
+/** How long one origin's repair, which may never finish, can delay the repairs of the others. */
 const TURN_MS_MAX = MINUTE_MS;
 /** How many neighbours to ask before peers that need a new connection. */
 const NEIGHBOURS_FIRST = 2;
@@ -43,14 +53,11 @@ interface Retry {
   readonly waitMs: Millis;
 }
 
-/**
- * Fetches readings that this node missed. The origin signs the hash of each closed span, so any
- * peer can send it. `OpenHours` has the spans that are not closed yet.
- */
 export class CatchUp {
   /** Complete spans, with the hash of their manifest. */
   private readonly complete = new Map<string, string>();
   private readonly retries = new Map<string, Retry>();
+  /** The origins whose published spans have to be compared with ours. */
   private readonly outdated = new Set<NodeId>();
   private readonly repairing = new Set<NodeId>();
   private isWorking = false;
@@ -82,6 +89,7 @@ export class CatchUp {
     this.requests.stop();
   }
 
+  /** Looks at newly received entries, to notice missed readings and newly published spans. */
   noteEntries(entries: readonly Entry[]): void {
     this.openHours.noteEntries(entries);
     for (const entry of entries) {
@@ -111,10 +119,13 @@ export class CatchUp {
   /** Fetches what is missing. Does nothing if the last run has not ended. */
   async run(): Promise<void> {
     if (this.isWorking || this.isStopped) return;
+
     this.isWorking = true;
     try {
       await this.openHours.fillUrgent();
-      for (const origin of [...this.outdated].filter((one) => !this.repairing.has(one))) {
+      for (const origin of [...this.outdated].filter(
+        (candidate) => !this.repairing.has(candidate),
+      )) {
         await atMost(this.context.timers, TURN_MS_MAX, this.repair(origin));
       }
     } finally {
@@ -123,8 +134,8 @@ export class CatchUp {
   }
 
   /**
-   * Fetches closed spans at once, also those that this node does not store for a long time. Returns
-   * whether it now has all that the origin published.
+   * Fetches the closed spans in a range immediately, even those that this node doesn't normally
+   * keep. Returns whether it now has everything that the origin has published for the range.
    */
   async fetchRange(origin: NodeId, tier: Tier, fromMs: Millis, toMs: Millis): Promise<boolean> {
     let hasAll = true;
@@ -135,7 +146,8 @@ export class CatchUp {
         continue;
       }
       if (this.isStopped) return false;
-      // Only holders keep what they have fetched for an earlier chart.
+
+      // Unless this node is a holder, it may have deleted what it fetched for an earlier chart.
       if (tier !== "raw" && !this.retention.isHolder(origin, [])) this.complete.delete(keyOf(span));
       if (this.isKnownComplete(span)) continue;
       if (!this.isDue(span) || !(await this.completeSpan(span))) hasAll = false;
@@ -148,7 +160,7 @@ export class CatchUp {
     if (toMs > this.closedUntilMs(origin)) await this.openHours.fill(origin);
   }
 
-  /** The day that each of some peers has summed up for reports. Empty if it has none. */
+  /** Fetches a day's report summary from a few peers. A peer without one yields no bytes. */
   async fetchSavedDays(startMs: Millis): Promise<readonly Uint8Array[]> {
     const origin = this.context.self;
     const request = { origin, tier: "minute", startMs, wanted: "day", hashes: [] } as const;
@@ -161,6 +173,7 @@ export class CatchUp {
       }
       return Buffer.concat(parts);
     };
+
     return Promise.all(this.peersFor(origin).map(fetchDay));
   }
 
@@ -171,31 +184,36 @@ export class CatchUp {
       if (closed.startMs < startMs || closed.startMs >= startMs + spanMs) return false;
       const span = { origin, tier: part, startMs: closed.startMs, hash: toHex(closed.hash) };
       if (this.isKnownComplete(span)) return false;
-      // Each series asks, and examining a span reads all series.
+
+      // Reuse the last result, because this is called for each series and `examine` reads them all.
       const retry = this.retryOf(span);
       if (retry !== undefined) return retry.waitMs < GIVEN_UP_MS;
       return this.isOpen(span) || !this.examine(span);
     };
+
     const parts = from === undefined ? [tier] : [tier, from];
-    return parts.some((part) => this.repairable(origin, part).some(isMissing(part)));
+    return parts.some((part) => this.listRepairable(origin, part).some(isMissing(part)));
   }
 
-  /** The published spans, without those that this node deleted for lack of space. */
-  private repairable(origin: NodeId, tier: Tier): readonly ClosedSpan[] {
+  /** Returns the published spans, except those that this node deleted for lack of space. */
+  private listRepairable(origin: NodeId, tier: Tier): readonly ClosedSpan[] {
     const published = this.publisher.publishedBy(origin, tier);
     return published.filter(({ startMs }) => !this.recorder.space.isDeleted({ tier, startMs }));
   }
 
-  /** A chart fetches a deleted span only if this node keeps no coarser tier of it. */
+  /**
+   * Whether a span was deleted for lack of space, and shouldn't be fetched again. A chart only
+   * fetches a deleted span if this node keeps no coarser tier of it.
+   */
   private isGivenUp(span: SpanId): boolean {
     if (!this.recorder.space.isDeleted(span)) return false;
-    // A node keeps its own segments longest.
+    // A node deletes its own segments last, so they may still exist.
     if (span.origin === this.context.self) return this.segmentServer.heads(span).length === 0;
     return span.tier === "raw" || this.retention.isHolder(span.origin, []);
   }
 
   private async repair(origin: NodeId): Promise<void> {
-    // The origin may publish more meanwhile, and is then outdated again.
+    // Clear the mark first, so that it is set again if the origin publishes more during the repair.
     this.outdated.delete(origin);
     this.repairing.add(origin);
     let hasAll = false;
@@ -207,26 +225,30 @@ export class CatchUp {
     }
   }
 
-  /** Returns whether this node now has all spans that it should. */
+  /**
+   * Fetches an origin's closed spans. Returns whether this node now has all that it should keep.
+   */
   private async fetchClosed(origin: NodeId): Promise<boolean> {
-    let left = 0;
+    let incomplete = 0;
     const rooms = this.recorder.index.ofOrigin(origin).map(({ name }) => name.room);
     for (const tier of TIERS) {
       if (tier !== "raw" && !this.retention.isHolder(origin, rooms)) continue;
-      for (const { startMs, hash } of this.repairable(origin, tier)) {
+      for (const { startMs, hash } of this.listRepairable(origin, tier)) {
         const span = { origin, tier, startMs, hash: toHex(hash) };
         if (this.isKnownComplete(span)) continue;
-        if (!this.isDue(span) || !(await this.completeSpan(span))) left += 1;
+        if (!this.isDue(span) || !(await this.completeSpan(span))) incomplete += 1;
       }
     }
-    return left === 0;
+    return incomplete === 0;
   }
 
   private isKnownComplete(span: MissingSpan): boolean {
     return this.complete.get(keyOf(span)) === span.hash;
   }
 
-  /** An hour that is still open here will be closed soon, and may then be complete. */
+  /**
+   * Whether this node still has the hour open. It may turn out to be complete once it is closed.
+   */
   private isOpen({ origin, tier, startMs }: SpanId): boolean {
     const series = this.recorder.index.ofOrigin(origin);
     return tier === "raw" && series.some(({ open }) => open.has(startMs));
@@ -243,10 +265,13 @@ export class CatchUp {
     return untilMs <= this.context.clock.monotonicMs() && !this.isOpen(span);
   }
 
-  /** Whether the file has all of a span. If so, seals its segments. One query for each series. */
+  /**
+   * Checks whether the file contains the whole span, and if so, marks its segments as complete
+   * ("sealed"). This costs one query for each series.
+   */
   private examine(span: MissingSpan): boolean {
     const heads = this.segmentServer.heads(span);
-    // Its own segments may be newer than the published hash. Only lost ones are fetched.
+    // Our own segments may be newer than the published hash, so we only fetch them if all are lost.
     const isOwn = span.origin === this.context.self && heads.length > 0;
     if (!isOwn && this.segmentServer.manifestHash(span, heads) !== span.hash) {
       const first = { hash: span.hash, untilMs: 0, waitMs: RETRY_MS_MIN / 2 };
@@ -262,7 +287,7 @@ export class CatchUp {
 
   private noteComplete(span: MissingSpan): void {
     this.complete.set(keyOf(span), span.hash);
-    // Roll-ups may have waited for it.
+    // Roll-ups may have been waiting for this span.
     if (this.retries.delete(keyOf(span))) this.recorder.checkRollUps(span.origin);
   }
 
@@ -275,7 +300,7 @@ export class CatchUp {
     const peers = this.peersFor(span.origin);
     for (const peer of peers) {
       if (!(await this.fetchFrom(peer, span))) continue;
-      // The segments that were right before have to be sealed too.
+      // Examine the span again, to also seal the segments that we already had.
       if (!this.examine(span)) this.noteComplete(span);
       return true;
     }
@@ -287,40 +312,48 @@ export class CatchUp {
     return false;
   }
 
+  /** Fetches a span's manifest and missing segments from one peer. Returns whether that worked. */
   private async fetchFrom(peer: Peer, span: MissingSpan): Promise<boolean> {
     const { origin, tier, startMs } = span;
     const request = { origin, tier, startMs, hashes: [], skip: 0 };
     const [body] =
       (await this.requests.send(peer, { ...request, wanted: "manifest" }))?.bodies ?? [];
     if (body === undefined || toHex(this.context.hash(body)) !== span.hash) return false;
+
     const manifest = decodeManifest(body);
     if (!manifest.ok || keyOf(manifest.value) !== keyOf(span)) return false;
+
     const known = new Set(this.segmentServer.heads(span).map(({ hash }) => toHex(hash)));
     let missing = manifest.value.parts.filter((part) => !known.has(toHex(part)));
     while (missing.length > 0) {
       const hashes = missing.slice(0, HASHES_MAX);
       const reply = await this.requests.send(peer, { ...request, wanted: "segments", hashes });
-      const rows = (reply?.bodies ?? []).flatMap((one) => this.rowOf(one, span, hashes) ?? []);
+      const rows = (reply?.bodies ?? []).flatMap(
+        (segment) => this.verifySegment(segment, span, hashes) ?? [],
+      );
       if (!this.store(rows)) return false;
+
       const stored = new Set(rows.map(({ hash }) => toHex(hash)));
       missing = missing.filter((part) => !stored.has(toHex(part)));
     }
     return true;
   }
 
-  /** The row for a requested segment. Undefined if it is invalid. */
-  private rowOf(
+  /** Converts a received segment into a row. Returns undefined if it is invalid or not wanted. */
+  private verifySegment(
     body: Uint8Array,
     span: MissingSpan,
     hashes: readonly Uint8Array[],
   ): SegmentRow | undefined {
     const hash = this.context.hash(body);
     const decoded = decodeSegment(body);
-    if (!hashes.some((one) => equalBytes(one, hash)) || !decoded.ok) return undefined;
+    if (!hashes.some((requested) => equalBytes(requested, hash)) || !decoded.ok) return undefined;
+
     const { series, tier, startMs } = decoded.value;
     // The span may have been deleted while the request was under way.
     if (this.isGivenUp(span)) return undefined;
     if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
+
     const state = this.recorder.index.find(series);
     return state && { series: state.number, tier, startMs, seal: "sealed", hash, body };
   }
@@ -331,7 +364,7 @@ export class CatchUp {
     if (put.length === 0) return false;
     if (!this.segmentServer.file.commit({ series: index.unsaved(), put }).ok) return false;
 
-    index.saved();
+    index.markSaved();
     for (const row of put) this.recorder.segmentChanged(row);
     return true;
   }
@@ -341,10 +374,15 @@ export class CatchUp {
     return newest === undefined ? 0 : newest.startMs + PLANS.raw.spanMs;
   }
 
-  /** An origin can die before a peer has all of its last hour. The peers then join their parts. */
+  /**
+   * Returns the start of an origin's first hour that may have gaps. That is the last closed hour if
+   * it is incomplete, because an origin can fail before any peer has all of it. The peers then
+   * merge their parts.
+   */
   private firstGapMs(origin: NodeId): Millis {
     const newest = this.publisher.publishedBy(origin, "raw").at(-1);
     if (newest === undefined || origin === this.context.self) return this.closedUntilMs(origin);
+
     const span = {
       origin,
       tier: "raw",
@@ -355,8 +393,8 @@ export class CatchUp {
   }
 
   /**
-   * Peers that may have an origin's readings: neighbours, the origin itself, and nodes that store
-   * its history.
+   * Returns the peers to ask for an origin's history, in order: a few random neighbours, the origin
+   * itself, its holders, and the remaining neighbours.
    */
   private peersFor(origin: NodeId): readonly Peer[] {
     const { self, replica, clock, random, overlay } = this.context;
@@ -364,13 +402,19 @@ export class CatchUp {
     const offset = Math.floor(random.next() * Math.max(1, neighbours.length));
     const rotated = [...neighbours.slice(offset), ...neighbours.slice(0, offset)];
     const first = rotated.slice(0, NEIGHBOURS_FIRST);
+
     const nodes = nodeViews(replica, self, clock.monotonicMs());
     const known = new Map<NodeId, Peer>(nodes.map((node) => [node.id, node]));
     const alive = nodes.filter(({ state }) => state === "online").map(({ id }) => id);
     const holders = this.retention.holdersOf(origin).filter((id) => alive.includes(id));
-    const far = [origin, ...holders].map((id) => known.get(id)).filter((one) => one !== undefined);
-    const all = [...first, ...far, ...rotated.slice(NEIGHBOURS_FIRST)];
-    const byId = new Map(all.map((peer) => [peer.id, { id: peer.id, addresses: peer.addresses }]));
+    const originAndHolders = [origin, ...holders]
+      .map((id) => known.get(id))
+      .filter((peer) => peer !== undefined);
+
+    const candidates = [...first, ...originAndHolders, ...rotated.slice(NEIGHBOURS_FIRST)];
+    const byId = new Map(
+      candidates.map((peer) => [peer.id, { id: peer.id, addresses: peer.addresses }]),
+    );
     byId.delete(self);
     return [...byId.values()].slice(0, PEERS_TRIED_MAX);
   }

@@ -1,3 +1,10 @@
+// Defines the manifest, with which nodes compare and verify their copies of the history.
+//
+// The history is divided into spans of time, such as one hour of raw readings. A span has one
+// segment for each series of its origin, the node that recorded the readings. The manifest lists
+// the hashes of these segments, so the manifest's own hash identifies the content of the whole
+// span.
+
 import { compareBytes } from "#base/bytes/bytes";
 import { bytes, many, oneOf, record, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
@@ -14,8 +21,8 @@ export interface SpanId {
   readonly startMs: Millis;
 }
 
-/** Hashes of all segments of a span, sorted. */
 export interface SpanManifest extends SpanId {
+  /** The hashes of all segments in the span. They are sorted when the manifest is encoded. */
   readonly parts: readonly Uint8Array[];
 }
 
@@ -26,7 +33,7 @@ const manifestRecord = record({
   parts: many(bytes(4, HASH_BYTES, HASH_BYTES), SERIES_PER_ORIGIN_MAX),
 });
 
-/** Peers with the same segments get the same bytes. */
+/** Encodes a manifest canonically, so that peers with the same segments get the same bytes. */
 export function encodeManifest(manifest: SpanManifest): Uint8Array {
   return manifestRecord.encode({ ...manifest, parts: manifest.parts.toSorted(compareBytes) });
 }

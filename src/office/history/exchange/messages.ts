@@ -1,3 +1,5 @@
+// The wire format of the requests and replies with which nodes fetch history from each other.
+
 import type { RecordOf } from "#base/bytes/tlv";
 import { bytes, many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import type { Result } from "#base/result";
@@ -13,18 +15,21 @@ export type HistoryReply = RecordOf<typeof replyFields> & { readonly type: "repl
 
 export type HistoryMessage = HistoryRequest | HistoryReply;
 
-/** Hashes in one request. A reply has space for this many segments of usual size. */
+/** The most hashes in one request. A reply has room for this many segments of typical size. */
 export const HASHES_MAX = 32;
-/** Size of all bodies in one reply. A message may be a little larger. */
+/** The limit for all bodies in one reply together. The whole message can be slightly larger. */
 export const REPLY_BYTES_MAX = 60 * 1024;
-/** More than fit into a reply, because each segment has the id of its origin. */
+/** A real reply never reaches this limit, because each segment includes its origin's long ID. */
 const BODIES_MAX = 1_024;
 const IMPORT_ID_BYTES_MAX = 32;
 
 /**
- * The requested data: the manifest of a span, its segments with the given hashes, or ("unsealed")
- * all hours since its start that the origin has not closed. "day": the parts of the day that
- * the peer has summed up for reports. "import": the blocks of the import `importId`.
+ * The kinds of data that a node can request:
+ * - "manifest": the manifest of a span.
+ * - "segments": the segments of a span that have the given hashes.
+ * - "unsealed": all hours from the span's start onwards that the origin hasn't closed.
+ * - "day": one page of the summary of a day, which the peer has saved for reports.
+ * - "import": the blocks of the import `importId`.
  */
 const WANTED = ["manifest", "segments", "unsealed", "day", "import"] as const;
 
@@ -33,16 +38,17 @@ const requestFields = {
   nonce: uint(1),
   origin: nodeIdField(2),
   tier: oneOf(3, TIERS),
+  /** The span's start time, divided by the length of a span in this tier. */
   index: uint(4),
   wanted: oneOf(5, WANTED),
   hashes: many(bytes(6, HASH_BYTES, HASH_BYTES), HASHES_MAX),
-  /** Segments to skip, because earlier replies contained them. */
+  /** How many segments, pages or blocks to skip, because earlier replies contained them. */
   skip: uint(7),
   importId: optional(text(8, IMPORT_ID_BYTES_MAX)),
 };
 const replyFields = {
   nonce: uint(1),
-  /** A manifest or segments. Empty if the peer has none. */
+  /** The requested data. The list is empty if the peer doesn't have it. */
   bodies: many(bytes(2, SEGMENT_BYTES_MAX), BODIES_MAX),
   rest: oneOf(3, ["none", "more"] as const),
 };
@@ -61,8 +67,10 @@ export function encodeHistoryMessage(message: HistoryMessage): Uint8Array {
 export function decodeHistoryMessage(raw: Uint8Array): Result<HistoryMessage | undefined> {
   const message = messageRecord.decode(raw);
   if (!message.ok) return message;
+
   const { request, reply } = message.value;
   if (request === undefined) return ok(reply && { type: "reply", ...reply });
+
   const { index, ...rest } = request;
   return ok({ type: "request", ...rest, startMs: index * PLANS[rest.tier].spanMs });
 }

@@ -1,22 +1,26 @@
+// Notices when this node has missed entries from another node, by looking for gaps in their
+// sequence numbers. Replication only recovers the latest value of each key, so the readings in
+// missed entries have to be fetched separately. `open-hours.ts` does that.
+
 import type { NodeId } from "#base/id";
 import { type Clock, type Millis, SECOND_MS } from "#base/time/time";
 import type { Dot, Entry } from "#mesh/protocol/replica/entry";
 
-/** A missing entry may still arrive within this time. Anti-entropy takes as long. */
+/** A missing entry may still arrive within this time, which is how long anti-entropy takes. */
 const LATE_MS_MAX = 8 * SECOND_MS;
 
 interface Received {
+  /** The incarnation and sequence number of the origin's newest entry. */
   dot: Dot;
-  /** Entries before the newest one that have not arrived. */
+  /** How many entries before the newest one haven't arrived. */
   missing: number;
-  /** Since when entries are missing. Infinite if none are. */
+  /** Since when entries have been missing, on the monotonic clock, or Infinity if none are. */
   sinceMs: Millis;
 }
 
 /**
- * Notices when this node missed entries of an origin. The replica only gets the latest value of a
- * key, so readings in between are lost. The first entry of an origin also counts, because this node
- * may have been off before.
+ * Tracks the gaps for each origin. The first entry from an origin also counts as a gap, because
+ * this node may have been off before.
  */
 export class MissedEntries {
   private readonly received = new Map<NodeId, Received>();
@@ -33,12 +37,13 @@ export class MissedEntries {
     }
   }
 
-  /** Returns each origin with missing entries once. */
+  /** Returns the origins whose missing entries are overdue, and forgets those gaps. */
   take(): readonly NodeId[] {
     const nowMs = this.clock.monotonicMs();
     const origins: NodeId[] = [];
     for (const [origin, received] of this.received) {
       if (nowMs - received.sinceMs < LATE_MS_MAX) continue;
+
       origins.push(origin);
       received.missing = 0;
       received.sinceMs = Number.POSITIVE_INFINITY;
@@ -54,6 +59,7 @@ export class MissedEntries {
       if (ahead > 1 && known.missing === 0) known.sinceMs = nowMs;
       known.missing += ahead - 1;
     }
+
     if (known.missing === 0) known.sinceMs = Number.POSITIVE_INFINITY;
   }
 }

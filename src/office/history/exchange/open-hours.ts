@@ -1,3 +1,10 @@
+// Fills gaps in the most recent history: the hours that their origin, the node that recorded the
+// readings, hasn't closed yet. These hours have no signed hash, so peers send them unverified.
+//
+// Most gaps are left until the end of the hour, when `catch-up.ts` repairs them anyway. A Pi misses
+// entries when it is overloaded, so fetching them immediately would add to its load, and to that of
+// its peers.
+
 import type { NodeId } from "#base/id";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -13,21 +20,14 @@ import { type HistoryRequests, PAGES_MAX } from "./requests.ts";
 
 /** A Pi that is away for this long is not just restarting, and may never close its hour. */
 const GONE_MS = MINUTE_MS;
-/** The pause between two fetches for one origin. A Pi that lags has new gaps all the time. */
+/** The pause between two fetches for one origin. An overloaded Pi has new gaps all the time. */
 const PAUSE_MS = 30 * SECOND_MS;
 
-/**
- * Fills the gaps in hours that their origin has not closed. Peers send these readings without a
- * signature.
- *
- * Most gaps wait for the end of the hour, which repairs them anyway. A Pi misses entries when it is
- * overloaded, so fetching at once would add to its load, and to that of its peers.
- */
 export class OpenHours {
   private readonly missed: MissedEntries;
   private readonly withGaps = new Set<NodeId>();
   private readonly running = new Map<NodeId, Promise<void>>();
-  /** No fetch for an origin begins before this time (monotonic). */
+  /** The earliest time for each origin's next fetch, on the monotonic clock. */
   private readonly pausedUntilMs = new Map<NodeId, Millis>();
   private startedMs: Millis = 0;
 
@@ -41,7 +41,7 @@ export class OpenHours {
     this.missed = new MissedEntries(context.clock);
   }
 
-  /** The gaps of the last process are not known, so every other origin may have some. */
+  /** Assumes that every other origin has gaps, because we don't remember them across a restart. */
   start(): void {
     const { self, replica, clock } = this.context;
     this.startedMs = clock.monotonicMs();
@@ -57,20 +57,20 @@ export class OpenHours {
     this.withGaps.add(origin);
   }
 
-  /** The origins of which this node may have missed readings. */
+  /** Returns the origins from which this node may have missed readings. */
   origins(): ReadonlySet<NodeId> {
     for (const origin of this.missed.take()) this.withGaps.add(origin);
     return this.withGaps;
   }
 
-  /** Fills the gaps that no closed hour will repair: this node's own, and those of gone nodes. */
+  /** Fills the gaps that no closed hour will repair: our own, and those of nodes that are gone. */
   async fillUrgent(): Promise<void> {
     const { self } = this.context;
     await this.fill(self);
     for (const origin of [...this.origins()]) if (this.isGone(origin)) await this.fill(origin);
   }
 
-  /** Fills an origin's gaps, if there are some. Callers at the same time share one fetch. */
+  /** Fills an origin's gaps, if it has any. Concurrent callers share one fetch. */
   async fill(origin: NodeId): Promise<void> {
     const { clock, overlay } = this.context;
     if (this.running.has(origin)) return this.running.get(origin);
@@ -93,7 +93,10 @@ export class OpenHours {
     return Math.min(nowMs - this.startedMs, unreachedMs(replica, self, nowMs, origin)) > GONE_MS;
   }
 
-  /** The origin has all its readings. Without it, each neighbour may have other gaps. */
+  /**
+   * Asks the origin, which has all of its readings. If that fails, asks every neighbour, because
+   * each of them may have different gaps.
+   */
   private async askPeers(origin: NodeId): Promise<void> {
     const { self, replica, clock, overlay } = this.context;
     const startMs = this.firstGapMs(origin);
@@ -109,27 +112,29 @@ export class OpenHours {
     if (!isAnswered) this.suspect(origin);
   }
 
-  /** Adds a peer's readings of an origin. Returns whether it answered every request. */
+  /** Fetches and records an origin's readings from one peer. Returns whether it always replied. */
   private async ask(peer: Peer, origin: NodeId, startMs: Millis): Promise<boolean> {
     const request = { origin, tier: "raw", startMs, wanted: "unsealed", hashes: [] } as const;
     let skip = 0;
     for (let page = 0; page < PAGES_MAX; page++) {
       const reply = await this.requests.send(peer, { ...request, skip });
       if (reply === undefined) return false;
-      for (const body of reply.bodies) this.add(body, origin, startMs);
+
+      for (const body of reply.bodies) this.addSegment(body, origin, startMs);
       skip += reply.bodies.length;
       if (reply.rest !== "more" || reply.bodies.length === 0) break;
     }
     return true;
   }
 
-  private add(body: Uint8Array, origin: NodeId, fromMs: Millis): void {
+  private addSegment(body: Uint8Array, origin: NodeId, fromMs: Millis): void {
     const decoded = decodeSegment(body);
     if (!decoded.ok) return;
+
     const { series, tier, startMs } = decoded.value;
     if (series.origin !== origin || tier !== "raw" || startMs < fromMs) return;
 
-    // An hour in the future would stay in memory until then.
+    // Reject hours far in the future, because they would stay in memory until that time.
     const nowMs = Math.max(this.recorder.latestMs(origin) ?? 0, this.context.clock.wallMs());
     if (startMs <= nowMs + PLANS.raw.spanMs) this.recorder.addFromPeer(decoded.value);
   }

@@ -1,3 +1,7 @@
+// Publishes which spans of history this node has completed ("closed"), each with the hash of its
+// manifest, and reads what other nodes have published. `catch-up.ts` uses these signed hashes to
+// find missing history, and to verify what peers send.
+
 import { fromHex, toHex } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
@@ -15,7 +19,7 @@ import type { SegmentServer } from "./segment-server.ts";
  */
 export const PUBLISHED_MAX: Readonly<Record<Tier, number>> = { raw: 48, minute: 32, hour: 75 };
 
-/** Further spans of a tier wait for the next `publish`, because each reads all series. */
+/** The most spans per tier in one call of `publish`, because hashing a span reads all series. */
 const SPANS_AT_ONCE = 8;
 
 /** A span that its origin has closed, with the hash of its manifest. */
@@ -26,13 +30,15 @@ export interface ClosedSpan {
 
 type Published = Parameters<typeof historyTable.encode>[0];
 
-/** The node whose hashes an entry lists. Undefined for other entries. */
+/** Returns the node whose history hashes an entry contains, or undefined for other entries. */
 export function publishedAbout({ key, origin }: Entry): NodeId | undefined {
   if (historyTable.has(key)) return origin;
   return removedHistoryTable.keyOf(key)?.node ?? lastHistoryTable.keyOf(key);
 }
 
-/** The change that fixes a Pi's history as it is published now. It is part of removing that Pi. */
+/**
+ * Returns the change that freezes a Pi's history as it is published now, when the Pi is removed.
+ */
 export function lastHistoryChange(replica: Replica, node: NodeId): Change {
   const hashes = TIERS.flatMap((tier) => {
     const published = historyTable.get(replica, node, tier);
@@ -46,18 +52,19 @@ function hashOf({ ports }: Replica, tier: Tier, value: Published): string {
 }
 
 /**
- * The hashes of a node's closed spans. Those of a removed node count only as the removing Pi saw
- * them, so that nothing which the node writes after its removal changes its history.
+ * Returns the hashes of a node's closed spans. For a removed node, only the version that the
+ * removing Pi saw is accepted, so that the node can't change its history after its removal.
  */
 function publishedValue(replica: Replica, node: NodeId, tier: Tier) {
   if (!replica.isRetired(node)) return historyTable.get(replica, node, tier);
+
   const last = lastHistoryTable.get(replica, node) ?? [];
   return [...replica.origins()]
     .flatMap((state) => removedHistoryTable.valueIn(state, { tier, node }) ?? [])
     .find((copy) => last.includes(hashOf(replica, tier, copy)));
 }
 
-/** The value for the newest of these spans, sorted by time. */
+/** Converts spans into the value to publish. It keeps the newest spans, sorted by time. */
 export function toPublished(tier: Tier, closed: Iterable<ClosedSpan>): Published {
   const { spanMs } = PLANS[tier];
   const sorted = [...closed].sort((left, right) => left.startMs - right.startMs);
@@ -88,17 +95,19 @@ export class Publisher {
     this.unpublished.set(tier, starts.add(startMs));
   }
 
+  /** Returns the closed spans that an origin has published in a tier, oldest first. */
   publishedBy(origin: NodeId, tier: Tier): readonly ClosedSpan[] {
     return fromPublished(tier, publishedValue(this.context.replica, origin, tier));
   }
 
-  /** Those that overlap a time. */
+  /** Returns the published spans that overlap a range of time. */
   publishedIn(origin: NodeId, tier: Tier, fromMs: Millis, toMs: Millis): readonly ClosedSpan[] {
     const overlaps = ({ startMs }: ClosedSpan) =>
       startMs < toMs && startMs + PLANS[tier].spanMs > fromMs;
     return this.publishedBy(origin, tier).filter(overlaps);
   }
 
+  /** Hashes and publishes the added spans. Any beyond `SPANS_AT_ONCE` wait for the next call. */
   publish(): void {
     const { self } = this.context;
     for (const [tier, starts] of this.unpublished) {
@@ -108,6 +117,7 @@ export class Publisher {
         const hash = fromHex(this.segmentServer.manifestHash({ origin: self, tier, startMs }));
         if (hash !== undefined) closed.set(startMs, { startMs, hash });
       }
+
       historyTable.set(this.context, tier, toPublished(tier, closed.values()));
       if (starts.size === 0) this.unpublished.delete(tier);
     }

@@ -1,3 +1,6 @@
+// Sends requests for past readings to peers, and matches the replies to them. It also passes the
+// requests of peers on to the `SegmentServer`, with a rate limit for each peer.
+
 import type { NodeId } from "#base/id";
 import { SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -11,13 +14,13 @@ import {
 } from "./messages.ts";
 import type { SegmentServer } from "./segment-server.ts";
 
-/** How long to wait for a reply. A Pi under load. */
+/** How long to wait for a reply. This allows for a Pi that is under heavy load. */
 const REPLY_MS_MAX = 5 * SECOND_MS;
-/** Limits the requests of each peer. */
+/** The rate limit for each peer's requests. */
 const REQUEST_BURST = 64;
 const REQUESTS_PER_SECOND = 16;
 const PEERS_MAX = 1_024;
-/** Replies to read from one peer for one thing, 60 kB each. */
+/** The most replies, of up to 60 kB each, to read from one peer for one paged request. */
 export const PAGES_MAX = 32;
 
 export type SpanRequest = Omit<HistoryRequest, "type" | "nonce">;
@@ -27,7 +30,6 @@ interface PendingRequest {
   finish(message: HistoryReply | undefined): void;
 }
 
-/** Requests past readings from peers, and answers their requests. */
 export class HistoryRequests {
   private readonly pending = new Map<number, PendingRequest>();
   private readonly buckets = new Map<NodeId, TokenBucket>();
@@ -45,9 +47,10 @@ export class HistoryRequests {
     this.isStopped = true;
   }
 
-  /** Resolves to undefined if no reply arrives, and after `stop`. */
+  /** Sends a request. Resolves to undefined if no reply arrives in time, or after `stop`. */
   send(peer: Peer, request: SpanRequest): Promise<HistoryReply | undefined> {
     if (this.isStopped) return Promise.resolve(undefined);
+
     this.nonce += 1;
     const { nonce } = this;
     return new Promise((resolve) => {
@@ -58,6 +61,7 @@ export class HistoryRequests {
       };
       const cancel = this.context.timers.set(REPLY_MS_MAX, () => finish(undefined));
       this.pending.set(nonce, { peer: peer.id, finish });
+
       const encoded = encodeHistoryMessage({ type: "request", nonce, ...request });
       this.context.mesh.sendDirectMessage(peer, encoded);
     });
@@ -70,6 +74,7 @@ export class HistoryRequests {
       counters.add("watercooler_frames_rejected_total", "malformed");
       return counters.warn("a malformed message", decoded.error);
     }
+
     const message = decoded.value;
     if (message?.type === "reply") {
       const pending = this.pending.get(message.nonce);

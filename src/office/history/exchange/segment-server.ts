@@ -1,3 +1,6 @@
+// Answers the history requests of peers from this node's own history. `messages.ts` lists what they
+// can request, and `manifest.ts` explains spans and segments.
+
 import { toHex } from "#base/bytes/bytes";
 import type { Hash } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
@@ -12,14 +15,14 @@ import { type HistoryReply, type HistoryRequest, REPLY_BYTES_MAX } from "./messa
 /** How far back to send unsealed hours of one series, counted from the newest one. */
 const UNSEALED_MS_MAX = 48 * PLANS.raw.spanMs;
 
-/** Peers fetch this many spans at the same time. */
+/** How many spans to cache. Peers fetch up to about this many at the same time. */
 const LISTED_SPANS_MAX = 8;
 
-/** The receiver stores all blocks of a reply in one step, which must be short. */
+/** The receiver stores all blocks of a reply in one step, which must not block it for long. */
 const BLOCKS_PER_REPLY_MAX = 200;
 
 export class SegmentServer {
-  /** The segments of recently requested spans, by their hashes. Listing them reads all series. */
+  /** Caches the segment heads of recent spans by hash, because listing them reads all series. */
   private readonly listed = new Map<string, ReadonlyMap<string, SegmentHead>>();
 
   constructor(
@@ -29,6 +32,7 @@ export class SegmentServer {
     private readonly hash: Hash,
   ) {}
 
+  /** Returns the metadata of a span's stored segments, without their bodies. */
   heads({ origin, tier, startMs: fromMs }: SpanId): readonly SegmentHead[] {
     const range = { tier, fromMs, toMs: fromMs + 1 };
     return this.index
@@ -40,11 +44,14 @@ export class SegmentServer {
     return { ...span, parts: heads.map(({ hash }) => hash) };
   }
 
-  /** Peers with the same segments get the same hash. */
+  /**
+   * Returns the hash of a span's manifest in hex. Peers with the same segments get the same hash.
+   */
   manifestHash(span: SpanId, heads = this.heads(span)): string {
     return toHex(this.hash(encodeManifest(this.manifest(span, heads))));
   }
 
+  /** Builds the reply to a request. `rest` is "more" if the data exceeds the size of one reply. */
   answer(request: HistoryRequest): HistoryReply {
     const { nonce, wanted } = request;
     if (wanted === "manifest") {
@@ -52,12 +59,14 @@ export class SegmentServer {
       const bodies = manifest.parts.length === 0 ? [] : [encodeManifest(manifest)];
       return { type: "reply", nonce, bodies, rest: "none" };
     }
+
     if (wanted === "day") {
       const body = this.file.day(request.startMs)?.body ?? new Uint8Array();
       const end = (request.skip + 1) * SEGMENT_BYTES_MAX;
       const bodies = [body.subarray(end - SEGMENT_BYTES_MAX, end)];
       return { type: "reply", nonce, bodies, rest: end < body.length ? "more" : "none" };
     }
+
     const bodies: Uint8Array[] = [];
     let bytes = 0;
     for (const body of this.listBodies(request)) {
@@ -94,7 +103,10 @@ export class SegmentServer {
     }
   }
 
-  /** A span takes many requests. It is listed again only if a wanted segment is not in its list. */
+  /**
+   * Returns a span's segment heads by hash. Fetching a span takes many requests, so the list is
+   * cached, and only read again if it lacks one of `hashes`.
+   */
   private headsWith(span: SpanId, hashes: readonly string[]): ReadonlyMap<string, SegmentHead> {
     const key = `${span.origin} ${span.tier} ${span.startMs}`;
     const known = this.listed.get(key);
@@ -119,11 +131,17 @@ export class SegmentServer {
     }
   }
 
+  /** Returns the sorted start times of a series' unsealed hours, both stored and in memory. */
   private unsealedStarts(state: SeriesState, fromMs: Millis): readonly Millis[] {
     const range = { series: state.number, tier: "raw", toMs: Number.MAX_SAFE_INTEGER } as const;
-    const all = this.file.heads({ ...range, fromMs }).filter(({ seal }) => seal === "open");
-    const newest = Math.max(fromMs, ...state.open.keys(), ...all.map(({ startMs }) => startMs));
-    const stored = all.filter(({ startMs }) => startMs >= newest - UNSEALED_MS_MAX);
+    const unsealed = this.file.heads({ ...range, fromMs }).filter(({ seal }) => seal === "open");
+    const newest = Math.max(
+      fromMs,
+      ...state.open.keys(),
+      ...unsealed.map(({ startMs }) => startMs),
+    );
+    const stored = unsealed.filter(({ startMs }) => startMs >= newest - UNSEALED_MS_MAX);
+
     const starts = new Set(stored.map(({ startMs }) => startMs));
     for (const start of state.open.keys()) if (start >= fromMs) starts.add(start);
     return [...starts].sort((left, right) => left - right);

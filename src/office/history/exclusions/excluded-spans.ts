@@ -1,3 +1,6 @@
+// Looks up the periods whose readings an administrator has marked as wrong, so that charts and
+// reports can leave them out.
+
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -11,14 +14,17 @@ export type ExcludedSpans = readonly (readonly [fromMs: Millis, toMs: Millis])[]
 
 const exclusionsByDevice = ofTables([exclusionTable], (replica) => {
   const exclusions = exclusionTable.rows(replica).map(({ value }) => value);
-  exclusions.sort((one, other) => one.fromMs - other.fromMs || one.toMs - other.toMs);
+  exclusions.sort((left, right) => left.fromMs - right.fromMs || left.toMs - right.toMs);
   return groupBy(exclusions, ({ device }) => device);
 });
 
-/** The exclusions of a series. They follow its device through all rooms and Pis. */
+/**
+ * Returns the excluded periods of a series. An exclusion belongs to a device, so it applies
+ * whichever room the device was in and whichever Pi reported it.
+ */
 export function excludedSpans(replica: Replica, { sensor, kind }: SeriesName): ExcludedSpans {
   const exclusions = exclusionsByDevice(replica).get(deviceOfSensor(sensor)) ?? [];
   return exclusions
-    .filter((one) => (one.kind ?? kind) === kind)
+    .filter((exclusion) => (exclusion.kind ?? kind) === kind)
     .map(({ fromMs, toMs }) => [fromMs, toMs]);
 }

@@ -1,3 +1,6 @@
+// The API operations that list, add and delete exclusions. An exclusion marks a device's readings
+// in a period as wrong. The readings stay stored, so deleting the exclusion brings them back.
+
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
 import { isCalled } from "#base/text/readable-id";
@@ -16,10 +19,10 @@ import { officeWeek } from "../../settings/week.ts";
 import type { History } from "../history.ts";
 import { type ExclusionDocument, exclusionBody, exclusionSchema } from "../schemas.ts";
 import { type Exclusion, exclusionTable } from "../tables.ts";
-import { typedTime } from "./typed-time.ts";
+import { parseTypedTime } from "./typed-time.ts";
 
-/** An error names at most this many removed devices. */
-const NAMED_MAX = 20;
+/** An error message suggests at most this many removed devices. */
+const SUGGESTED_DEVICES_MAX = 20;
 
 export const exclusionOperations: readonly Operation<History>[] = [
   ...listOperations<History, typeof exclusionSchema>({
@@ -30,7 +33,7 @@ export const exclusionOperations: readonly Operation<History>[] = [
     read: ({ context }) =>
       exclusionTable
         .rows(context.replica)
-        .toSorted((one, other) => other.value.fromMs - one.value.fromMs)
+        .toSorted((left, right) => right.value.fromMs - left.value.fromMs)
         .map(({ key, value }) => exclusionDocument(key, value)),
   }),
   operation({
@@ -47,11 +50,11 @@ export const exclusionOperations: readonly Operation<History>[] = [
     },
     run: async ({ body, caller, context }, history) => {
       const { kind, note } = body;
-      const device = knownDevice(body.device, context, history);
+      const device = resolveDeviceId(body.device, context, history);
       if (kind !== undefined) checkKind(device, kind, history);
 
       const id = newId(context);
-      const period = pastPeriod(body, context);
+      const period = parsePastPeriod(body, context);
       const exclusion = { device, ...(kind && { kind }), ...period, ...(note && { note }) };
       await caller.change([exclusionTable.change(id, exclusion)]);
       return exclusionDocument(id, exclusion);
@@ -80,8 +83,11 @@ function exclusionDocument(id: string, exclusion: Exclusion): ExclusionDocument 
   return { id, device, kind, from: instant(fromMs), to: instant(toMs), time_zone: zone, note };
 }
 
-/** Finds the id for an id or a name. A removed device is known by its history. */
-function knownDevice(text: string, { replica }: FeatureContext, history: History): string {
+/**
+ * Returns the ID of the device that has this ID or name. The ID of a removed device is accepted if
+ * the device has a history. Throws `Refused` unless exactly one device matches.
+ */
+function resolveDeviceId(text: string, { replica }: FeatureContext, history: History): string {
   const devices = officeDevices(replica);
   const recorded = new Set(listSeries(history).map(({ sensor }) => deviceOfSensor(sensor)));
   if (devices.has(text) || recorded.has(text)) return text;
@@ -94,37 +100,46 @@ function knownDevice(text: string, { replica }: FeatureContext, history: History
     throw new Refused(422, `Several devices have this name. Use one of their IDs: ${ids}.`);
   }
 
-  const removed = [...recorded].filter((id) => !devices.has(id)).slice(-NAMED_MAX);
-  const more =
+  const removed = [...recorded].filter((id) => !devices.has(id)).slice(-SUGGESTED_DEVICES_MAX);
+  const suggestion =
     removed.length > 0 ? `, or use the ID of a removed device: ${removed.join(", ")}` : "";
   throw new Refused(
     404,
-    `There is no device called "${text}". Choose one from the list of devices${more}.`,
+    `There is no device called "${text}". Choose one from the list of devices${suggestion}.`,
   );
 }
 
+/** Throws `Refused` if the device has a history, but no readings of this kind. */
 function checkKind(device: string, kind: Kind, history: History): void {
-  const own = listSeries(history).filter(({ sensor }) => deviceOfSensor(sensor) === device);
-  const kinds = new Set(own.map((one) => one.kind));
+  const deviceSeries = listSeries(history).filter(
+    ({ sensor }) => deviceOfSensor(sensor) === device,
+  );
+  const kinds = new Set(deviceSeries.map((series) => series.kind));
   if (kinds.size === 0 || kinds.has(kind)) return;
 
   const known = [...kinds].sort().join(", ");
   throw new Refused(422, `This device has no ${kind} readings. Choose one of these: ${known}.`);
 }
 
-/** The future is refused, because an exclusion must not hide readings that nobody has seen yet. */
-function pastPeriod({ from, to }: v.InferOutput<typeof exclusionBody>, context: FeatureContext) {
+/**
+ * Parses the period of a request in the office's time zone. Throws `Refused` if it is invalid or
+ * reaches into the future, because an exclusion must not hide readings that nobody has seen yet.
+ */
+function parsePastPeriod(
+  { from, to }: v.InferOutput<typeof exclusionBody>,
+  context: FeatureContext,
+) {
   const { zone } = officeWeek(context.replica);
   const nowMs = Math.floor(officeWallMs(context));
-  const timeOf = (text: string): Millis => {
-    const atMs = typedTime(text, zone, nowMs);
+  const parseTime = (text: string): Millis => {
+    const atMs = parseTypedTime(text, zone, nowMs);
     if (atMs !== undefined && atMs >= 0) return atMs;
     const examples = '"2026-11-21 08:00", "08:00" for today, or "-2h" for two hours ago';
     throw new Refused(422, `"${text}" is not a valid time. Enter a time such as ${examples}.`);
   };
 
-  const fromMs = timeOf(from);
-  const toMs = to === undefined ? nowMs : timeOf(to);
+  const fromMs = parseTime(from);
+  const toMs = to === undefined ? nowMs : parseTime(to);
   if (Math.max(fromMs, toMs) > nowMs) {
     const now = `It is now ${zonedText(zone, nowMs)} in the office (${zone}).`;
     const advice = "Choose an earlier time, or leave the end empty to exclude readings until now.";
@@ -134,6 +149,7 @@ function pastPeriod({ from, to }: v.InferOutput<typeof exclusionBody>, context: 
   return { fromMs, toMs, zone };
 }
 
+/** Lists both the measured and the imported series. */
 function listSeries({ days, imports }: History) {
   return [...days.series(), ...imports.charts.listSeries()];
 }

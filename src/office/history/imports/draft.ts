@@ -1,3 +1,5 @@
+// Collects the readings of an import in this Pi's history file, before the import is published.
+
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import { explainWriteFailure } from "#mesh/tables/table";
@@ -10,7 +12,7 @@ const NO_SPACE =
   "This Pi's history has no space for more past readings. Undo an import that you no longer " +
   "need, or import a shorter period.";
 
-/** An import that this Pi is adding blocks to. They take effect when `row` is written. */
+/** An import in progress. Its blocks take effect when `row` is written to `importTable`. */
 export class ImportDraft {
   readonly id: string;
   row: StoredImport;
@@ -25,7 +27,7 @@ export class ImportDraft {
     this.row = { name, blocks: 0, readings: 0, fromMs: Infinity, toMs: 0, createdMs };
   }
 
-  /** Saves readings to the card, either all or none. Throws `Refused` with 507. */
+  /** Saves all of the readings to the SD card, or saves none and throws `Refused` with 507. */
   add(series: readonly PastReadings[]): void {
     const { row } = this;
     const blocks = series.flatMap((past) => packBlocks(this.context.self, past));

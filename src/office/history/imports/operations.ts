@@ -1,3 +1,8 @@
+// The API operations that import past readings, and that list and undo imports.
+//
+// A client starts an upload, sends the readings in several requests, and then finishes the upload.
+// All of these requests must go to the same Pi, because only that Pi knows the upload.
+
 import * as v from "valibot";
 import type { FeatureContext } from "#feature/feature";
 import { instant, list, textParameter } from "#feature/fields";
@@ -5,7 +10,7 @@ import { type Operation, operation, Refused } from "#feature/operation";
 import { EXAMPLE_ID } from "../../access/schemas.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { labelOf } from "../../rooms/identity/namesakes.ts";
-import { existingOrAdded } from "../../rooms/room-life.ts";
+import { findOrAddRoom } from "../../rooms/room-life.ts";
 import { officeWeek } from "../../settings/week.ts";
 import type { History } from "../history.ts";
 import {
@@ -28,7 +33,7 @@ import type { ImportUpload } from "./upload.ts";
 const params = v.object({ id: textParameter(EXAMPLE_ID) });
 const NO_IMPORT = "There is no import with this ID.";
 const NO_UPLOAD = "This Pi has no upload with this ID.";
-/** This is enough for the largest number of readings, with all the digits that JSON can have. */
+/** Fits the maximum number of readings, even if every number is written at full precision. */
 const UPLOAD_BYTES_MAX = 2 ** 20;
 
 export const importOperations: readonly Operation<History>[] = [
@@ -158,13 +163,14 @@ function findUpload({ uploads }: Imports, id: string): ImportUpload {
   );
 }
 
+/** Tells whether a room name refers to an existing room, would add one, or can't be used. */
 function previewRoom(
   text: string,
   context: FeatureContext,
 ): ImportPreviewDocument["rooms"][number] {
   const rooms = context.use(roomsFeature);
   try {
-    const { room } = existingOrAdded(text, rooms);
+    const { room } = findOrAddRoom(text, rooms);
     const known = rooms.known().find((other) => other.room === room);
     return known ? { text, room, name: labelOf(known) } : { text, room: null, name: text };
   } catch (error) {

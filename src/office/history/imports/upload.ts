@@ -10,7 +10,7 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import { sha256Of } from "../../access/credentials.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
-import { existingOrAdded } from "../../rooms/room-life.ts";
+import { findOrAddRoom } from "../../rooms/room-life.ts";
 import type { ImportResultDocument, UploadedReadings } from "../schemas.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
@@ -37,7 +37,7 @@ export class ImportUpload {
   add(sent: UploadedReadings): void {
     const { context } = this;
     const { kind, start, offsets_s: offsets, values } = sent;
-    const { room } = existingOrAdded(sent.room, context.use(roomsFeature));
+    const { room } = findOrAddRoom(sent.room, context.use(roomsFeature));
     checkValues(sent);
 
     const [oldestMs, nowMs] = findImportablePeriod(context);
@@ -89,7 +89,7 @@ export class ImportUpload {
 
     const rooms = context.use(roomsFeature);
     await caller.change([
-      ...[...this.rooms.values()].flatMap((text) => existingOrAdded(text, rooms).changes),
+      ...[...this.rooms.values()].flatMap((text) => findOrAddRoom(text, rooms).changes),
       importTable.change(draft.id, { ...draft.row, digest }),
       ...earlier.map(({ key }) => importTable.change(key)),
     ]);

@@ -1,7 +1,9 @@
+// Summarises the points of a chart, in the form in which the API returns them.
+
 type Point = readonly [time: string, mean: number, min: number, max: number];
 
-/** The lowest, mean and highest value of a chart with at least one point. */
-export function figuresOfPoints(points: readonly Point[]) {
+/** Returns the lowest, average and highest value. There must be at least one point. */
+export function summarisePoints(points: readonly Point[]) {
   return {
     lowest: Math.min(...points.map(([, , min]) => min)),
     average: points.reduce((sum, [, mean]) => sum + mean, 0) / points.length,

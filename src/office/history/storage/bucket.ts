@@ -1,3 +1,9 @@
+// Buckets, which summarise the readings of a minute or an hour. A single reading is a bucket too.
+//
+// Values are stored as whole numbers of steps, usually hundredths of the unit. Sums are then exact
+// in any order, so peers with the same readings produce the same bytes. Steps also take half the
+// space of floating-point numbers.
+
 import { isBooleanKind, type Kind } from "#base/readings/kind";
 import type { Millis } from "#base/time/time";
 import { PLANS, type Tier } from "./tiers.ts";
@@ -11,11 +17,12 @@ export interface Bucket {
   readonly sum: number;
 }
 
+/** Returns the bucket for a single reading. */
 export function bucketOf(atMs: Millis, steps: number): Bucket {
   return { atMs, count: 1, min: steps, max: steps, sum: steps };
 }
 
-/** Associative and commutative, because steps are whole numbers. */
+/** Combines two buckets. This is associative and commutative, because steps are integers. */
 function mergeBuckets(left: Bucket, right: Bucket): Bucket {
   return {
     atMs: Math.min(left.atMs, right.atMs),
@@ -42,25 +49,21 @@ export function rollUp(finer: Iterable<Bucket>, to: Tier): Bucket[] {
 }
 
 /**
- * Merges the readings that two peers received. If two have the same time, the higher one stays.
- * That only happens with clones, or after a clock was set back.
+ * Returns the union of two lists of readings, sorted by time. If two readings have the same time,
+ * the higher value wins. They only differ if a Pi was cloned, or its clock was set back.
  */
 export function mergeReadings(left: Iterable<Bucket>, right: Iterable<Bucket>): Bucket[] {
-  const byAt = new Map<Millis, Bucket>();
+  const byTime = new Map<Millis, Bucket>();
   for (const readings of [left, right]) {
     for (const reading of readings) {
-      const known = byAt.get(reading.atMs);
-      if (known === undefined || known.sum < reading.sum) byAt.set(reading.atMs, reading);
+      const known = byTime.get(reading.atMs);
+      if (known === undefined || known.sum < reading.sum) byTime.set(reading.atMs, reading);
     }
   }
-  return [...byAt.values()].sort((one, other) => one.atMs - other.atMs);
+  return [...byTime.values()].sort((first, second) => first.atMs - second.atMs);
 }
 
-/**
- * History stores values as whole steps. Sums are then exact in any order, so that peers with the
- * same data have the same bytes. Steps also take half the space of floating point numbers. No
- * supported sensor has a finer resolution.
- */
+/** Apart from voltage, no supported sensor has a finer resolution than this. */
 const STEPS_PER_UNIT = 100;
 /** An ADS1115 resolves 0.1 mV. */
 const STEPS_PER_VOLT = 10_000;
@@ -70,13 +73,13 @@ function stepsPerUnit(kind: Kind): number {
   return isBooleanKind(kind) ? 1 : STEPS_PER_UNIT;
 }
 
-/** Converts a value from its kind's unit. */
+/** Converts a value in its kind's unit to the nearest whole number of steps. */
 export function toSteps(kind: Kind, value: number): number {
   // Adding 0 turns -0 into 0.
   return Math.round(value * stepsPerUnit(kind)) + 0;
 }
 
-/** Converts steps, also fractions, to the kind's unit. */
+/** Converts a number of steps, which may be fractional, to the kind's unit. */
 export function fromSteps(kind: Kind, steps: number): number {
   return steps / stepsPerUnit(kind);
 }

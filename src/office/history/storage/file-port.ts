@@ -1,3 +1,6 @@
+// The interface of the history file, and the types that it reads and writes. `file-sqlite.ts`
+// implements it, and `tiers.ts` explains the terms.
+
 import type { Result } from "#base/result";
 import type { Millis } from "#base/time/time";
 import type { StoreFailure } from "#mesh/store/port";
@@ -5,12 +8,15 @@ import type { SeriesName } from "./segment.ts";
 import type { Tier } from "./tiers.ts";
 
 /**
- * `sealed`: its hash is the one that the origin published, so it is complete. `early`: a roll-up
- * that was made to free space. It lacks later readings, and is rolled up again when its span ends.
+ * Tells whether a segment is known to be complete.
+ * - `sealed`: it matches the hash that its origin published, so it is complete.
+ * - `open`: it hasn't been confirmed in that way, so readings may be missing.
+ * - `early`: it is a roll-up that was made ahead of time to free space. It lacks later readings,
+ *   and is rolled up again when its span ends.
  */
 export type Seal = "sealed" | "open" | "early";
 
-/** The segments of all series that begin at one time. */
+/** Identifies one span of one tier, across all series. */
 export interface TierSpan {
   readonly tier: Tier;
   readonly startMs: Millis;
@@ -20,12 +26,13 @@ export interface SegmentId extends TierSpan {
   readonly series: number;
 }
 
-/** How many segments a series has in a tier, and the mean size of the newest. */
+/** How many segments a series has in a tier, and the mean size of the newest few. */
 export interface TierSize {
   readonly count: number;
   readonly meanBytes: number;
 }
 
+/** A segment's metadata, without its readings. */
 export interface SegmentHead extends SegmentId {
   readonly seal: Seal;
   /** SHA-256 of the body. */
@@ -49,7 +56,7 @@ export interface DayRow {
   readonly body: Uint8Array;
 }
 
-/** `unrolled`: segments that are not rolled up yet are not surplus. */
+/** With `unrolled`, segments that haven't been rolled up yet are exempt from deletion. */
 export type Exemption = "unrolled" | "none";
 
 /** The readings of one kind from one sensor in one import. */
@@ -80,10 +87,11 @@ export interface BlockRange extends SpanRange {
   readonly tier: "minute" | "hour";
 }
 
+/** Changes that are written in one transaction. */
 export interface HistoryBatch {
-  /** Imported blocks to add. A batch with blocks is on the card when `commit` returns. */
+  /** Imported blocks to add. A batch with blocks is safely on the SD card when `commit` returns. */
   readonly blocks?: readonly (ImportedBlock & { importId: string; number: number })[];
-  /** The ID of an import to delete. Repeat this until `countBlocks` returns 0. */
+  /** The ID of an import to delete some blocks from. Repeat until `countBlocks` returns 0. */
   readonly shortenImport?: string;
   readonly series?: readonly NumberedSeries[];
   /** The number of a series to delete, with all its segments. */
@@ -97,7 +105,10 @@ export interface HistoryBatch {
   /** The new content of the journal: all readings of open hours. */
   readonly journal?: Uint8Array;
   readonly day?: DayRow;
-  /** Notes a span as deleted for lack of space. With hours, the summaries up to its end go too. */
+  /**
+   * Records that a span was deleted for lack of space. For a span of the hour tier, this also
+   * deletes the summaries of all days up to its end.
+   */
   readonly deleted?: TierSpan;
 }
 
@@ -118,41 +129,41 @@ export interface HistoryState {
 }
 
 /**
- * The stored readings, in their own file. Losing it is no disaster, because peers have copies. All
- * calls are synchronous.
+ * The file that stores the readings. It can be lost without much harm, because peers have copies.
+ * All calls are synchronous.
  */
 export interface HistoryFile {
   series(): readonly NumberedSeries[];
   journal(): readonly Uint8Array[];
-  /** Writes all or nothing. A power cut may lose the last minutes. */
+  /** Writes the whole batch or nothing. A power cut may lose the commits of the last minutes. */
   commit(batch: HistoryBatch): Result<void, StoreFailure>;
-  /** Sorted by time. */
+  /** Returns the segments in a range, sorted by time. */
   segments(range: SpanRange): readonly SegmentRow[];
   /** Like `segments`, without the bodies. */
   heads(range: SpanRange): readonly SegmentHead[];
-  /** Starts of the segments that are older than the newest `keepMax`. */
+  /** Returns the start times of the segments that are older than the newest `keepMax`. */
   surplus(series: number, tier: Tier, keepMax: number, exempt: Exemption): readonly Millis[];
-  /** Starts of the spans that can be rolled up to this tier. */
+  /** Returns the start times of this tier's spans that still need to be rolled up. */
   unrolled(series: number, tier: Tier): readonly Millis[];
-  /** Starts of all spans with segments, the oldest first. Reads the tier's whole index. */
+  /** Returns the start times of all spans with segments, oldest first. Scans the tier's index. */
   starts(tier: Tier): readonly Millis[];
-  /** The first start from `fromMs` on. Infinity if there is none. */
+  /** Returns the earliest start time from `fromMs` on, or Infinity if there is none. */
   firstMs(tier: Tier, fromMs: Millis): Millis;
-  /** The latest spans that were deleted for lack of space. */
+  /** Returns the spans that were most recently deleted for lack of space. */
   deleted(): readonly TierSpan[];
-  /** Without early roll-ups. */
+  /** Measures a series' segments in a tier, leaving out early roll-ups. */
   sizeOf(series: number, tier: Tier): TierSize;
-  /** The bytes of all readings and minutes of a series. */
+  /** Returns the total size of a series' raw and minute segments. */
   fineBytes(series: number): number;
   sizeOfDays(): TierSize;
-  /** Bytes that the history may use: its maximum size, or less on a card that is nearly full. */
+  /** Returns how many bytes the history may use. A nearly full SD card lowers this limit. */
   capacity(): number;
   day(startMs: Millis): DayRow | undefined;
   importedSeries(): readonly ImportedSeries[];
   countBlocks(importId: string): number;
-  /** The minutes of one block. Undefined if it is missing or damaged. */
+  /** Returns the minute tier of an imported block, or undefined if it is missing or damaged. */
   readBlock(importId: string, number: number): Uint8Array | undefined;
-  /** Sorted by day, without damaged blocks. */
+  /** Returns imported blocks sorted by day, leaving out damaged ones. */
   readBlocks(range: BlockRange): readonly StoredBlock[];
   state(): HistoryState;
   close(): void;

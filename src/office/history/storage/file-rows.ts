@@ -1,3 +1,8 @@
+// The schema and the SQL statements of the history file. `file-sqlite.ts` runs them, and
+// `HistoryFile` describes what the queries return.
+//
+// The `tier` column holds an index into `TIERS`, and the `sealed` column an index into `SEALS`.
+
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
 import type { Millis } from "#base/time/time";
@@ -9,8 +14,9 @@ import type { SeriesName } from "./segment.ts";
 import { PLANS, REPORT_DAYS, TIERS } from "./tiers.ts";
 
 /**
- * Segments are stored in order of arrival, so that those of one hour are next to each other. The
- * index finds them by span. Each segment contains its identity, so a damaged index is noticed.
+ * The migrations of the schema. Segments are stored in order of arrival, so that those of one hour
+ * are next to each other, and an index finds them by span. The body of each segment repeats its
+ * identity, so that a damaged index is noticed.
  */
 const HISTORY_STEPS: readonly Step[] = [
   `
@@ -31,10 +37,10 @@ const HISTORY_STEPS: readonly Step[] = [
 
 /** The values of the column `sealed`. */
 const SEALS: readonly Seal[] = ["open", "sealed", "early"];
-/** Deleted spans to remember in each tier: more than a Pi publishes. */
+/** How many deleted spans are remembered in each tier. This covers all that a Pi publishes. */
 const DELETED_MAX = 128;
-/** Sizes are means of this many segments, so that those of days include a weekend. */
-const SIZED_MAX = 7;
+/** Sizes are averaged over this many segments, so that daily segments include a weekend. */
+const SIZE_SAMPLES_MAX = 7;
 
 interface IdRow {
   readonly tier: number;
@@ -60,7 +66,7 @@ interface SeriesRow extends SeriesName {
   readonly number: number;
 }
 
-/** Creates or migrates the tables. `newer`: a later version of Watercooler wrote the file. */
+/** Creates or migrates the tables. Returns `newer` if a later version wrote the file. */
 export function prepareHistory(db: Database, steps = HISTORY_STEPS): "ready" | "newer" {
   if (repairVersion(db) > steps.length) return "newer";
 
@@ -68,12 +74,13 @@ export function prepareHistory(db: Database, steps = HISTORY_STEPS): "ready" | "
   return "ready";
 }
 
-/** Writes a batch. Has to run in a transaction. */
+/** Writes a batch. The caller must run this in a transaction. */
 export function writeBatch(statements: Statements, batch: HistoryBatch): void {
   const { series = [], put = [], drop = [], seal = [], append, journal } = batch;
   const { addSeries, putSegment, dropSegment, sealSegment } = statements;
   const { addBlock, clearJournal } = statements;
   for (const { number, name } of series) addSeries.run({ number, ...name });
+
   // Deleting comes first, so that a full file has space for the rest.
   if (journal !== undefined) clearJournal.run();
   for (const { tier, startMs, series: number } of drop) {
@@ -82,15 +89,19 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
   if (batch.deleted !== undefined) {
     const { tier, startMs } = batch.deleted;
     if (tier === "hour") statements.dropDays.run(startMs + PLANS.hour.spanMs);
-    for (const one of statements.noteDeleted) one.run({ tier: TIERS.indexOf(tier), startMs });
+    for (const statement of statements.noteDeleted)
+      statement.run({ tier: TIERS.indexOf(tier), startMs });
   }
+
   for (const { tier, startMs, series: number, seal, hash, body } of put) {
     putSegment.run(TIERS.indexOf(tier), startMs, number, SEALS.indexOf(seal), hash, body);
   }
   for (const { tier, startMs, series: number } of seal) {
     sealSegment.run(TIERS.indexOf(tier), startMs, number);
   }
-  if (batch.forget !== undefined) for (const one of statements.forget) one.run(batch.forget);
+
+  if (batch.forget !== undefined)
+    for (const statement of statements.forget) statement.run(batch.forget);
   if (batch.day !== undefined) {
     statements.putDay.run(batch.day);
     statements.trimDays.run();
@@ -99,7 +110,7 @@ export function writeBatch(statements: Statements, batch: HistoryBatch): void {
   for (const block of [journal, append]) if (block?.length) addBlock.run(block, crc32(block));
 }
 
-/** The blocks of the journal, without damaged ones. */
+/** Returns the blocks of the journal whose checksums are correct. */
 export function intactBlocks(statements: Statements): readonly Uint8Array[] {
   const isIntact = ({ block, sum }: BlockRow) =>
     block instanceof Uint8Array && crc32(block) === sum;
@@ -117,7 +128,11 @@ export function headOf(row: HeadRow): SegmentHead {
   return { ...segmentIdOf(row), seal, hash: new Uint8Array(row.hash) };
 }
 
-interface Cover {
+/**
+ * The parameters of a query that looks for the roll-up that covers a segment. `fine` and `coarse`
+ * are the tiers of the two, and `spanMs` is the length of the roll-up.
+ */
+interface CoverParameters {
   readonly series: number;
   readonly fine: number;
   readonly coarse: number;
@@ -132,6 +147,7 @@ export function prepareStatements(db: Database) {
   const range = "tier = ? AND series = ? AND start_ms >= ? AND start_ms < ?";
   const head = named("tier, start_ms, series, sealed, hash");
   type Range = [number, number, Millis, Millis];
+
   return {
     imports: hasImportTables(db) ? prepareImportRows(db) : undefined,
     series: sql<[], SeriesRow>(`SELECT ${named("number, origin, sensor, kind, room")} FROM series`),
@@ -140,7 +156,7 @@ export function prepareStatements(db: Database) {
       `SELECT ${head}, ${named("body")} FROM segments WHERE ${range} ORDER BY start_ms`,
     ),
     heads: sql<Range, HeadRow>(`SELECT ${head} FROM segments WHERE ${range} ORDER BY start_ms`),
-    surplus: sql<[Cover & { keepMax: number }], Millis>(`SELECT start_ms FROM (
+    surplus: sql<[CoverParameters & { keepMax: number }], Millis>(`SELECT start_ms FROM (
              SELECT start_ms FROM segments WHERE tier = @fine AND series = @series
              ORDER BY start_ms DESC LIMIT -1 OFFSET @keepMax
            ) AS old WHERE EXISTS (
@@ -149,7 +165,10 @@ export function prepareStatements(db: Database) {
                AND cover.start_ms = old.start_ms - old.start_ms % @spanMs
                AND (@coarse = @fine OR cover.sealed <> 2)
            )`).pluck(),
-    unrolled: sql<[Cover], Millis>(`SELECT DISTINCT fine.start_ms - fine.start_ms % @spanMs AS span
+    unrolled: sql<
+      [CoverParameters],
+      Millis
+    >(`SELECT DISTINCT fine.start_ms - fine.start_ms % @spanMs AS span
            FROM segments AS fine WHERE fine.tier = @fine AND fine.series = @series
            AND NOT EXISTS (
              SELECT 1 FROM segments AS cover WHERE cover.tier = @coarse
@@ -169,13 +188,13 @@ export function prepareStatements(db: Database) {
            coalesce(avg(iif(sealed = 2, NULL, bytes)), 0) AS meanBytes
            FROM (
              SELECT sealed, length(body) AS bytes FROM segments WHERE tier = @tier
-             AND series = @series ORDER BY start_ms DESC LIMIT ${SIZED_MAX})`),
+             AND series = @series ORDER BY start_ms DESC LIMIT ${SIZE_SAMPLES_MAX})`),
     fineBytes: sql<[number], number>(
       "SELECT total(length(body)) FROM segments WHERE tier IN (0, 1) AND series = ?",
     ).pluck(),
     sizeOfDays: sql<[], TierSize>(`SELECT (SELECT count(*) FROM days) AS count,
            coalesce(avg(bytes), 0) AS meanBytes FROM (
-             SELECT length(body) AS bytes FROM days ORDER BY start_ms DESC LIMIT ${SIZED_MAX})`),
+             SELECT length(body) AS bytes FROM days ORDER BY start_ms DESC LIMIT ${SIZE_SAMPLES_MAX})`),
     deleted: sql<[], Omit<IdRow, "series">>(`SELECT ${named("tier, start_ms")} FROM deleted`),
     noteDeleted: [
       "DELETE FROM deleted WHERE tier = @tier AND start_ms = @startMs",

@@ -1,3 +1,8 @@
+// Stores the history in one SQLite file, and keeps working when the SD card is full or failing.
+//
+// In these comments, WAL is SQLite's write-ahead log. Commits go there first, and a checkpoint
+// later copies their pages into the file itself.
+
 import { chmodSync, closeSync, existsSync, openSync, rmSync, statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import SQLite, { type Database } from "better-sqlite3";
@@ -40,15 +45,15 @@ import { coarserThan, PLANS, TIERS, type Tier } from "./tiers.ts";
 
 const FILE_MODE = 0o600;
 /**
- * One minute of 50 sensors takes 2 kB. With the default of 4096, twice as much is written
- * (measured).
+ * One minute of readings from 50 sensors takes only 2 kB. In a measurement, SQLite's default page
+ * size of 4096 bytes wrote twice as much to the SD card.
  */
 const PAGE_BYTES = 1024;
 /** Enough for one day of one series. Charts are rare, and a Pi has little memory. */
 const CACHE_KIB_MAX = 256;
-/** Pages in the log before SQLite copies them to the file: 1 MB, which does not slow down a Pi. */
+/** The size of the WAL that triggers a checkpoint. Copying 1 MB doesn't slow down a Pi. */
 const LOG_PAGES_MAX = 1000;
-/** The history leaves this much of a card to settings and logs, or half of what is left. */
+/** The space left on the SD card for settings and logs, but at most half of what is available. */
 const RESERVE_BYTES = 64 * 2 ** 20;
 const NO_SIZE: TierSize = { count: 0, meanBytes: 0 };
 
@@ -67,8 +72,8 @@ interface Connection {
 }
 
 /**
- * The history in one SQLite file. The first call opens it. After an error, the next call opens it
- * again: a damaged file is moved away, a read-only one can still be read.
+ * Opens the file on first use, and opens it again after an error. A damaged file is moved aside and
+ * replaced, while a read-only file can still be read. Failed reads return an empty result.
  */
 export class SqliteHistory implements HistoryFile, Copyable {
   private connection: Connection | undefined;
@@ -77,14 +82,14 @@ export class SqliteHistory implements HistoryFile, Copyable {
   private movedAside: string | undefined;
   private fileId: string | undefined;
   /**
-   * Connections to a file that was replaced. They are never closed: closing one deletes the log by
-   * name, which now belongs to the new file.
+   * Connections to a file that has been replaced. They are never closed, because SQLite would then
+   * delete the WAL by its name, which now belongs to the new file's WAL.
    */
   private readonly abandoned: Connection[] = [];
 
   constructor(private readonly parts: HistoryFileParts) {}
 
-  /** Whether there is a file. All other calls create it. */
+  /** Whether the file exists. Unlike reads and writes, this doesn't create it. */
   exists(): boolean {
     return existsSync(this.parts.path);
   }
@@ -102,11 +107,13 @@ export class SqliteHistory implements HistoryFile, Copyable {
 
   commit(batch: HistoryBatch): Result<void, StoreFailure> {
     if (this.status !== "open") return err("broken");
+
     try {
       this.write(batch);
     } catch (error) {
       return err(this.reportFailure(error));
     }
+
     if (this.failure !== undefined) this.parts.log.write("info", "the history is writable again");
     this.failure = undefined;
     return ok(undefined);
@@ -127,7 +134,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     const fine = TIERS.indexOf(tier);
     const coarser = exempt === "unrolled" ? coarserThan(tier) : undefined;
     const spanMs = PLANS[coarser ?? tier].spanMs;
-    // Without an exemption, each segment matches itself.
+    // Without an exemption, both tiers are the same, so each segment counts as its own roll-up.
     const coarse = TIERS.indexOf(coarser ?? tier);
     return this.read((sql) => sql.surplus.all({ series, fine, coarse, spanMs, keepMax }), []);
   }
@@ -170,10 +177,10 @@ export class SqliteHistory implements HistoryFile, Copyable {
     const { path, bytesMax } = this.parts;
     return this.read(() => {
       const { db } = this.connected();
-      const reachable = statSync(path).size + freeBytesAt(path);
-      const allowed = reachable - Math.min(RESERVE_BYTES, reachable / 2);
-      // The file never shrinks, so deleting more would give the card nothing back.
-      return Math.floor(Math.min(bytesMax, Math.max(ownedBytes(db), allowed)));
+      const availableBytes = statSync(path).size + freeBytesAt(path);
+      const allowed = availableBytes - Math.min(RESERVE_BYTES, availableBytes / 2);
+      // The file never shrinks, so a limit below its size wouldn't free any space on the SD card.
+      return Math.floor(Math.min(bytesMax, Math.max(allocatedBytes(db), allowed)));
     }, bytesMax);
   }
 
@@ -215,17 +222,19 @@ export class SqliteHistory implements HistoryFile, Copyable {
   }
 
   /**
-   * A full card has no place for a new page that is only in the log, and the log could then never
-   * be used again. So on a nearly full card, the file grows only into free space, and at once.
+   * Writes a batch. If the SD card fills up while a new page is only in the WAL, that page can't be
+   * copied to the file, and the WAL can never be reused. So on a nearly full card, the file is
+   * limited to the free space, and new pages are copied to it immediately.
    */
   private write(batch: HistoryBatch): void {
     const { db, statements, write } = this.connected();
     const { path, bytesMax } = this.parts;
     const freeBytes = freeBytesAt(path);
     const isNearlyFull = freeBytes < RESERVE_BYTES;
-    const reachable = isNearlyFull ? statSync(path).size + freeBytes : Infinity;
-    limitSize(db, Math.min(bytesMax, reachable));
-    // No other Pi has imported readings yet, so they must survive a power cut.
+    const availableBytes = isNearlyFull ? statSync(path).size + freeBytes : Infinity;
+    limitSize(db, Math.min(bytesMax, availableBytes));
+
+    // No other Pi may have a copy of imported readings yet, so they must survive a power cut.
     setPragma(db, `synchronous = ${batch.blocks === undefined ? "NORMAL" : "FULL"}`);
     if (batch.blocks !== undefined) statements.imports ??= prepareImportRows(db);
 
@@ -233,21 +242,22 @@ export class SqliteHistory implements HistoryFile, Copyable {
       write(batch);
     } catch (error) {
       if (codeOf(error) !== "SQLITE_FULL") throw error;
-      // On a full card the log can't grow. After a checkpoint, SQLite writes it from its start.
+      // On a full card, the WAL can't grow. After a checkpoint, SQLite reuses it from the start.
       readPragma(db, "wal_checkpoint(RESTART)");
       write(batch);
     }
 
-    if (isNearlyFull && ownedBytes(db) > statSync(path).size) tryCheckpoint(db);
+    if (isNearlyFull && allocatedBytes(db) > statSync(path).size) tryCheckpoint(db);
   }
 
-  private read<T>(ask: (sql: Statements) => T, nothing: T): T {
-    if (this.status !== "open") return nothing;
+  /** Runs a query. Returns `fallback` if the query fails or the file is closed. */
+  private read<T>(query: (sql: Statements) => T, fallback: T): T {
+    if (this.status !== "open") return fallback;
     try {
-      return ask(this.connected().statements);
+      return query(this.connected().statements);
     } catch (error) {
       this.reportFailure(error);
-      return nothing;
+      return fallback;
     }
   }
 
@@ -259,13 +269,15 @@ export class SqliteHistory implements HistoryFile, Copyable {
   private connect(): Connection {
     const { path, bytesMax } = this.parts;
     if (!existsSync(path)) {
-      // SQLite would apply an old log to the new file.
+      // Delete leftover files, because SQLite would apply an old WAL to the new database.
       for (const end of FILE_ENDS) rmSync(path + end, { force: true });
       closeSync(openSync(path, "wx", FILE_MODE));
       chmodSync(path, FILE_MODE);
     }
-    probe(path);
+
+    assertWritable(path);
     repairWriteVersion(path);
+
     const db = pin(new SQLite(path, { fileMustExist: true }));
     try {
       configure(db, bytesMax);
@@ -276,6 +288,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
           "the file is from a newer version, so update Watercooler or delete the file",
         );
       }
+
       const statements = pin(prepareStatements(db));
       const write = db.transaction((batch: HistoryBatch) => writeBatch(statements, batch));
       return { db, statements, write };
@@ -292,12 +305,15 @@ export class SqliteHistory implements HistoryFile, Copyable {
     return pages * PAGE_BYTES;
   }
 
+  /** Classifies and logs an error, and gives up the connection if it is no longer usable. */
   private reportFailure(error: unknown): StoreFailure {
     const { path, log } = this.parts;
     if (isDamage(error)) return this.startNewFile(error);
+
     const failure = failureOf(error, path);
     if (this.fileId !== fileIdOf(path)) this.abandonConnection();
     else if (invalidatesConnection(error, failure)) this.closeConnection();
+
     if (failure !== this.failure) {
       const fields = { failure, code: codeOf(error), detail: (error as Error).message };
       log.write("error", "can't write the history, so check the SD card", fields);
@@ -328,35 +344,37 @@ export class SqliteHistory implements HistoryFile, Copyable {
     try {
       this.connection?.db.close();
     } catch {
-      // The log can't be written to a broken card. Its content is lost.
+      // The WAL can't be copied to the file on a broken card, so its content is lost.
     }
     this.connection = undefined;
   }
 }
 
 /**
- * Throws if the disk is not writable, before a connection is opened: a failing connection can't be
- * released, and this runs at each retry. This process must have no open connection, because closing
- * the second file descriptor would release its locks.
+ * Throws if the file isn't writable. This check comes before each attempt to connect, because a
+ * failed connection can't be released.
+ *
+ * The process must not have an open connection to the file, because closing a second file
+ * descriptor would release that connection's locks.
  */
-function probe(path: string): void {
+function assertWritable(path: string): void {
   closeSync(openSync(path, "r+"));
   if (statSync(path).size > 0 || freeBytesAt(path) > 0) return;
   throw Object.assign(new Error("no space for a new file"), { code: "ENOSPC" });
 }
 
-/** The free space of the card that has this file. */
+/** Returns the free space of the file system that contains this file. */
 function freeBytesAt(path: string): number {
   const { bavail, bsize } = statfsSync(dirname(path));
   return bavail * bsize;
 }
 
-/** The size of the file after the next checkpoint. */
-function ownedBytes(db: Database): number {
+/** Returns the size that the file will have after the next checkpoint. */
+function allocatedBytes(db: Database): number {
   return Number(readPragma(db, "page_count")) * PAGE_BYTES;
 }
 
-/** SQLite never sets the limit below the pages that it has. */
+/** Limits the size of the file. SQLite never sets the limit below the current size. */
 function limitSize(db: Database, bytes: number): void {
   setPragma(db, `max_page_count = ${Math.floor(bytes / PAGE_BYTES)}`);
 }
@@ -365,7 +383,7 @@ function tryCheckpoint(db: Database): void {
   try {
     readPragma(db, "wal_checkpoint(PASSIVE)");
   } catch {
-    // The batch is in the log. If the card stays full, a later write reports it.
+    // The batch is already in the WAL. If the card stays full, a later write reports that.
   }
 }
 

@@ -1,3 +1,8 @@
+// Forecasts how fast the history file will grow, and when its space will run out.
+//
+// Each tier of each series grows at a steady rate until it reaches its retention limit. From then
+// on, an old segment is deleted for each new one.
+
 import { type Clock, DAY_MS } from "#base/time/time";
 import type { HistoryFile, TierSize } from "./file-port.ts";
 import type { RetentionLimits } from "./retention.ts";
@@ -5,14 +10,14 @@ import type { SeriesName } from "./segment.ts";
 import type { SeriesIndex } from "./series-index.ts";
 import { PLANS, REPORT_DAYS, TIERS } from "./tiers.ts";
 
-/** A segment's hash and its place in the index. */
+/** The overhead of a segment, for its hash and its index entry. */
 const ROW_BYTES = 80;
-/** Pages are not filled to their end. Measured. */
+/** A measured factor that accounts for the unused space in SQLite's pages. */
 const PAGE_SLACK = 1.15;
-/** Ten days of hours, before the first are stored. Measured. */
+/** The measured size of a segment of the hour tier. It caps the estimate until one is stored. */
 const HOURS_BYTES_MAX = 2_000;
 
-/** A part of the file that grows evenly, until its oldest rows are deleted for their age. */
+/** A part of the file that will grow at a steady rate for this many more `days`. */
 export interface Growth {
   readonly days: number;
   bytesPerDay: number;
@@ -26,10 +31,10 @@ interface GrowthParts {
 }
 
 /**
- * How the file will grow if the devices go on as in the last days. Pauses after each series.
- * Undefined until a whole day is stored.
+ * Returns the growing parts of the file, sorted by `days`, assuming that the devices keep reporting
+ * as in the last few days. Returns undefined until a whole day is stored. Yields after each series.
  */
-export function* growthOf({
+export function* estimateGrowth({
   file,
   index,
   clock,
@@ -38,6 +43,7 @@ export function* growthOf({
   const byDays = new Map<number, Growth>();
   const add = ({ count, meanBytes }: TierSize, keepMax: number, spanDays: number) => {
     if (count >= keepMax || meanBytes === 0) return;
+
     const days = (keepMax - count) * spanDays;
     const growth = byDays.get(days) ?? { days, bytesPerDay: 0 };
     growth.bytesPerDay += ((meanBytes + ROW_BYTES) * PAGE_SLACK) / spanDays;
@@ -51,12 +57,12 @@ export function* growthOf({
     .slice(-3);
   for (const { number: series, name } of index.all()) {
     const recent = { series, tier: "minute", fromMs: lastDays[0] ?? 0, toMs: Infinity } as const;
-    // A series that has ended grows no more.
+    // A series without recent readings has ended, and won't grow any more.
     if (file.heads(recent).length === 0) continue;
 
     const { keepMax } = retention(name);
     const minutes = file.sizeOf(series, "minute");
-    // The first day began at any time.
+    // The first day is usually incomplete, so wait for a second one.
     hasWholeDay ||= minutes.count >= Math.min(2, keepMax.minute);
     for (const tier of TIERS) {
       const size = tier === "minute" ? minutes : file.sizeOf(series, tier);
@@ -65,19 +71,22 @@ export function* growthOf({
     }
     yield;
   }
+
   add(file.sizeOfDays(), REPORT_DAYS, 1);
-  return hasWholeDay ? [...byDays.values()].sort((one, other) => one.days - other.days) : undefined;
+  return hasWholeDay
+    ? [...byDays.values()].sort((left, right) => left.days - right.days)
+    : undefined;
 }
 
-/** Whole days until the file has grown by `bytes`. Infinity if it stops growing before. */
+/** Returns the whole days until the file has grown by `bytes`, or Infinity if it never will. */
 export function daysUntil(growth: readonly Growth[], bytes: number): number {
   let perDay = growth.reduce((sum, part) => sum + part.bytesPerDay, 0);
-  let left = bytes;
+  let remainingBytes = bytes;
   let day = 0;
   for (const { days, bytesPerDay } of growth) {
     const grown = perDay * (days - day);
-    if (grown >= left) return Math.max(0, Math.floor(day + left / perDay));
-    left -= grown;
+    if (grown >= remainingBytes) return Math.max(0, Math.floor(day + remainingBytes / perDay));
+    remainingBytes -= grown;
     perDay -= bytesPerDay;
     day = days;
   }

@@ -1,12 +1,12 @@
+// Holds many buckets in a single typed array. A report reads millions of buckets, and with an
+// object for each, it would spend most of its time on garbage collection.
+
 import type { Millis } from "#base/time/time";
 import type { Bucket } from "./bucket.ts";
 
 const FIELDS = 5;
 
-/**
- * Buckets in one array of numbers, sorted by time. A report reads millions, and with an object for
- * each, it spends most of its time collecting garbage. `at` must be below `length`.
- */
+/** A list of buckets, sorted by time. Indexes aren't checked, and must be below `length`. */
 export class PackedBuckets {
   readonly length: number;
 
@@ -14,43 +14,43 @@ export class PackedBuckets {
     this.length = numbers.length / FIELDS;
   }
 
-  /** Fill all places with `set`. */
+  /** Creates a list of this length. The caller must fill every position with `set`. */
   static ofLength(length: number): PackedBuckets {
     return new PackedBuckets(new Float64Array(FIELDS * length));
   }
 
   static of(buckets: readonly Bucket[]): PackedBuckets {
     const packed = PackedBuckets.ofLength(buckets.length);
-    for (const [at, bucket] of buckets.entries()) packed.set(at, bucket);
+    for (const [index, bucket] of buckets.entries()) packed.set(index, bucket);
     return packed;
   }
 
-  set(at: number, { atMs, count, min, max, sum }: Bucket): void {
+  set(index: number, { atMs, count, min, max, sum }: Bucket): void {
     const { numbers } = this;
-    numbers[FIELDS * at] = atMs;
-    numbers[FIELDS * at + 1] = count;
-    numbers[FIELDS * at + 2] = min;
-    numbers[FIELDS * at + 3] = max;
-    numbers[FIELDS * at + 4] = sum;
+    numbers[FIELDS * index] = atMs;
+    numbers[FIELDS * index + 1] = count;
+    numbers[FIELDS * index + 2] = min;
+    numbers[FIELDS * index + 3] = max;
+    numbers[FIELDS * index + 4] = sum;
   }
 
-  /** V8 creates no object if the caller only reads its fields. */
-  get(at: number): Bucket {
+  /** Returns a bucket. V8 avoids allocating the object if the caller only reads its fields. */
+  get(index: number): Bucket {
     const { numbers } = this;
     return {
-      atMs: numbers[FIELDS * at] as number,
-      count: numbers[FIELDS * at + 1] as number,
-      min: numbers[FIELDS * at + 2] as number,
-      max: numbers[FIELDS * at + 3] as number,
-      sum: numbers[FIELDS * at + 4] as number,
+      atMs: numbers[FIELDS * index] as number,
+      count: numbers[FIELDS * index + 1] as number,
+      min: numbers[FIELDS * index + 2] as number,
+      max: numbers[FIELDS * index + 3] as number,
+      sum: numbers[FIELDS * index + 4] as number,
     };
   }
 
   unpacked(): Bucket[] {
-    return Array.from({ length: this.length }, (_, at) => this.get(at));
+    return Array.from({ length: this.length }, (_, index) => this.get(index));
   }
 
-  /** The buckets that begin after the first time and before the second. They share this memory. */
+  /** Returns the buckets that begin strictly between two times, without copying them. */
   between(afterMs: Millis, beforeMs: Millis): PackedBuckets {
     const { numbers } = this;
     let from = 0;

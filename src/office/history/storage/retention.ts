@@ -1,3 +1,9 @@
+// Decides how much of each series this node stores.
+//
+// Every node stores the recent readings of the whole office. The older roll-ups of a series are
+// only kept by its holders. By default, these are the origin, the nodes in the same room, and a few
+// others that are chosen by hash.
+
 import type { NodeId } from "#base/id";
 import { type Hash, rendezvous } from "#base/rendezvous";
 import type { Millis } from "#base/time/time";
@@ -6,15 +12,12 @@ import type { SeriesName } from "./segment.ts";
 import { PLANS, type Tier } from "./tiers.ts";
 
 /**
- * Which roll-ups this node keeps for a long time. `own`: those of its room. `auto`: also its share
- * of the others.
+ * Selects the roll-ups that this node keeps in the long term. `own` means its own and those of its
+ * room, and `auto` adds its share of the others.
  */
 type Keep = "auto" | "own" | "all";
 
-/**
- * How many segments of a series to keep in each tier. A `holder` keeps its roll-ups for a long
- * time.
- */
+/** How many segments of a series to keep in each tier, and whether this node is a holder. */
 export interface RetentionLimits {
   readonly keepMax: Readonly<Record<Tier, number>>;
   readonly role: "holder" | "other";
@@ -35,7 +38,6 @@ export interface RetentionParts {
   readonly nodes: () => readonly NodeId[];
 }
 
-/** Decides what this node stores, and for how long. */
 export class Retention {
   /** Caches each origin's holders until the nodes change. Finding them hashes every node. */
   private readonly holders = new Map<NodeId, readonly NodeId[]>();
@@ -43,7 +45,7 @@ export class Retention {
 
   constructor(private readonly parts: RetentionParts) {}
 
-  /** Whether this node keeps the roll-ups of an origin for long. `rooms`: where that measures. */
+  /** Whether this node keeps the roll-ups of an origin that has sensors in these `rooms`. */
   isHolder(origin: NodeId, rooms: readonly string[]): boolean {
     const { self, naming } = this.parts;
     const { keep } = this.parts.settings;
@@ -51,13 +53,17 @@ export class Retention {
     return keep === "auto" && this.holdersOf(origin).includes(self);
   }
 
-  /** The other nodes that store an origin's roll-ups. */
+  /** Returns the other nodes that are chosen to store an origin's roll-ups. */
   holdersOf(origin: NodeId): readonly NodeId[] {
     const nodes = this.parts.nodes();
-    if (nodes.length !== this.nodes.length || nodes.some((node, at) => node !== this.nodes[at])) {
+    if (
+      nodes.length !== this.nodes.length ||
+      nodes.some((node, index) => node !== this.nodes[index])
+    ) {
       this.nodes = nodes;
       this.holders.clear();
     }
+
     const holders = this.holders.get(origin) ?? holdersOf(origin, nodes, this.parts.hash);
     this.holders.set(origin, holders);
     return holders;
@@ -65,18 +71,26 @@ export class Retention {
 
   limitsOf({ origin, room }: SeriesName): RetentionLimits {
     const { rawMs, minutesMs, hoursMs } = this.parts.settings;
-    const raw = spans("raw", rawMs);
+    const raw = countSpans("raw", rawMs);
     if (this.isHolder(origin, [room])) {
-      const keepMax = { raw, minute: spans("minute", minutesMs), hour: spans("hour", hoursMs) };
+      const keepMax = {
+        raw,
+        minute: countSpans("minute", minutesMs),
+        hour: countSpans("hour", hoursMs),
+      };
       return { keepMax, role: "holder" };
     }
-    // Keep minutes as long as readings, because charts of a day use them.
-    return { keepMax: { raw, minute: spans("minute", rawMs) + 1, hour: 0 }, role: "other" };
+
+    // Keep the minute tier for as long as the raw readings, because the chart of a day uses it.
+    return { keepMax: { raw, minute: countSpans("minute", rawMs) + 1, hour: 0 }, role: "other" };
   }
 }
 
-/** Only spans with readings count, so a wrong clock never makes readings too old. */
-function spans(tier: Tier, keepMs: Millis): number {
+/**
+ * Converts a retention time to a number of segments. Counting stored segments, instead of checking
+ * their age, means that a wrong clock can't make readings look too old.
+ */
+function countSpans(tier: Tier, keepMs: Millis): number {
   return Math.max(1, Math.ceil(keepMs / PLANS[tier].spanMs));
 }
 
@@ -84,9 +98,9 @@ function spans(tier: Tier, keepMs: Millis): number {
 export const COPIES = 3;
 
 /**
- * The nodes that store an origin's roll-ups: those with the highest hashes (rendezvous hashing,
- * Thaler and Ravishankar 1998). Nodes that know the same nodes choose the same ones. If one leaves,
- * only the data that it stored moves.
+ * Chooses the nodes that store an origin's roll-ups by rendezvous hashing (Thaler and Ravishankar
+ * 1998), which picks those with the highest hashes. All nodes with the same list make the same
+ * choice, and if a node leaves, only the data that it stored has to move.
  */
 export function holdersOf(origin: NodeId, nodes: readonly NodeId[], hash: Hash): readonly NodeId[] {
   const others = nodes.filter((node) => node !== origin);

@@ -1,3 +1,6 @@
+// The binary format of a segment, which is the unit in which the history is stored, hashed and sent
+// to peers. See `tiers.ts` for the terms.
+
 import { attempt, ByteReader, ByteWriter } from "#base/bytes/byte-stream";
 import { fromUtf8, utf8 } from "#base/bytes/bytes";
 import { type NodeId, parseNodeId } from "#base/id";
@@ -8,7 +11,7 @@ import { type Bucket, fromSteps } from "./bucket.ts";
 import { PackedBuckets } from "./packed-buckets.ts";
 import { PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
-/** A series: one kind of one sensor in one room. */
+/** Identifies a series: one kind of reading from one sensor in one room, reported by one node. */
 export interface SeriesName {
   readonly origin: NodeId;
   readonly sensor: string;
@@ -20,7 +23,7 @@ export interface SeriesName {
 export interface Segment {
   readonly series: SeriesName;
   readonly tier: Tier;
-  /** Like all times here, on the origin's clock. */
+  /** The start of the span. All times in a segment are on the origin's clock. */
   readonly startMs: Millis;
   /** The longest time between two readings. */
   readonly holdMs: Millis;
@@ -37,16 +40,17 @@ export function packSegment(segment: Segment): PackedSegment {
 }
 
 const FORMAT = 1;
-/** One reading per second for an hour. Of faster sensors, some readings are dropped. */
+/** Allows one reading per second for an hour. A faster sensor loses some of its readings. */
 export const BUCKETS_MAX = 3_600;
 /** Maximum size of a segment. Allows 12 bytes for each bucket (measured: 3 to 8). */
 export const SEGMENT_BYTES_MAX = 48 * 1024;
 const NAME_BYTES_MAX = 64;
 
 /**
- * Encodes a segment. Peers with the same readings get the same bytes. Format 1: the identity, then
- * the buckets. Each value is stored as the difference to the one before, as a varint, because
- * consecutive values are similar.
+ * Encodes a segment deterministically, so that peers with the same readings get the same bytes.
+ *
+ * Format 1 has the segment's identity, followed by its buckets. Consecutive buckets are similar, so
+ * each time and minimum is stored as a varint of its difference from the previous one.
  */
 export function encodeSegment({ series, tier, startMs, holdMs, buckets }: Segment): Uint8Array {
   const writer = new ByteWriter();
@@ -58,13 +62,15 @@ export function encodeSegment({ series, tier, startMs, holdMs, buckets }: Segmen
   for (const number of [TIERS.indexOf(tier), startMs, holdMs, buckets.length]) {
     writer.varint(number);
   }
+
   let atMs = startMs;
-  let last = 0;
+  let previousMin = 0;
   for (const bucket of buckets) {
     writer.varint((bucket.atMs - atMs) / bucketMs);
-    putSigned(writer, bucket.min - last);
-    ({ atMs, min: last } = bucket);
+    putSigned(writer, bucket.min - previousMin);
+    ({ atMs, min: previousMin } = bucket);
     if (tier === "raw") continue;
+
     writer.varint(bucket.count);
     writer.varint(bucket.max - bucket.min);
     writer.varint(bucket.sum - bucket.min * bucket.count);
@@ -72,7 +78,7 @@ export function encodeSegment({ series, tier, startMs, holdMs, buckets }: Segmen
   return writer.finish();
 }
 
-/** Stored bytes may be damaged, so it refuses everything that `encodeSegment` can't produce. */
+/** Decodes untrusted or damaged bytes. Rejects anything that `encodeSegment` can't produce. */
 export function decodeSegment(body: Uint8Array): Result<Segment> {
   const read = decodePacked(body);
   return read.ok ? ok({ ...read.value, buckets: read.value.buckets.unpacked() }) : read;
@@ -92,10 +98,12 @@ function readSegment(reader: ByteReader): Result<PackedSegment> {
   const startMs = reader.varint();
   const holdMs = reader.varint();
   const count = reader.varint();
+
   const id = parseNodeId(origin ?? "");
   if (id === undefined || kind === undefined || !isKind(kind))
     return err("the segment has no valid origin or kind");
-  if (!isShort(sensor) || !isShort(room)) return err("the segment has no valid sensor or room");
+  if (!isValidName(sensor) || !isValidName(room))
+    return err("the segment has no valid sensor or room");
   if (tier === undefined || spanStart(tier, startMs) !== startMs)
     return err("the segment starts at an invalid time");
   if (count > BUCKETS_MAX) return err("the segment has too many readings");
@@ -119,17 +127,19 @@ function readBuckets(
   let min = 0;
   let lowest = Infinity;
   let highest = -Infinity;
-  for (let at = 0; at < length; at++) {
-    const moreMs = reader.varint() * bucketMs;
-    if (at > 0 && moreMs === 0) return err("two readings have the same time");
-    offsetMs += moreMs;
+
+  for (let index = 0; index < length; index++) {
+    const deltaMs = reader.varint() * bucketMs;
+    if (index > 0 && deltaMs === 0) return err("two readings have the same time");
+    offsetMs += deltaMs;
     min += getSigned(reader);
     const count = isRaw ? 1 : reader.varint();
     const max = isRaw ? min : min + reader.varint();
     const sum = isRaw ? min : min * count + reader.varint();
+
     if (offsetMs >= spanMs || count < 1 || !Number.isSafeInteger(sum) || sum > max * count)
       return err("a reading is impossible");
-    buckets.set(at, { atMs: startMs + offsetMs, count, min, max, sum });
+    buckets.set(index, { atMs: startMs + offsetMs, count, min, max, sum });
     lowest = Math.min(lowest, min);
     highest = Math.max(highest, max);
   }
@@ -139,15 +149,16 @@ function readBuckets(
   return ok(buckets);
 }
 
-function isShort(text: string | undefined): text is string {
+function isValidName(text: string | undefined): text is string {
   return text !== undefined && text !== "" && text.length <= NAME_BYTES_MAX;
 }
 
-/** A varint in the zigzag encoding of Protocol Buffers, up to 52 bits. */
+/** Writes a signed integer of up to 52 bits as a zigzag varint, as in Protocol Buffers. */
 export function putSigned(writer: ByteWriter, value: number): void {
   writer.varint(value >= 0 ? 2 * value : -2 * value - 1);
 }
 
+/** Reads an integer that `putSigned` wrote. */
 export function getSigned(reader: ByteReader): number {
   const value = reader.varint();
   return value % 2 === 0 ? value / 2 : -(value + 1) / 2;

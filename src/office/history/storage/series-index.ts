@@ -1,3 +1,9 @@
+// Keeps all known series in memory, together with their open hours, whose readings haven't been
+// stored as segments yet. Limits prevent a faulty or hostile node from using up the memory.
+//
+// Readings normally arrive in entries that their origin has signed. Missed readings of an open hour
+// are fetched from a peer, unsigned. These have lower limits, so they can't crowd out signed ones.
+
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import { decodeJournal, type JournalReading, OpenHour } from "../readings.ts";
@@ -6,15 +12,15 @@ import { BUCKETS_MAX, type SeriesName } from "./segment.ts";
 import { spanStart } from "./tiers.ts";
 
 /**
- * The hashes of that many series fit into one message. With 500 devices on 8 Pis, each Pi may write
- * for 190 of them, with five values and a failure each.
+ * The hashes of this many series fit into one message. That is enough for 500 devices on 8 Pis,
+ * where each Pi may report 190 devices, each with five kinds of reading and a series of failures.
  */
 export const SERIES_PER_ORIGIN_MAX = 1_400;
-/** Five times what 1,000 devices need. */
+/** The limit for the whole office. It is five times what 1,000 devices need. */
 const SERIES_MAX = 16_384;
-/** Above this share of a limit, series that have ended make room. */
+/** Above this fraction of either limit, series that have ended are deleted to make room. */
 const CROWDED_SHARE = 0.9;
-/** Open hours of one series. More than two come from a wrong clock or a broken disk. */
+/** The limit for one series. It only has more than two if a clock is wrong or a disk fails. */
 const OPEN_HOURS_MAX = 26;
 /** Estimates of the memory that open hours need. */
 const HOUR_BYTES = 1_024;
@@ -23,10 +29,16 @@ const READING_BYTES = 8;
 const ORIGIN_BYTES_MAX = 8 * 2 ** 20;
 /** Limits for the unsigned readings that peers add. An hour of 200 Pis needs about 4 MB. */
 const UNSIGNED_BYTES_MAX = { origin: 2 * 2 ** 20, all: 16 * 2 ** 20 };
-/** Unsigned readings may use this quota of an hour and of all series. Signed ones get the rest. */
+/** The fraction of the limits on series and readings per hour that unsigned data may fill. */
 const UNSIGNED_QUOTA = 0.5;
 
-/** The limits that can lose signed readings. */
+/**
+ * The limits that cause signed readings to be lost.
+ * - `series`: a new series was refused.
+ * - `ended`: a series that had ended was deleted to make room.
+ * - `hours`: a series had too many open hours, so one was dropped.
+ * - `readings`: a reading was dropped, because its hour or its origin's memory was full.
+ */
 export type HistoryLimit = "series" | "ended" | "hours" | "readings";
 
 interface Usage {
@@ -36,26 +48,26 @@ interface Usage {
 /** A series, with the readings of its open hours. */
 export interface SeriesState extends NumberedSeries {
   readonly open: Map<Millis, OpenHour>;
-  /** The memory of the open hours of its origin. All series of that origin share this object. */
+  /** The memory that the origin's open hours use. All series of the origin share this object. */
   readonly usage: Usage;
 }
 
-/** All known series, with their open hours in memory. */
 export class SeriesIndex {
   /** No open hour of an origin begins before this time. */
   readonly oldestOpenMs = new Map<NodeId, Millis>();
   private readonly byNumber = new Map<number, SeriesState>();
-  /** Every reading is looked up here, so no key is built from its name. */
+  /** Every reading is looked up here. Nested maps avoid building a string key each time. */
   private readonly bySensor = new Map<NodeId, Map<string, readonly SeriesState[]>>();
   private readonly byOrigin = new Map<NodeId, SeriesState[]>();
-  /** Not in the file yet. */
+  /** The series that haven't been written to the file yet. */
   private unsavedSeries: SeriesState[] = [];
-  private highest = 0;
+  private highestNumber = 0;
   private readonly usages = new Map<NodeId, Usage>();
   private readonly unsignedBytes = new Map<NodeId, number>();
 
   constructor(private readonly onLimit: (limit: HistoryLimit, name: SeriesName) => void) {}
 
+  /** Reads the series from the file, and rebuilds their open hours from the journal. */
   load(file: HistoryFile): void {
     for (const series of file.series()) this.insert(series);
     for (const block of file.journal()) {
@@ -78,43 +90,50 @@ export class SeriesIndex {
     return this.byOrigin.get(origin) ?? [];
   }
 
-  /** Finds or adds a series. Undefined if there are more than this quota of the limits. */
+  /**
+   * Finds a series, or adds it if it is new. Returns undefined for a new series if the fraction
+   * `quota` of a limit on the number of series is already used.
+   */
   find(name: SeriesName, quota = 1): SeriesState | undefined {
     for (const known of this.ofSensor(name)) {
       if (known.name.kind === name.kind && known.name.room === name.room) return known;
     }
-    if (this.fills(name.origin, quota)) {
+
+    if (this.hasReachedQuota(name.origin, quota)) {
       if (quota === 1) this.onLimit("series", name);
       return undefined;
     }
-    const state = this.insert({ number: this.highest + 1, name });
+
+    const state = this.insert({ number: this.highestNumber + 1, name });
     this.unsavedSeries.push(state);
     return state;
   }
 
-  /** Whether a series should go if it has ended, because new ones will soon need its place. */
-  isInTheWay({ name, open }: SeriesState): boolean {
-    return open.size === 0 && this.fills(name.origin, CROWDED_SHARE);
+  /** Whether a series should be deleted if it has ended, because new ones will need its place. */
+  isEvictable({ name, open }: SeriesState): boolean {
+    return open.size === 0 && this.hasReachedQuota(name.origin, CROWDED_SHARE);
   }
 
   forget(state: SeriesState): void {
     const { number, name } = state;
     this.byNumber.delete(number);
-    const others = this.ofSensor(name).filter((one) => one !== state);
+
+    const others = this.ofSensor(name).filter((other) => other !== state);
     if (others.length > 0) this.bySensor.get(name.origin)?.set(name.sensor, others);
     else this.bySensor.get(name.origin)?.delete(name.sensor);
     this.byOrigin.set(
       name.origin,
-      this.ofOrigin(name.origin).filter((one) => one !== state),
+      this.ofOrigin(name.origin).filter((other) => other !== state),
     );
     this.onLimit("ended", name);
   }
 
-  /** The series for a peer's unsigned readings of an hour. Undefined if there is no space. */
+  /** Finds or adds the series for an hour of unsigned readings. Returns undefined at a limit. */
   findForUnsigned(name: SeriesName, startMs: Millis): SeriesState | undefined {
-    const all = [...this.unsignedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
-    if (all >= UNSIGNED_BYTES_MAX.all) return undefined;
+    const totalBytes = [...this.unsignedBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
+    if (totalBytes >= UNSIGNED_BYTES_MAX.all) return undefined;
     if ((this.unsignedBytes.get(name.origin) ?? 0) >= UNSIGNED_BYTES_MAX.origin) return undefined;
+
     const state = this.find(name, UNSIGNED_QUOTA);
     const isFull = state?.open.size === OPEN_HOURS_MAX && !state.open.has(startMs);
     return isFull ? undefined : state;
@@ -125,6 +144,7 @@ export class SeriesIndex {
     const startMs = spanStart("raw", reading.atMs);
     const size = state.open.get(startMs)?.size ?? 0;
     if (size >= UNSIGNED_QUOTA * BUCKETS_MAX || this.add(state, reading) === "full") return "full";
+
     const hour = state.open.get(startMs) as OpenHour;
     addTo(
       this.unsignedBytes,
@@ -135,7 +155,10 @@ export class SeriesIndex {
     return "added";
   }
 
-  /** If too many hours are open, drops the one that is furthest from the reading. */
+  /**
+   * Adds a reading to its open hour. If that opens too many hours, the hour that is furthest from
+   * the reading is dropped.
+   */
   add(
     state: SeriesState,
     { atMs, steps, holdMs }: Omit<JournalReading, "series">,
@@ -147,6 +170,7 @@ export class SeriesIndex {
       this.onLimit("readings", state.name);
       return "full";
     }
+
     if (hour === undefined) {
       if (state.open.size >= OPEN_HOURS_MAX) this.dropFurthest(state, startMs);
       usage.bytes += HOUR_BYTES;
@@ -154,16 +178,18 @@ export class SeriesIndex {
       state.open.set(startMs, hour);
       this.noteOpen(state.name.origin, startMs);
     }
+
     hour.add(atMs, steps, holdMs);
     usage.bytes += READING_BYTES;
     return "added";
   }
 
-  /** Updates `oldestOpenMs` and the free space after hours were closed. */
+  /** Recomputes `oldestOpenMs` and the memory usage. Call this after closing hours. */
   recount(): void {
     for (const usage of this.usages.values()) usage.bytes = 0;
     this.unsignedBytes.clear();
     this.oldestOpenMs.clear();
+
     for (const { name, open, usage } of this.all()) {
       for (const [startMs, { size, unsigned }] of open) {
         this.noteOpen(name.origin, startMs);
@@ -178,12 +204,13 @@ export class SeriesIndex {
     return this.unsavedSeries.map(({ number, name }) => ({ number, name }));
   }
 
-  saved(): void {
+  /** Notes that the series from `unsaved` have been written to the file. */
+  markSaved(): void {
     this.unsavedSeries = [];
   }
 
-  /** Marks all series as not in the file, because the file was lost. */
-  unsaveAll(): void {
+  /** Call this when the file was lost, so that all series are written to the new file. */
+  markAllUnsaved(): void {
     this.unsavedSeries = [...this.all()];
   }
 
@@ -209,7 +236,7 @@ export class SeriesIndex {
     this.onLimit("hours", name);
   }
 
-  private fills(origin: NodeId, quota: number): boolean {
+  private hasReachedQuota(origin: NodeId, quota: number): boolean {
     const isOriginFull = this.ofOrigin(origin).length >= quota * SERIES_PER_ORIGIN_MAX;
     return isOriginFull || this.byNumber.size >= quota * SERIES_MAX;
   }
@@ -227,7 +254,7 @@ export class SeriesIndex {
     const sensors = this.bySensor.get(name.origin) ?? new Map();
     this.bySensor.set(name.origin, sensors.set(name.sensor, [...this.ofSensor(name), state]));
     this.byOrigin.set(name.origin, [...this.ofOrigin(name.origin), state]);
-    this.highest = Math.max(this.highest, number);
+    this.highestNumber = Math.max(this.highestNumber, number);
     return state;
   }
 }

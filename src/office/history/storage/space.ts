@@ -1,3 +1,10 @@
+// Keeps the history within its size limit and within the free space of the SD card, and reports how
+// far back it reaches. See `tiers.ts` for the terms.
+//
+// When space runs short, old spans are deleted sooner than the retention settings say, starting
+// with the least valuable (see `STAGES`). Deleted spans are remembered, so that they aren't fetched
+// from peers again.
+
 import type { NodeId } from "#base/id";
 import {
   CLOCK_SET_S,
@@ -12,7 +19,7 @@ import type { OriginClocks } from "../origin-clocks.ts";
 import type { HistorySpaceDocument } from "../schemas.ts";
 import type { Steps } from "../slices.ts";
 import type { HistoryFile, SegmentId, SegmentRow, TierSpan } from "./file-port.ts";
-import { daysUntil, type Growth, growthOf } from "./growth.ts";
+import { daysUntil, estimateGrowth, type Growth } from "./growth.ts";
 import type { RetentionLimits } from "./retention.ts";
 import type { SeriesName } from "./segment.ts";
 import type { SegmentStore } from "./segment-store.ts";
@@ -21,29 +28,35 @@ import { finerThan, PLANS, spanStart, TIERS, type Tier } from "./tiers.ts";
 
 /** Above this share of the capacity, old spans are deleted. */
 const FULL_SHARE = 0.9;
-/** The same while a chart or a report reads what it has fetched. */
+/** Replaces `FULL_SHARE` while a chart or a report is reading the spans that it has fetched. */
 const URGENT_SHARE = 0.95;
-/** Few enough for the log of a full card, which can't grow. */
+/** Keeps commits small enough for SQLite's write-ahead log, which can't grow on a full card. */
 const DROPS_PER_COMMIT = 16;
 /** Earlier times come from a clock that was never set. */
-const SET_MS = CLOCK_SET_S * SECOND_MS;
+const CLOCK_SET_MS = CLOCK_SET_S * SECOND_MS;
 
 interface Stage {
   readonly tier: Tier;
-  /** How many of the newest spans stay. */
+  /** How many of the newest spans this stage keeps. */
   readonly spared: number;
   /**
-   * `again`: only spans that were deleted before. `all`: also segments of this node whose roll-up
-   * it has not published, which peers still need.
+   * Selects the segments that this stage deletes.
+   * - `spare`: all except this node's own segments that have no published roll-up, because peers
+   *   still need those.
+   * - `again`: the same, but only in spans that were deleted before.
+   * - `all`: every segment.
    */
   readonly takes: "again" | "spare" | "all";
-  /** Left out while readings and minutes fill most of the file: a flood would cost years. */
+  /**
+   * Skips the stage while raw and minute segments fill most of the file. Otherwise, a flood of
+   * readings could push out years of hourly history.
+   */
   readonly isSparedInFlood?: true;
 }
 
 /**
- * The order of deleting. Each stage takes its oldest span first. Readings and minutes are rolled up
- * before they go, so only the stages of hours shorten the history.
+ * The order in which data is deleted. Each stage starts with its oldest span. Raw and minute
+ * segments are rolled up first, so only the stages of the hour tier shorten the history.
  */
 const STAGES: readonly Stage[] = [
   { tier: "minute", spared: 1, takes: "again" },
@@ -69,12 +82,11 @@ interface SpaceParts {
   retention(series: SeriesName): RetentionLimits;
 }
 
-/** Keeps the history within its file and its card, and tells how far back it reaches. */
 export class Space {
   private deleted: readonly TierSpan[] = [];
   private readonly firstMs = { raw: Infinity, minute: Infinity, hour: Infinity };
   private growth: readonly Growth[] | undefined;
-  /** Monotonic times. */
+  // The following times are on the monotonic clock.
   private measureAtMs: Millis = 0;
   private pollAtMs: Millis = 0;
   private retryAtMs: Millis = 0;
@@ -86,16 +98,16 @@ export class Space {
   load(): void {
     const { file } = this.parts;
     this.deleted = file.deleted();
-    for (const tier of TIERS) this.firstMs[tier] = file.firstMs(tier, SET_MS);
+    for (const tier of TIERS) this.firstMs[tier] = file.firstMs(tier, CLOCK_SET_MS);
   }
 
   noteStored({ tier, startMs }: TierSpan): void {
-    if (startMs >= SET_MS) this.firstMs[tier] = Math.min(this.firstMs[tier], startMs);
+    if (startMs >= CLOCK_SET_MS) this.firstMs[tier] = Math.min(this.firstMs[tier], startMs);
   }
 
   /**
-   * Whether a tier was deleted in a time, by default in one span. Finer tiers go with coarser ones.
-   * Repairs must not fetch it back.
+   * Whether any of a tier's data was deleted in a period, which is one span by default. Deleting a
+   * span also deletes its finer tiers. Catching up with peers must not fetch such data back.
    */
   isDeleted({ tier, startMs }: TierSpan, lengthMs = PLANS[tier].spanMs): boolean {
     return this.deleted.some((gone) => {
@@ -105,7 +117,7 @@ export class Space {
     });
   }
 
-  /** Puts deleting off while there is still some space, because fetched spans will be read. */
+  /** Postpones deletions for this long, unless they are urgent, so fetched spans can be read. */
   spareFor(spanMs: Millis): void {
     this.sparedUntilMs = Math.max(this.sparedUntilMs, this.parts.clock.monotonicMs() + spanMs);
   }
@@ -115,45 +127,51 @@ export class Space {
     const nowMs = this.parts.clock.monotonicMs();
     if (nowMs < this.pollAtMs) return false;
     this.pollAtMs = nowMs + MINUTE_MS;
-    return this.isTight();
+    return this.isShortOfSpace();
   }
 
   /** Deletes old spans until there is space again. */
   *free(): Steps {
     const { file, clock } = this.parts;
-    if (clock.monotonicMs() < this.retryAtMs || !this.isTight()) return;
+    if (clock.monotonicMs() < this.retryAtMs || !this.isShortOfSpace()) return;
 
     const bytes = file.state().bytes;
     for (const stage of STAGES) {
-      for (const startMs of this.startsOf(stage)) {
+      for (const startMs of this.findDeletableSpans(stage)) {
         if (stage.isSparedInFlood && (yield* this.isFlooded())) break;
         yield* this.delete({ tier: stage.tier, startMs }, stage);
-        if (!this.isTight()) return this.load();
+        if (!this.isShortOfSpace()) return this.load();
       }
       yield;
     }
+
     this.load();
     if (file.state().bytes >= bytes) this.retryAtMs = clock.monotonicMs() + MINUTE_MS;
   }
 
-  /** Measures the growth once an hour, when the age of segments has deleted some. */
+  /**
+   * Updates the growth forecast once an hour. It also reloads where each tier begins, because old
+   * segments may have expired.
+   */
   *measure(): Steps {
     const nowMs = this.parts.clock.monotonicMs();
     if (nowMs < this.measureAtMs) return;
+
     this.measureAtMs = nowMs + HOUR_MS - MINUTE_MS;
     this.load();
-    this.growth = yield* growthOf(this.parts);
+    this.growth = yield* estimateGrowth(this.parts);
   }
 
-  /** Whether readings go earlier than the settings say. */
+  /** Whether readings are being deleted sooner than the retention settings say. */
   isFull(): boolean {
     return this.deleted.length > 0 && this.document().outlook === "full";
   }
 
+  /** Describes the history's age, size and forecast for the API. */
   document(): HistorySpaceDocument {
     const { file, index } = this.parts;
     const { raw, minute, hour } = this.firstMs;
-    const openMs = [...index.oldestOpenMs.values()].filter((atMs) => atMs >= SET_MS);
+    const openMs = [...index.oldestOpenMs.values()].filter((atMs) => atMs >= CLOCK_SET_MS);
     const minutesMs = Math.min(raw, minute, ...openMs);
     const timeOf = (atMs: Millis) => (Number.isFinite(atMs) ? instant(atMs) : null);
     const capacity = file.capacity();
@@ -161,15 +179,18 @@ export class Space {
 
     return {
       since: timeOf(Math.min(hour, minutesMs)),
-      minutes_since: timeOf(this.afterDeleted(minutesMs)),
+      minutes_since: timeOf(this.skipDeletedDays(minutesMs)),
       used_bytes: bytes,
       max_bytes: capacity,
       ...this.outlook(bytes, capacity),
     };
   }
 
-  /** This node keeps its own minutes longest, but those of the other rooms are gone. */
-  private afterDeleted(fromMs: Millis): Millis {
+  /**
+   * Moves a time past the last day whose minutes were deleted. This node may still have its own
+   * minutes of such a day, but those of other rooms are gone.
+   */
+  private skipDeletedDays(fromMs: Millis): Millis {
     const nowMs = this.parts.clock.wallMs();
     const days = this.deleted.filter(({ tier, startMs }) => tier === "minute" && startMs < nowMs);
     return Math.max(fromMs, ...days.map(({ startMs }) => startMs + PLANS.minute.spanMs));
@@ -181,7 +202,7 @@ export class Space {
   ): Pick<HistorySpaceDocument, "outlook" | "days_left"> {
     const days = this.growth && daysUntil(this.growth, capacity * FULL_SHARE - bytes);
     if (days === Infinity) return { outlook: "enough", days_left: null };
-    // Far below the capacity, somebody has made space on the card since.
+    // If usage is far below the capacity, someone has freed space since the last deletion.
     const isFull = this.deleted.length > 0 && bytes > capacity / 2;
     if (isFull || days === undefined) {
       return { outlook: isFull ? "full" : "unknown", days_left: null };
@@ -189,12 +210,13 @@ export class Space {
     return { outlook: "filling", days_left: days };
   }
 
-  private isTight(): boolean {
+  private isShortOfSpace(): boolean {
     const { file, clock } = this.parts;
     const share = clock.monotonicMs() < this.sparedUntilMs ? URGENT_SHARE : FULL_SHARE;
     return file.state().bytes > file.capacity() * share;
   }
 
+  /** Whether raw and minute segments take up more than half of the file. */
   private *isFlooded(): Generator<void, boolean, void> {
     const { file, index } = this.parts;
     let bytes = 0;
@@ -205,17 +227,20 @@ export class Space {
     return bytes > file.state().bytes / 2;
   }
 
-  /** Clocks can be wrong, so the newest spans are counted on each clock, and from the very last. */
-  private startsOf({ tier, spared, takes }: Stage): readonly Millis[] {
+  /**
+   * Returns the starts of the spans that a stage may delete, oldest first. Clocks can be wrong, so
+   * the newest spans are spared as seen from each node's clock, and also from the very last span.
+   */
+  private findDeletableSpans({ tier, spared, takes }: Stage): readonly Millis[] {
     const { file, index, clock, clocks } = this.parts;
     const nowMs = clock.wallMs();
     const windows = [...index.oldestOpenMs.keys()].flatMap((id) =>
       clocks.windows(id, nowMs, nowMs),
     );
-    const presents = new Set([nowMs, Infinity, ...windows.map(({ toMs }) => toMs)]);
+    const currentTimes = new Set([nowMs, Infinity, ...windows.map(({ toMs }) => toMs)]);
 
     const starts = file.starts(tier);
-    const newest = [...presents].flatMap((atMs) =>
+    const newest = [...currentTimes].flatMap((atMs) =>
       starts
         .filter((startMs) => startMs <= atMs)
         .reverse()
@@ -229,7 +254,8 @@ export class Space {
 
   private *delete(span: TierSpan, stage: Stage): Steps {
     const { file, index, clock } = this.parts;
-    // A span from a wrong clock must stay usable for the readings of its real time.
+    // Don't remember a span in the future. It came from a wrong clock, and must still accept
+    // readings when its time really comes.
     const remembered = span.startMs <= clock.wallMs() ? { deleted: span } : {};
     let put: SegmentRow[] = [];
     let drop: SegmentId[] = [];
@@ -242,7 +268,7 @@ export class Space {
     };
 
     for (const state of index.all()) {
-      const change = this.deletionOf(state, span, stage);
+      const change = this.planDeletion(state, span, stage);
       put.push(...(change?.put ?? []));
       drop.push(...(change?.drop ?? []));
       if (drop.length >= DROPS_PER_COMMIT && !commit()) return;
@@ -251,24 +277,30 @@ export class Space {
     if (drop.length > 0) commit();
   }
 
-  /** Undefined if the series has nothing in the span, or keeps it in this stage. */
-  private deletionOf(state: SeriesState, { tier, startMs }: TierSpan, { takes }: Stage) {
+  /**
+   * Returns the segments of a series to delete, and an early roll-up to store in their place if one
+   * is needed. Returns undefined if the series has nothing in the span, or keeps it in this stage.
+   */
+  private planDeletion(state: SeriesState, { tier, startMs }: TierSpan, { takes }: Stage) {
     const { self, file, segments, retention } = this.parts;
     const { number: series, name } = state;
     const range = { series, fromMs: startMs, toMs: startMs + PLANS[tier].spanMs };
-    // Finer segments go too, or a part of the span would be rolled up from them again.
-    const drop = [...finerThan(tier), tier].flatMap((one) => file.heads({ ...range, tier: one }));
+    // Delete the finer segments too, or a part of the span would be rolled up from them again.
+    const drop = [...finerThan(tier), tier].flatMap((droppedTier) =>
+      file.heads({ ...range, tier: droppedTier }),
+    );
     if (drop.length === 0) return undefined;
 
     const coarser = TIERS.slice(TIERS.indexOf(tier) + 1).find(
-      (one) => !this.isDeleted({ tier: one, startMs }, PLANS[tier].spanMs),
+      (candidate) => !this.isDeleted({ tier: candidate, startMs }, PLANS[tier].spanMs),
     );
     if (coarser === undefined || retention(name).keepMax[coarser] === 0) return { drop };
+
     const fromMs = spanStart(coarser, startMs);
     const [cover] = file.heads({ series, tier: coarser, fromMs, toMs: fromMs + 1 });
     const isRolledUp = cover !== undefined && cover.seal !== "early";
     if (isRolledUp) return { drop };
     if (name.origin === self && takes !== "all") return undefined;
-    return { drop, put: [segments.rolledEarly(state, coarser, fromMs, range.toMs)] };
+    return { drop, put: [segments.rollUpEarly(state, coarser, fromMs, range.toMs)] };
   }
 }

@@ -1,3 +1,13 @@
+// Defines the three resolutions in which the history is stored. The history code uses these terms:
+// - A series is one kind of reading from one sensor in one room. Its origin is the node that
+//   reports it.
+// - A tier is a resolution: raw readings, minutes or hours.
+// - A bucket is a single reading, or the summary of a minute or an hour.
+// - A span is a fixed period. Depending on the tier, it lasts an hour, a day or ten days.
+// - A segment holds the buckets of one series in one span. It is sealed once it is known to be
+//   complete.
+// - A roll-up is a segment that was computed from the segments of a finer tier.
+
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 
 /** The resolution of stored readings: each reading, minutes, or hours. */
@@ -15,7 +25,7 @@ export interface TierPlan {
 }
 
 /**
- * Chosen so that a segment has some kilobytes in each tier: small enough for one message, and large
+ * The lengths give each segment a few kilobytes, which is small enough for one message, and large
  * enough that its hash adds little. The exact lengths are guesses.
  */
 export const PLANS: Readonly<Record<Tier, TierPlan>> = {
@@ -24,17 +34,17 @@ export const PLANS: Readonly<Record<Tier, TierPlan>> = {
   hour: { bucketMs: HOUR_MS, spanMs: 10 * DAY_MS, from: "minute" },
 };
 
-/** The tier that this one is rolled up to. */
+/** Returns the tier that this one is rolled up to, or undefined for the coarsest tier. */
 export function coarserThan(tier: Tier): Tier | undefined {
   return TIERS[TIERS.indexOf(tier) + 1];
 }
 
-/** The finest first. */
+/** Returns all finer tiers, starting with the finest. */
 export function finerThan(tier: Tier): readonly Tier[] {
   return TIERS.slice(0, TIERS.indexOf(tier));
 }
 
-/** The start of the segment that contains a time. */
+/** Returns the start of the span that contains a time. */
 export function spanStart(tier: Tier, atMs: Millis): Millis {
   const { spanMs } = PLANS[tier];
   return Math.floor(atMs / spanMs) * spanMs;

@@ -1,47 +1,55 @@
+// Sends the probes of one subnet, and limits the broadcasts that they cause.
+//
+// A probe makes the kernel resolve an IP address. The answer isn't returned to us, but appears in
+// the kernel's neighbour table (the ARP cache). A confirmed entry in that table is called a proof.
+// Each probe is charged for the worst case, and unused broadcasts are refunded if a host answers.
+
 import { type Millis, SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import { AGE_SLACK_MS, type Neighbour } from "#firmware-bridge/network/arp-table";
 
-/** The kernel asks this often, a second apart (`mcast_solicit` in arp(7)). */
+/** The kernel sends up to this many requests, a second apart (`mcast_solicit` in arp(7)). */
 const BROADCASTS_MAX = 3;
-/** The limit for a subnet is 3. The rest is for the Pis that check who scans. */
+/** Our limit for a subnet is 3. The rest is left for other Pis, which probe for the scanner. */
 const BROADCASTS_PER_SECOND = 2.8;
-/** A third of the limit, so that strangers and absent people can't hold up the sweep. */
+/** A third of the limit, so that probes for strangers and absent people can't stall the sweep. */
 const GUESSES_PER_SECOND = 0.9;
 const BURST = 3 * BROADCASTS_MAX;
 
-/** By then the kernel has an answer to its broadcasts, or has given up. */
+/** After this time, the kernel has either received an answer to its broadcasts or given up. */
 const BROADCAST_MS = 3.5 * SECOND_MS;
-/** A host in the table is asked directly, after 5 s (`delay_first_probe_time` in arp(7)). */
+/** A host in the table is probed by unicast, after 5 s (`delay_first_probe_time` in arp(7)). */
 const DIRECT_MS = 5 * SECOND_MS + BROADCAST_MS;
 
 /**
- * The budget of a probe. "guess" and "spare" share a third of it, and "spare" leaves enough for two
- * guesses. "free" is for the first sweep, which has a limit of its own.
+ * The budget that a probe is charged to.
+ * - `main` can use the whole rate.
+ * - `guess` can use a third of it.
+ * - `spare` shares that third, but always leaves enough for two guesses.
+ * - `free` isn't charged. It is for probes with their own limit, such as the first sweep.
  */
 export type ProbeBudget = "free" | "main" | "guess" | "spare";
 
-/** New proof that a host had an address at a monotonic time. */
+/** Evidence that a host had an IP address at `provedMs`, which is a monotonic time. */
 export interface Proof {
   readonly mac: string;
   readonly ip: string;
   readonly provedMs: Millis;
 }
 
-interface Pending {
+interface PendingProbe {
   readonly askedMs: Millis;
   readonly budget: ProbeBudget;
   /** The address was in the table, so the kernel asks only the host that had it. */
   readonly isDirect: boolean;
 }
 
-/** Sends the probes of one subnet within its budget of broadcasts, and reads their answers. */
 export class Probes {
-  /** Addresses whose last host did not answer. A broadcast has to show whether another has them. */
+  /** Addresses whose previous host didn't answer. A broadcast must check for a new host there. */
   readonly unsettled = new Map<string, ProbeBudget>();
   private readonly main = new TokenBucket(BROADCASTS_PER_SECOND, BURST);
   private readonly guesses = new TokenBucket(GUESSES_PER_SECOND, BURST);
-  private readonly pending = new Map<string, Pending>();
+  private readonly pending = new Map<string, PendingProbe>();
   private table: ReadonlyMap<string, Proof> = new Map();
 
   constructor(private readonly send: (ip: string) => void) {}
@@ -50,23 +58,24 @@ export class Probes {
     return this.pending.has(ip);
   }
 
-  /** Whether an answer with one of these budgets is still to come. */
+  /** Whether a probe from one of these budgets is still waiting for its answer. */
   awaits(...budgets: readonly ProbeBudget[]): boolean {
     return [...this.pending.values()].some(({ budget }) => budgets.includes(budget));
   }
 
-  /** The time of the last proof for an address that is in the neighbour table. */
+  /** Returns the time of an address's last proof, or -Infinity if it isn't in the table. */
   provedMs(ip: string): Millis {
     return this.table.get(ip)?.provedMs ?? -Infinity;
   }
 
+  /** Whether a budget has enough left for another probe. */
   allows(budget: ProbeBudget, nowMs: Millis): boolean {
     if (budget === "free") return true;
     if (budget === "spare" && !this.guesses.isFull(nowMs)) return false;
     return this.bucketsOf(budget).every((bucket) => bucket.has(BROADCASTS_MAX, nowMs));
   }
 
-  /** Sends a probe. It costs as much as an empty address, until an answer shows otherwise. */
+  /** Sends a probe, and charges for all broadcasts. Check `allows` first. */
   ask(ip: string, budget: ProbeBudget, nowMs: Millis): void {
     for (const bucket of this.bucketsOf(budget)) bucket.spend(BROADCASTS_MAX, nowMs);
     this.pending.set(ip, { askedMs: nowMs, budget, isDirect: this.table.has(ip) });
@@ -75,8 +84,8 @@ export class Probes {
   }
 
   /**
-   * Takes the neighbour table as it was at `readMs`. Returns the new proofs, oldest first, and the
-   * addresses that nobody answered for.
+   * Processes the neighbour table as it was at `readMs`. Returns the new proofs, oldest first, and
+   * the addresses whose probes weren't answered.
    */
   read(neighbours: readonly Neighbour[], readMs: Millis) {
     const table = new Map<string, Proof>();
@@ -98,15 +107,17 @@ export class Probes {
     return { proofs, missed: this.settle(readMs) };
   }
 
+  /** Ends the probes that were answered or have timed out. Returns the unanswered addresses. */
   private settle(readMs: Millis): readonly string[] {
     const missed: string[] = [];
     for (const [ip, { askedMs, budget, isDirect }] of this.pending) {
       const tookMs = this.provedMs(ip) - askedMs;
-      const isOver = readMs - askedMs >= (isDirect ? DIRECT_MS : BROADCAST_MS);
-      if (tookMs < -AGE_SLACK_MS && !isOver) continue;
+      const hasTimedOut = readMs - askedMs >= (isDirect ? DIRECT_MS : BROADCAST_MS);
+      if (tookMs < -AGE_SLACK_MS && !hasTimedOut) continue;
       this.pending.delete(ip);
 
-      // The kernel does not ask for a host that it confirmed in the last half minute.
+      // An address that is still in the table counts as answered, even without a new proof. The
+      // kernel doesn't probe a host that it has confirmed in the last half minute.
       if (this.table.has(ip)) this.refund(budget, tookMs, readMs);
       else if (isDirect) this.unsettled.set(ip, budget);
       else missed.push(ip);
@@ -114,6 +125,7 @@ export class Probes {
     return missed;
   }
 
+  /** Returns the unsent broadcasts to the budget, judging by how long the answer took. */
   private refund(budget: ProbeBudget, tookMs: Millis, nowMs: Millis): void {
     const repeats = tookMs > BROADCAST_MS ? 0 : Math.floor(Math.max(0, tookMs) / SECOND_MS);
     const unused = Math.max(0, BROADCASTS_MAX - 1 - repeats);

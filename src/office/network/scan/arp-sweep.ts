@@ -1,15 +1,20 @@
+// Chooses the next address of the sweep, which probes every address of an IPv4 subnet in turn.
+//
+// The first sweep runs as fast as the caller allows, to fill the map quickly. After that, the sweep
+// repeats in slow rounds. Addresses are handled as offsets from the first address of the subnet.
+
 import { isInSubnet, isIpv4 } from "#base/ip";
 import { type Random, randomInt } from "#base/random";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** A /22. Larger subnets are mostly empty, and a sweep would take hours. */
+/** Subnets up to a /22 are swept completely. Larger ones are mostly empty, and take hours. */
 const WHOLE_COUNT_MAX = 1_024;
-/** A /24. */
+/** Larger subnets are swept in blocks of this many addresses (a /24). */
 const BLOCK_COUNT = 256;
 /** A small subnet would allow faster rounds, but each one wakes the phones. */
 const ROUND_MS_MIN = 6 * MINUTE_MS;
 
-/** The number of addresses in a subnet, with its first and last. 0 for IPv6, which is not swept. */
+/** Counts a subnet's addresses, including the first and last. IPv6 isn't swept, and gives 0. */
 export function addressCount(subnet: string): number {
   const [first = "", prefix] = subnet.split("/");
   return isIpv4(first) ? 2 ** (32 - Number(prefix)) : 0;
@@ -20,14 +25,13 @@ export function isSweptWhole(subnet: string): boolean {
   return count > 0 && count <= WHOLE_COUNT_MAX;
 }
 
-/** Goes through the addresses of a subnet: once from its start, and then round and round. */
 export class Sweep {
-  /** The first sweep has asked all addresses before this offset. */
+  /** The first sweep has probed all addresses before this offset. */
   sweptUpTo = 0;
   private readonly count: number;
-  private readonly first: number;
-  /** The offsets that are left in this round, the next one last. */
-  private left: number[] = [];
+  private readonly firstAddress: number;
+  /** The offsets that remain in this round, as a stack with the next offset at the end. */
+  private remaining: number[] = [];
   private hasMadeRound = false;
   private stepMs: Millis = 0;
   private dueMs: Millis = 0;
@@ -39,9 +43,10 @@ export class Sweep {
     private readonly random: Random,
   ) {
     this.count = addressCount(subnet);
-    this.first = numberOf(subnet.split("/")[0] ?? "");
+    this.firstAddress = ipToNumber(subnet.split("/")[0] ?? "");
   }
 
+  /** Whether the first sweep is still in progress. */
   get isFirst(): boolean {
     return this.sweptUpTo < this.count;
   }
@@ -50,24 +55,24 @@ export class Sweep {
   continueFrom(sweptUpTo: number): void {
     if (!this.isFirst || sweptUpTo <= this.sweptUpTo) return;
     this.sweptUpTo = Math.min(sweptUpTo, this.count);
-    this.left = [];
+    this.remaining = [];
   }
 
-  /** The next address, or undefined if none is due. */
+  /** Advances the sweep. Returns the address to probe, or undefined if none is due yet. */
   next(nowMs: Millis): string | undefined {
     if (this.isFirst) return this.nextOfFirst();
     if (nowMs < this.dueMs) return undefined;
 
-    if (this.left.length === 0) this.beginRound();
+    if (this.remaining.length === 0) this.beginRound();
     this.dueMs = Math.max(this.dueMs, nowMs - SECOND_MS) + this.stepMs;
     return this.take();
   }
 
   private nextOfFirst(): string | undefined {
-    if (this.left.length === 0) {
-      this.left = this.offsets().filter((offset) => offset >= this.sweptUpTo);
+    if (this.remaining.length === 0) {
+      this.remaining = this.offsets().filter((offset) => offset >= this.sweptUpTo);
     }
-    this.sweptUpTo = this.left.at(-2) ?? this.count;
+    this.sweptUpTo = this.remaining.at(-2) ?? this.count;
     return this.take();
   }
 
@@ -75,24 +80,26 @@ export class Sweep {
     const offsets = this.offsets();
     this.stepMs = ROUND_MS_MIN / Math.max(1, offsets.length);
 
-    // A Pi that restarts often must reach the last addresses too.
+    // Start the first round at a random offset, so that a Pi that restarts often still reaches the
+    // last addresses.
     const skipped = this.hasMadeRound ? 0 : randomInt(this.random, offsets.length);
-    this.left = offsets.slice(0, offsets.length - skipped);
+    this.remaining = offsets.slice(0, offsets.length - skipped);
     this.hasMadeRound = true;
   }
 
   private take(): string | undefined {
-    const offset = this.left.pop();
-    return offset === undefined ? undefined : ipOf(this.first + offset);
+    const offset = this.remaining.pop();
+    return offset === undefined ? undefined : numberToIp(this.firstAddress + offset);
   }
 
-  /** The offsets of the addresses to ask, highest first, without those of network and broadcast. */
+  /** Returns the offsets to probe, highest first, without the network and broadcast addresses. */
   private offsets(): number[] {
     if (this.count === 0) return [];
+
     const isWhole = isSweptWhole(this.subnet);
     const length = isWhole ? this.count : BLOCK_COUNT;
     return (isWhole ? [0] : this.usedBlocks())
-      .flatMap((start) => Array.from({ length }, (_, at) => start + at))
+      .flatMap((start) => Array.from({ length }, (_, index) => start + index))
       .filter((offset) => offset > 0 && offset < this.count - 1)
       .sort((left, right) => right - left);
   }
@@ -100,7 +107,7 @@ export class Sweep {
   private usedBlocks(): number[] {
     const offsets = this.knownIps()
       .filter((ip) => isInSubnet(ip, this.subnet))
-      .map((ip) => numberOf(ip) - this.first);
+      .map((ip) => ipToNumber(ip) - this.firstAddress);
     return [...new Set(offsets.map((offset) => offset - (offset % BLOCK_COUNT)))];
   }
 }
@@ -111,14 +118,14 @@ export function isHostAddress(ip: string, subnet: string): boolean {
   if (!isIpv4(ip)) return true;
 
   const count = addressCount(subnet);
-  const offset = numberOf(ip) % count;
+  const offset = ipToNumber(ip) % count;
   return offset > 0 && offset < count - 1;
 }
 
-function numberOf(ip: string): number {
+function ipToNumber(ip: string): number {
   return ip.split(".").reduce((number, part) => number * BLOCK_COUNT + Number(part), 0);
 }
 
-function ipOf(number: number): string {
+function numberToIp(number: number): string {
   return [24, 16, 8, 0].map((shift) => (number >>> shift) & 0xff).join(".");
 }

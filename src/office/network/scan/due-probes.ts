@@ -1,46 +1,63 @@
+// Decides which known hosts to probe now, in addition to the sweep of all addresses.
+//
+// A sleeping phone only answers during the short moments when it is awake. So before a registered
+// host counts as gone, it gets a series of probes, close enough together to catch such a moment.
+// `known-host.ts` explains the terms proof, miss and doubt.
+
 import { isIpv4, isLinkLocal } from "#base/ip";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { AWAKE_MS, type KnownHost } from "./known-host.ts";
 import type { HostRules } from "./known-hosts.ts";
 
-/** A silent host is asked again after this part of `away_after`, or sooner in a series. */
+/** The pause between probes of a silent host is `away_after` divided by this number. */
 const PAUSES_UNTIL_AWAY = 10;
-/** The pause in a series of probes. A probe can wait a few seconds for the budget. */
+/** The longest pause within a series. It allows a probe to wait a few seconds for its budget. */
 const SERIES_PAUSE_MS = AWAKE_MS - 5 * SECOND_MS;
 /**
- * This many series take three quarters of the budget. Further hosts wait for their turn, because
- * slower series for all would miss the moments when phones are awake.
+ * This many series use three quarters of the budget. Further hosts wait for their turn, because
+ * slowing down every series would miss the moments when phones are awake.
  */
 const SERIES_MAX = 18;
-/** The sweep of a /22 reaches each host sooner. Others, such as those with only IPv6, are asked. */
+/**
+ * An unregistered host is probed after this long without proof. Even the sweep of a /22 comes round
+ * sooner, so this only affects hosts that aren't swept, such as those with only IPv6.
+ */
 const CHECK_MS = 30 * MINUTE_MS;
 const LAST_ADDRESS_MS = MINUTE_MS;
 const DOUBT_PAUSE_MS = 10 * SECOND_MS;
 
-/** The reasons to ask for a known host, the most urgent first. */
+/**
+ * The reasons for probing a known host, the most urgent first.
+ * - `series`: continue a series.
+ * - `new-series`: begin a series.
+ * - `keep-in`: a registered host has been silent for half of `away_after`.
+ * - `recheck`: an address, or the state of a registered host, is uncertain.
+ * - `check`: an unregistered host is uncertain, or has no recent proof.
+ * - `last-address`: a registered host that is gone may have returned to its last address.
+ */
 type Purpose = "series" | "new-series" | "keep-in" | "recheck" | "check" | "last-address";
 
-interface Due {
+interface DueProbe {
   readonly purpose: Purpose;
   readonly ip: string;
   readonly askedMs: Millis;
 }
 
 /**
- * The addresses of known hosts that are to be asked now, by purpose. Those that have waited longest
- * come first. `mayAsk` says whether a probe can be sent to an address.
+ * Returns a function that lists the addresses that are due for a given purpose, starting with the
+ * address that has waited longest. `mayAsk` tells whether an address can be probed.
  */
-export function dueProbes(
+export function findDueProbes(
   hosts: readonly KnownHost[],
   rules: HostRules,
   nowMs: Millis,
   mayAsk: (ip: string) => boolean,
 ): (purpose: Purpose) => readonly string[] {
   const { registered, awayAfterMs } = rules;
-  const due: Due[] = [];
+  const due: DueProbe[] = [];
   const seriesPauseMs = Math.min(SERIES_PAUSE_MS, awayAfterMs / PAUSES_UNTIL_AWAY);
-  for (const host of hostsInSeries(hosts, rules, nowMs)) {
-    const ip = nowMs - host.askedMs >= seriesPauseMs && nextAddress(host, mayAsk);
+  for (const host of chooseHostsForSeries(hosts, rules, nowMs)) {
+    const ip = nowMs - host.askedMs >= seriesPauseMs && chooseAddress(host, mayAsk);
     // New series must not delay the running ones, which would have to begin again.
     const purpose = nowMs - host.askedMs <= AWAKE_MS ? "series" : "new-series";
     if (ip) due.push({ purpose, ip, askedMs: host.askedMs });
@@ -50,7 +67,7 @@ export function dueProbes(
     const purpose = registered.has(host.mac)
       ? purposeForRegistered(host, nowMs, awayAfterMs)
       : purposeForOther(host, nowMs, awayAfterMs);
-    const ip = purpose && nextAddress(host, mayAsk);
+    const ip = purpose && chooseAddress(host, mayAsk);
     if (purpose && ip) due.push({ purpose, ip, askedMs: host.askedMs });
 
     if (host.state !== "here") continue;
@@ -64,8 +81,8 @@ export function dueProbes(
   return (wanted) => due.filter(({ purpose }) => purpose === wanted).map(({ ip }) => ip);
 }
 
-/** The registered hosts that may be asleep, and whose turn it is: those silent for longest. */
-function hostsInSeries(
+/** Chooses the registered hosts that get a series. Those that were silent longest come first. */
+function chooseHostsForSeries(
   hosts: readonly KnownHost[],
   { registered, awayAfterMs }: HostRules,
   nowMs: Millis,
@@ -104,8 +121,11 @@ function purposeForOther(host: KnownHost, nowMs: Millis, awayAfterMs: Millis): P
   return isUnsure || nowMs - host.provedMs > CHECK_MS ? "check" : undefined;
 }
 
-/** The newest IPv4, IPv6 and link-local addresses take turns. Older ones are often out of use. */
-function nextAddress(host: KnownHost, mayAsk: (ip: string) => boolean): string | undefined {
+/**
+ * Chooses which of a host's addresses to probe. It alternates between the newest IPv4, IPv6 and
+ * link-local address, because older addresses are often no longer in use.
+ */
+function chooseAddress(host: KnownHost, mayAsk: (ip: string) => boolean): string | undefined {
   const usable = host.addresses.filter(({ ip }) => mayAsk(ip));
   const newest = (isOfKind: (ip: string) => boolean) => usable.find(({ ip }) => isOfKind(ip)) ?? [];
   const candidates = [
@@ -114,7 +134,8 @@ function nextAddress(host: KnownHost, mayAsk: (ip: string) => boolean): string |
     newest(isLinkLocal),
   ].flat();
 
-  // A series stays with the steadiest address, or a dead one would leave gaps in it.
+  // Once each has been tried, stay with the most stable address. Probing an unused one would leave
+  // gaps in the series.
   if (host.state !== "gone" && host.misses >= candidates.length) return candidates[0]?.ip;
 
   const longestAgoMs = Math.min(...candidates.map(({ askedMs }) => askedMs));

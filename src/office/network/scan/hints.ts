@@ -1,16 +1,21 @@
+// A queue of hints, which are addresses where a host may just have appeared, such as the sender of
+// an mDNS packet. Anyone can cause a hint, so a probe has to confirm it.
+//
+// DHCP isn't used for hints, because listening on port 67 would keep a DHCP server on the same Pi
+// from starting.
+
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
-/** Waiting hints. A flood pushes the oldest out, and the sweep finds their hosts. */
+/** The size of the queue. A flood pushes the oldest hints out, but the sweep finds those hosts. */
 const WAITING_MAX = 32;
-/** A phone repeats its first mDNS packets for some seconds, and may sleep through a probe. */
+/**
+ * How soon a hint can cause another probe of the same address. A phone may sleep through the first
+ * probe, and only repeats its first mDNS packets for a few seconds.
+ */
 const PAUSE_MS = 5 * SECOND_MS;
 const EXPIRES_MS = MINUTE_MS;
 
-/**
- * Addresses at which a host may have appeared. Anybody can cause a hint, so it proves nothing.
- * DHCP gives none: listening on port 67 would keep a DHCP server on the same Pi from starting.
- */
 export class Hints {
   private readonly waiting = new Map<string, Millis>();
   private readonly askedMs = new Map<string, Millis>();
@@ -20,7 +25,7 @@ export class Hints {
     if (!isJustAsked && !this.waiting.has(ip)) setNewest(this.waiting, ip, nowMs, WAITING_MAX);
   }
 
-  /** The addresses to ask, the oldest first. */
+  /** Returns the addresses to probe, oldest first. */
   due(nowMs: Millis): readonly string[] {
     for (const [ip, addedMs] of this.waiting) {
       if (nowMs - addedMs > EXPIRES_MS) this.waiting.delete(ip);
@@ -28,7 +33,7 @@ export class Hints {
     return [...this.waiting.keys()];
   }
 
-  asked(ip: string, nowMs: Millis): void {
+  markProbed(ip: string, nowMs: Millis): void {
     if (this.waiting.delete(ip)) setNewest(this.askedMs, ip, nowMs, WAITING_MAX);
   }
 }

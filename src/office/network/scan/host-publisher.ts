@@ -1,3 +1,9 @@
+// Shares what this Pi knows about the hosts of one subnet, by writing reports to `hostTable`.
+//
+// The scanner reports every host. Another Pi only reports a host while it knows more than the
+// others, so that the number of entries doesn't grow with the number of Pis. Changes such as a new
+// state or address are called news, and are written promptly. Mere updates of times can wait.
+
 import { HOUR_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
 import type { NodeContext } from "#mesh/node-context";
@@ -7,13 +13,13 @@ import { type HostRecord, hostTable, MAKER_LENGTH_MAX, VERSION_MAX } from "../ta
 import type { KnownHost } from "./known-host.ts";
 import { HOSTS_MAX, type HostRules, type KnownHosts } from "./known-hosts.ts";
 
-/** How far the times in a report may be off. They matter if its Pi dies, or sets its clock. */
+/** How outdated a report's times may get. They matter if the Pi fails or its clock is set. */
 const REGISTERED_LAG_MS = 10 * MINUTE_MS;
 const OTHER_LAG_MS = HOUR_MS;
-/** Reports that only update times: enough for 1,000 hosts, 50 of them registered. */
+/** The rate limit for updates of times. It is enough for 1,000 hosts, 50 of them registered. */
 const UPDATES_PER_SECOND = 0.5;
 const UPDATES_BURST = 15;
-/** News of hosts that are not registered. A stranger can make up any number of them. */
+/** The rate limit for news about unregistered hosts, of which anyone can fake any number. */
 const NEWS_PER_SECOND = 1;
 const NEWS_BURST = 2 * HOSTS_MAX;
 
@@ -22,26 +28,22 @@ export interface PublishingRules extends HostRules {
   readonly record: "all" | "registered" | "none";
 }
 
-/** The moment of publishing. */
+/** The values that stay the same during one call of `publish`. */
 interface Round {
   readonly nowMs: Millis;
-  /** Converts a monotonic time to the office's. */
+  /** Converts a monotonic time to the office's wall-clock time. */
   wallOf(monotonicMs: Millis): Millis;
   readonly coverage: Coverage;
   readonly isScanner: boolean;
 }
 
-/** A stay that another report knew when the host arrived, so that this one may continue it. */
+/** A stay that was already reported when this Pi found the host, and that may still go on. */
 interface EarlierStay {
   readonly sinceWallMs: Millis;
-  /** A later arrival begins a new stay. */
+  /** If the host arrives after this time, it begins a new stay. */
   readonly untilWallMs: Millis;
 }
 
-/**
- * Writes this Pi's reports about the hosts of one subnet. The scanner reports all. Another Pi
- * reports a host only while it knows more than the others, so the entries don't grow with the Pis.
- */
 export class HostPublisher {
   private readonly updates = new TokenBucket(UPDATES_PER_SECOND, UPDATES_BURST);
   private readonly news = new TokenBucket(NEWS_PER_SECOND, NEWS_BURST);
@@ -78,16 +80,17 @@ export class HostPublisher {
   /** Deletes the reports of hosts that are forgotten or must not be shared, also from the files. */
   private wipeForgotten(): void {
     const { context, subnet } = this;
-    const late = hostTable
+    const obsolete = hostTable
       .rowsIn(context.replica.state(context.self))
       .map(({ key }) => key)
       .filter((key) => key.subnet === subnet)
       .filter(({ mac }) => !this.hosts.byMac.has(mac) || !this.mayShare(mac));
-    for (const key of late) hostTable.delete(context, key);
+    for (const key of obsolete) hostTable.delete(context, key);
 
-    // Hosts are forgotten often, and rewriting the file each time would wear out the card.
-    const isForbidden = late.some(({ mac }) => !this.mayShare(mac));
-    if (late.length > 0) context.mesh.erase(isForbidden ? "file" : "log");
+    // Only rewrite the database file for hosts that must not be shared. Hosts are forgotten often,
+    // and rewriting it each time would wear out the SD card.
+    const isForbidden = obsolete.some(({ mac }) => !this.mayShare(mac));
+    if (obsolete.length > 0) context.mesh.erase(isForbidden ? "file" : "log");
   }
 
   /** Whether the settings allow a report about a host. */
@@ -99,34 +102,42 @@ export class HostPublisher {
   private publishHost(host: KnownHost, reports: readonly HostReport[], round: Round): void {
     const { context, subnet } = this;
     if (!this.mayShare(host.mac)) return;
+
     const key = { mac: host.mac, subnet };
-    const own = reports.find((one) => one.by === context.self && one.subnet === subnet);
+    const ownReport = reports.find(
+      (report) => report.by === context.self && report.subnet === subnet,
+    );
     this.noticeMove(host, reports, round);
 
-    if (!this.isNeeded(host, own, reports, round)) {
-      if (own !== undefined) hostTable.delete(context, key);
+    if (!this.isReportNeeded(host, ownReport, reports, round)) {
+      if (ownReport !== undefined) hostTable.delete(context, key);
       return;
     }
 
-    // A name outlives a restart and a failover, also while its host sleeps.
+    // Reuse a reported name, so that it survives a restart or a failover while the host sleeps.
     host.foundName ??= reports.find(({ foundName }) => foundName !== undefined)?.foundName;
 
-    const record = this.recordOf(host, own, reports, round);
+    const record = this.buildRecord(host, ownReport, reports, round);
     const isRegistered = this.rules.registered.has(host.mac);
     const lagMs = isRegistered ? REGISTERED_LAG_MS : OTHER_LAG_MS;
-    const isNews = own === undefined || essenceOf(own) !== essenceOf(record);
+    const isNews =
+      ownReport === undefined || textWithoutTimes(ownReport) !== textWithoutTimes(record);
     const isDue = isNews
       ? isRegistered || this.news.take(1, round.nowMs)
-      : lagOf(own, record) > lagMs && this.updates.take(1, round.nowMs);
+      : lagOf(ownReport, record) > lagMs && this.updates.take(1, round.nowMs);
     if (isDue) {
       host.version = record.version;
       hostTable.set(context, key, record);
     }
   }
 
-  /** A host that appeared in another subnet has probably left this one. A router has not. */
+  /**
+   * Doubts a host that has since appeared in another subnet, because it has probably left this one.
+   * Shared addresses are exempt, because a router is in several subnets at once.
+   */
   private noticeMove(host: KnownHost, reports: readonly HostReport[], round: Round): void {
     if (host.state !== "here" || host.isShared(round.nowMs)) return;
+
     const hasMoved = reports.some(
       ({ subnet, state, by, version, heardMs }) =>
         subnet !== this.subnet &&
@@ -138,31 +149,40 @@ export class HostPublisher {
     if (hasMoved) host.doubtedMs ??= round.nowMs;
   }
 
-  private isNeeded(
+  /** Whether this Pi's report about a host adds anything to the reports of the other Pis. */
+  private isReportNeeded(
     host: KnownHost,
-    own: HostReport | undefined,
+    ownReport: HostReport | undefined,
     reports: readonly HostReport[],
     { coverage, isScanner }: Round,
   ): boolean {
     const isRegistered = this.rules.registered.has(host.mac);
-    const isNew = own === undefined;
-    // The report that it took over says as much, but goes when that Pi is removed.
+    const isNew = ownReport === undefined;
+
+    // An unchecked host is already covered by the report that the scanner inherited. That report
+    // disappears if its Pi is removed, so a registered host gets a new one anyway.
     if (isScanner) return host.state !== "unchecked" || !isNew || isRegistered;
     if (isNew && !isRegistered && coverage.hasScanner(this.subnet)) return false;
 
-    const others = reports.filter((one) => one !== own && coverage.isInContact(one.by));
-    const isScanners = ({ by, subnet }: HostReport) => coverage.isScanning(by, subnet);
+    const others = reports.filter(
+      (report) => report !== ownReport && coverage.isInContact(report.by),
+    );
+    const isFromScanner = ({ by, subnet }: HostReport) => coverage.isScanning(by, subnet);
     const isStronger = (other: HostReport) =>
-      isNew || reports.indexOf(other) < reports.indexOf(own);
+      isNew || reports.indexOf(other) < reports.indexOf(ownReport);
+
     if (host.state !== "here") {
       const replaces = (other: HostReport) =>
-        isStronger(other) || (isScanners(other) && other.version >= host.version);
+        isStronger(other) || (isFromScanner(other) && other.version >= host.version);
       return isNew ? reports.length === 0 : !others.some(replaces);
     }
 
+    // If better reports already show the host as here, only report an address that they all lack.
     const superior = others.filter(
-      (one) =>
-        one.state === "here" && one.subnet === this.subnet && (isScanners(one) || isStronger(one)),
+      (report) =>
+        report.state === "here" &&
+        report.subnet === this.subnet &&
+        (isFromScanner(report) || isStronger(report)),
     );
     const isNewsTo = (ip: string, provedMs: Millis) => (other: HostReport) =>
       other.shared !== 1 && !other.ips.includes(ip) && provedMs > other.heardMs;
@@ -172,26 +192,27 @@ export class HostPublisher {
     );
   }
 
-  private recordOf(
+  private buildRecord(
     host: KnownHost,
-    own: HostReport | undefined,
+    ownReport: HostReport | undefined,
     reports: readonly HostReport[],
     round: Round,
   ): HostRecord {
     const ips = host.shownAddresses().map(({ ip }) => ip);
-    const isSighting =
-      host.state === "here" && (own?.state !== "here" || ips.some((ip) => !own.ips.includes(ip)));
+    const needsNewVersion =
+      host.state === "here" &&
+      (ownReport?.state !== "here" || ips.some((ip) => !ownReport.ips.includes(ip)));
     const nextVersion = Math.min(VERSION_MAX, Math.max(host.version, reports[0]?.version ?? 0) + 1);
 
     const seenWallMs = host.inherited?.seenWallMs ?? round.wallOf(host.provedMs);
     const sinceWallMs =
       host.state === "here"
-        ? this.sinceOf(host, reports, round)
-        : (host.inherited ?? own)?.sinceWallMs;
+        ? this.findStayStart(host, reports, round)
+        : (host.inherited ?? ownReport)?.sinceWallMs;
     return {
       state: host.state,
       ips,
-      version: isSighting ? nextVersion : host.version,
+      version: needsNewVersion ? nextVersion : host.version,
       sinceWallMs: sinceWallMs ?? seenWallMs,
       seenWallMs,
       maker: host.maker?.slice(0, MAKER_LENGTH_MAX),
@@ -201,10 +222,11 @@ export class HostPublisher {
   }
 
   /**
-   * When the stay of a host began. A restart, a failover or a walk to another floor is no arrival.
-   * It is worked out each time, because the clock can be set after the host was found.
+   * Returns when a host's stay began. A restart, a failover or a walk to another floor continues
+   * the earlier stay. The time is recomputed on each call, because the clock can be set after the
+   * host was found.
    */
-  private sinceOf(host: KnownHost, reports: readonly HostReport[], round: Round): Millis {
+  private findStayStart(host: KnownHost, reports: readonly HostReport[], round: Round): Millis {
     const { arrivedMs } = host;
     let earlier = this.earlier.get(host);
     if (earlier?.arrivedMs !== arrivedMs) {
@@ -226,12 +248,13 @@ export class HostPublisher {
   }
 }
 
-/** Everything in a report but its times. */
-function essenceOf({ state, ips, version, maker, foundName, shared }: HostRecord): string {
+/** Serialises everything in a report except its times, for comparison. */
+function textWithoutTimes({ state, ips, version, maker, foundName, shared }: HostRecord): string {
   const name = JSON.stringify([foundName?.name, foundName?.source]);
   return `${state} ${ips.join()} ${version} ${maker} ${name} ${shared}`;
 }
 
+/** Returns how far the times of the stored report are from the current ones. */
 function lagOf(stored: HostRecord, current: HostRecord): Millis {
   return Math.max(
     Math.abs(current.seenWallMs - stored.seenWallMs),

@@ -1,3 +1,8 @@
+// Runs the scan for hosts on this Pi, with one `SubnetScan` for each subnet that it is in.
+//
+// On a timer, it lets each subnet send its probes, reads the answers from the kernel's neighbour
+// table (the ARP cache), and has the results published to the other Pis.
+
 import { groupBy } from "#base/group-by";
 import { type Fault, fault } from "#base/problems/fault";
 import type { Service } from "#base/service";
@@ -15,25 +20,31 @@ import { HOSTS_MAX } from "./known-hosts.ts";
 import { ownSubnets, subnetOfNeighbour } from "./own-subnets.ts";
 import { type ScanRules, STEP_MS, SubnetScan } from "./subnet-scan.ts";
 
-/** How often a Pi that may scan checks whether it is its turn. */
+/** How often a Pi that may scan checks whether it should be the scanner. */
 const CHOOSE_MS = 5 * SECOND_MS;
-/** Reading the neighbour table starts a process, so most answers wait to be read together. */
+/**
+ * The pause between reads of the neighbour table, by urgency. Each read starts a process, so
+ * answers are collected in batches.
+ */
 const READ_MS = { soon: 2 * SECOND_MS, later: 8 * SECOND_MS, none: Infinity };
-/** Limits what requests can cause. */
+/** API requests can cause a read of the neighbour table at most this often. */
 const READ_MS_MIN = SECOND_MS;
 /** After a power cut, a Pi gives the others this long to appear before it scans. */
 const CONTACT_MS_MAX = 45 * SECOND_MS;
-/** The office's time is accurate to a minute or two, so a clock within this of it is better. */
+/**
+ * This Pi's own clock is used while it is this close to the office's time, which is only accurate
+ * to a minute or two.
+ */
 const CLOCK_SLACK_MS = 10 * MINUTE_MS;
 
 /** The settings of the office and of this Pi. They can change at any time. */
 export type ScanSettings = Pick<ScanRules, "awayAfterMs" | "keepMs" | "record" | "scan">;
 
-/** Reads this Pi's neighbour table, and runs the scan of each of its subnets. */
 export class HostScan implements Service {
   private readonly subnets = new Map<string, SubnetScan>();
   private readonly rules: ScanRules;
-  private readonly namedHosts = new WeakSet<KnownHost>();
+  /** The hosts whose manufacturer has already been looked up. */
+  private readonly lookedUpHosts = new WeakSet<KnownHost>();
   private cancel: (() => void) | undefined;
   private isRunning = false;
   private reading: Promise<void> | undefined;
@@ -87,7 +98,7 @@ export class HostScan implements Service {
     mesh.onEntries(() => {
       if (registered === registeredMacs(replica)) return;
       registered = registeredMacs(replica);
-      this.soon();
+      this.updateSoon();
     });
     this.applySettings();
   }
@@ -104,18 +115,18 @@ export class HostScan implements Service {
 
     const { record } = this.rules;
     const nowMs = this.context.clock.monotonicMs();
-    const isFull = this.all().some(({ hosts }) => nowMs - hosts.fullMs < HOUR_MS);
+    const isFull = this.listScans().some(({ hosts }) => nowMs - hosts.fullMs < HOUR_MS);
     return isFull && record === "all" ? [fault("too-many-hosts", { most: HOSTS_MAX })] : [];
   }
 
-  /** Follows a change of the office's settings, or of this machine's networks. */
+  /** Call this when the office's settings or this machine's networks have changed. */
   applySettings(): void {
     if (!this.isRunning) return;
     if (this.rules.record === "none") this.forgetAll();
-    else this.soon();
+    else this.updateSoon();
   }
 
-  /** The MAC address at an address of this machine's networks, from a fresh look at its table. */
+  /** Returns the MAC address that a local IP address has right now, or undefined if unknown. */
   async macAt(ip: string): Promise<string | undefined> {
     if (this.rules.record === "none") return undefined;
     await this.reading;
@@ -124,7 +135,7 @@ export class HostScan implements Service {
     const waitMs = this.readMs + READ_MS_MIN - this.context.clock.monotonicMs();
     const holder = () => {
       if (this.error !== undefined) return undefined;
-      return this.all().flatMap(({ hosts }) => hosts.holderOf(ip) ?? [])[0];
+      return this.listScans().flatMap(({ hosts }) => hosts.holderOf(ip) ?? [])[0];
     };
     if (waitMs > 0 && holder() !== undefined) return holder()?.mac;
     if (waitMs > 0) await new Promise<void>((resolve) => this.context.timers.set(waitMs, resolve));
@@ -141,20 +152,20 @@ export class HostScan implements Service {
   /** Whether several hosts use a MAC address, as far as this Pi sees. */
   isShared(mac: string): boolean {
     const nowMs = this.context.clock.monotonicMs();
-    return this.all().some(({ hosts }) => hosts.byMac.get(mac)?.isShared(nowMs));
+    return this.listScans().some(({ hosts }) => hosts.byMac.get(mac)?.isShared(nowMs));
   }
 
-  /** The subnets that this Pi is scanning, each with the progress of its first sweep. */
+  /** Returns the subnets that this Pi is scanning, each with the progress of its first sweep. */
   ownScans(): readonly Pick<SubnetScan, "subnet" | "progress">[] {
-    return this.all().filter(({ isScanner }) => isScanner);
+    return this.listScans().filter(({ isScanner }) => isScanner);
   }
 
-  private all(): readonly SubnetScan[] {
+  private listScans(): readonly SubnetScan[] {
     return [...this.subnets.values()];
   }
 
-  /** Brings everything up to date, outside the event that asks for it. */
-  private soon(): void {
+  /** Schedules a full update for the next turn of the event loop. */
+  private updateSoon(): void {
     this.chosenMs = -Infinity;
     if (this.rules.record !== "none") this.schedule(0);
   }
@@ -170,16 +181,16 @@ export class HostScan implements Service {
     const isChoiceDue = nowMs - this.chosenMs >= CHOOSE_MS;
     if (isChoiceDue) this.chosenMs = nowMs;
 
-    // Each step looks at the addresses, so that no probe is sent from one that is gone.
+    // Check this Pi's addresses on every step, so that it never probes from one that it has lost.
     this.followSubnets(isChoiceDue ? "choose" : "only if changed", nowMs);
-    for (const subnet of this.all()) subnet.step(nowMs);
+    for (const subnet of this.listScans()) subnet.step(nowMs);
 
     const { updateIntervalMs } = config.neighbours;
-    const readPauses = this.all().map(({ awaitedAnswers }) => READ_MS[awaitedAnswers]);
+    const readPauses = this.listScans().map(({ awaitedAnswers }) => READ_MS[awaitedAnswers]);
     if (nowMs - this.readMs >= Math.min(updateIntervalMs, ...readPauses)) void this.read();
     else if (isChoiceDue) this.publish();
 
-    const stepPauses = this.all().map(({ isScanner, isAble, awaitedAnswers }) => {
+    const stepPauses = this.listScans().map(({ isScanner, isAble, awaitedAnswers }) => {
       if (isScanner || awaitedAnswers === "soon") return STEP_MS;
       return isAble ? CHOOSE_MS : Infinity;
     });
@@ -189,15 +200,15 @@ export class HostScan implements Service {
   /** Begins a scan for each new subnet, and ends those of subnets that this Pi left long ago. */
   private followSubnets(choice: "choose" | "only if changed", nowMs: Millis): void {
     const { context, rules } = this;
-    const own = ownSubnets(rules.networks.addresses());
+    const connected = ownSubnets(rules.networks.addresses());
     const stored = subnetTable.rowsIn(context.replica.state(context.self)).map(({ key }) => key);
-    for (const subnet of [...own.map((one) => one.subnet), ...stored]) {
+    for (const subnet of [...connected.map((ownSubnet) => ownSubnet.subnet), ...stored]) {
       if (this.subnets.has(subnet)) continue;
       this.subnets.set(subnet, new SubnetScan(context, subnet, rules, this.aheadMs()));
     }
 
     for (const [subnet, scan] of this.subnets) {
-      const current = own.find((one) => one.subnet === subnet);
+      const current = connected.find((ownSubnet) => ownSubnet.subnet === subnet);
       const isChanged = JSON.stringify(current) !== JSON.stringify(scan.own);
       if (isChanged || choice === "choose") scan.choose(current, nowMs);
 
@@ -207,7 +218,7 @@ export class HostScan implements Service {
     }
   }
 
-  /** Reads the neighbour table, unless that is under way. Never rejects: health reports errors. */
+  /** Reads the neighbour table, or joins a read in progress. A failure is reported as a fault. */
   read(): Promise<void> {
     this.reading ??= this.readOnce().finally(() => {
       this.reading = undefined;
@@ -235,19 +246,23 @@ export class HostScan implements Service {
     if (!this.isRunning || this.rules.record === "none") return;
     if (table !== undefined) {
       this.followSubnets("only if changed", readMs);
-      const own = this.all().flatMap((scan) => scan.own ?? []);
-      const bySubnet = groupBy(table, (one) => subnetOfNeighbour(one, own)?.subnet ?? "");
-      for (const one of this.all()) one.read(bySubnet.get(one.subnet) ?? [], routers, readMs);
+      const connected = this.listScans().flatMap((scan) => scan.own ?? []);
+      const bySubnet = groupBy(
+        table,
+        (neighbour) => subnetOfNeighbour(neighbour, connected)?.subnet ?? "",
+      );
+      for (const subnetScan of this.listScans())
+        subnetScan.read(bySubnet.get(subnetScan.subnet) ?? [], routers, readMs);
     }
 
-    await this.nameMakers();
+    await this.lookUpMakers();
     if (this.isRunning) this.publish();
   }
 
-  private async nameMakers(): Promise<void> {
-    for (const host of this.all().flatMap(({ hosts }) => [...hosts.byMac.values()])) {
-      if (this.namedHosts.has(host) || !this.isRunning) continue;
-      this.namedHosts.add(host);
+  private async lookUpMakers(): Promise<void> {
+    for (const host of this.listScans().flatMap(({ hosts }) => [...hosts.byMac.values()])) {
+      if (this.lookedUpHosts.has(host) || !this.isRunning) continue;
+      this.lookedUpHosts.add(host);
       host.maker ??= await this.rules.networks.makerOf(host.mac);
     }
   }
@@ -255,7 +270,7 @@ export class HostScan implements Service {
   private publish(): void {
     if (this.subnets.size === 0) return;
     const aheadMs = this.aheadMs();
-    for (const subnet of this.all()) subnet.publish(aheadMs);
+    for (const subnet of this.listScans()) subnet.publish(aheadMs);
   }
 
   /** Ends all scans, and wipes what they have shared. */
@@ -274,6 +289,7 @@ export class HostScan implements Service {
     if (hosts.length > 0) context.mesh.erase("file");
   }
 
+  /** Whether this Pi has just started, and hasn't reached any of the office's other Pis yet. */
   private awaitsContact(): boolean {
     const { clock, replica, self, joinedAs } = this.context;
     const nowMs = clock.monotonicMs();
@@ -284,7 +300,7 @@ export class HostScan implements Service {
     return others.every(({ origin }) => unreachedMs(replica, self, nowMs, origin) > 0);
   }
 
-  /** The office's time minus the monotonic time. */
+  /** Returns the offset that converts a monotonic time to the office's time. */
   private aheadMs(): Millis {
     const { clock } = this.context;
     const ownWallMs = clock.wallMs();

@@ -1,22 +1,33 @@
+// Tracks this Pi's evidence about whether one host is in a subnet, and at which addresses.
+// - A proof is a confirmed entry for the host in the kernel's neighbour table.
+// - A miss is a probe that wasn't answered.
+// - A series is a run of misses so close together that even a sleeping phone would have answered.
+// - A doubt arises when the host turns up at another address or in another subnet. A single miss
+//   then confirms that it has moved, while a proof ends the doubt.
+// - A stay lasts from the host's arrival until it leaves.
+
 import { isIpv4, isLinkLocal } from "#base/ip";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { HostReport } from "../reports.ts";
 import { HOST_IPS_MAX, type HostRecord } from "../tables.ts";
 
-/** Sleeping phones miss some probes, so one is no proof of absence. */
+/** Sleeping phones miss some probes, so a single miss doesn't show that a host is gone. */
 const MISSES_UNTIL_GONE = 2;
-/** A phone answers for about this long between two naps. Rarer probes can miss it. */
+/** A sleeping phone wakes for about this long at a time. Less frequent probes can miss it. */
 export const AWAKE_MS = 30 * SECOND_MS;
-/** A Pi that can't ask waits this long for a sign that ends a doubt. */
+/** A Pi that can't probe waits this long for a proof before it treats a doubt as confirmed. */
 const DOUBT_MS = 2 * MINUTE_MS;
-/** A host can change its address, but not twice within the time of a doubt. */
-export const ADDRESSES_OF_SEVERAL = 3;
-/** How long a MAC counts as shared after the last sign, for repeaters with one phone at night. */
+/**
+ * A MAC address with this many IPv4 addresses is shared by several hosts. A single host can change
+ * its address, but doesn't do so twice within `DOUBT_MS`.
+ */
+export const SHARED_MAC_IPS_MIN = 3;
+/** How long a MAC address still counts as shared. At night, a repeater may serve just one phone. */
 const SHARED_MS = DAY_MS;
-/** An address without proof for this long goes, if its host answers at another one. */
+/** An address is dropped after this long without proof, if its host answers at another one. */
 const UNUSED_MS = HOUR_MS;
 
-/** Addresses that routers use together: VRRP and CARP (RFC 9568), HSRP, GLBP. */
+/** The virtual MAC addresses of redundant routers: VRRP and CARP (RFC 9568), HSRP and GLBP. */
 export const VIRTUAL_ROUTER = /^(?:00:00:5e:00:0[12]|00:00:0c:07:ac|00:00:0c:9f:f.|00:07:b4:00):/;
 
 export interface KnownAddress {
@@ -30,28 +41,29 @@ export interface KnownAddress {
 /** A host in one subnet, as this Pi knows it. All times are monotonic, unless named otherwise. */
 export class KnownHost {
   state: HostRecord["state"] = "unchecked";
-  /** The newest first. */
+  /** The host's IP addresses, newest first. */
   addresses: KnownAddress[] = [];
   /** The version of the last report that this Pi wrote or took over. */
   version = 0;
   /** The report that this Pi took over, until it has newer proof of its own. */
   inherited: HostReport | undefined;
-  /** This process's last proof. */
+  /** When this process last had proof of the host. */
   provedMs: Millis = -Infinity;
   arrivedMs: Millis = -Infinity;
-  /** When any Pi last saw it, as far as this one can tell. */
+  /** When any Pi last saw the host, as far as this Pi knows. */
   seenMs: Millis = -Infinity;
   /** The time from which `away_after` counts. */
   silentSinceMs: Millis = -Infinity;
-  /** When it appeared in another subnet, unless it has answered here since. */
+  /** When the host appeared in another subnet, unless it has answered here since. */
   doubtedMs: Millis | undefined;
   maker: string | undefined;
   foundName: HostRecord["foundName"];
   /** Probes without an answer since the last proof. */
   misses = 0;
-  /** When the first and the last of the latest misses were sent, with no pause above `AWAKE_MS`. */
+  /** When the first and last probes of the current series were sent. See `AWAKE_MS`. */
   private series: { readonly firstMs: Millis; readonly lastMs: Millis } | undefined;
   private sharedMs: Millis = -Infinity;
+  /** Whether a doubted address has answered again. A second time reveals a shared MAC address. */
   private hasReturned = false;
 
   constructor(readonly mac: string) {}
@@ -69,13 +81,13 @@ export class KnownHost {
     this.sharedMs = nowMs;
   }
 
-  /** The addresses to show. Those of an earlier stay have to answer first. */
+  /** Returns the addresses to publish. While the host is here, they need proof from this stay. */
   shownAddresses(): readonly KnownAddress[] {
     if (this.state !== "here") return this.addresses;
     return this.addresses.filter(({ provedMs }) => provedMs >= this.arrivedMs);
   }
 
-  /** Takes proof from the neighbour table, which can be old. */
+  /** Records a proof. If it is older than `awayAfterMs`, it doesn't count as an arrival. */
   prove(ip: string, provedMs: Millis, nowMs: Millis, awayAfterMs: Millis): void {
     if (this.state !== "here" && nowMs - provedMs <= awayAfterMs) {
       this.state = "here";
@@ -88,6 +100,7 @@ export class KnownHost {
     if (provedMs <= this.provedMs) return;
     this.provedMs = provedMs;
     if (this.state !== "here" && provedMs < this.seenMs) return;
+
     this.seenMs = provedMs;
     this.silentSinceMs = provedMs;
     this.inherited = undefined;
@@ -95,9 +108,11 @@ export class KnownHost {
     this.misses = 0;
   }
 
-  /** Counts a probe of one of its addresses that nobody answered. */
+  /**
+   * Records a miss. If the host seems to have a new address, it only counts against the old one.
+   */
   miss(ip: string, nowMs: Millis): void {
-    const address = this.addresses.find((one) => one.ip === ip);
+    const address = this.addresses.find((known) => known.ip === ip);
     if (address === undefined) return;
 
     const isReplaced = this.addresses.some(
@@ -113,7 +128,7 @@ export class KnownHost {
     this.hasReturned = false;
   }
 
-  /** Continues from the report of another Pi or an earlier process. It was seen `agoMs` ago. */
+  /** Takes over a report by another Pi or an earlier process, which saw the host `agoMs` ago. */
   inherit(report: HostReport, agoMs: Millis, nowMs: Millis, awayAfterMs: Millis): void {
     this.version = report.version;
     this.inherited = report;
@@ -127,28 +142,28 @@ export class KnownHost {
     else {
       this.state = "unchecked";
       this.misses = 0;
-      // It gets as many probes as a host that has fallen silent under this Pi's eyes.
+      // Give the host as many probes as if this Pi had watched it fall silent.
       this.silentSinceMs = nowMs - awayAfterMs / 2;
     }
   }
 
-  /** For a host that was gone when somebody last asked: one more miss confirms that. */
+  /** Makes a host that was gone unchecked. One more miss then confirms that it is still gone. */
   recheck(): void {
     this.state = "unchecked";
     this.misses = MISSES_UNTIL_GONE - 1;
     this.silentSinceMs = -Infinity;
   }
 
-  /** Whether its probes show that it has left. */
+  /** Whether the host has missed enough probes, for long enough, to count as gone. */
   hasLeft(nowMs: Millis, awayAfterMs: Millis): boolean {
     if (this.doubtedMs !== undefined && this.misses > 0) return true;
-    const isAsked = this.misses >= MISSES_UNTIL_GONE || this.addresses.length === 0;
-    return isAsked && nowMs - this.silentSinceMs >= awayAfterMs;
+    const isProbedEnough = this.misses >= MISSES_UNTIL_GONE || this.addresses.length === 0;
+    return isProbedEnough && nowMs - this.silentSinceMs >= awayAfterMs;
   }
 
   /**
-   * Whether naps can explain its silence. Only an unbroken series of misses for half of
-   * `away_after` rules that out, unless the host was gone before, is elsewhere or has no address.
+   * Whether the host's silence could be due to sleep. Only an unbroken series that lasts half of
+   * `away_after` rules that out, unless the host was already gone, is elsewhere or has no address.
    */
   mayBeAsleep(awayAfterMs: Millis): boolean {
     const wasGone = this.silentSinceMs === -Infinity;
@@ -158,14 +173,14 @@ export class KnownHost {
 
   dropUnusedAddresses(): void {
     for (const { ip, provedMs, doubtedMs } of this.addresses) {
-      // Nobody asks for a link-local address, but it stays as long as the MAC address does.
+      // A link-local address rarely gets a proof, but it lasts as long as the MAC address does.
       const isUnused = this.provedMs - provedMs > UNUSED_MS && !isLinkLocal(ip);
       if (isUnused && doubtedMs === undefined && this.state === "here") this.drop(ip);
     }
   }
 
-  /** For a Pi that can't ask: a doubt that has lasted counts as right. */
-  giveInToDoubts(nowMs: Millis): void {
+  /** Treats lasting doubts as confirmed. This is for a Pi that can't settle them with a probe. */
+  confirmOldDoubts(nowMs: Millis): void {
     const hasLasted = (doubtedMs = Infinity) => nowMs - doubtedMs > DOUBT_MS;
     if (this.state !== "here") return;
 
@@ -175,8 +190,9 @@ export class KnownHost {
 
   private countMiss(askedMs: Millis): void {
     const { series } = this;
-    const goesOn = series !== undefined && this.misses > 0 && askedMs - series.lastMs <= AWAKE_MS;
-    this.series = { firstMs: goesOn ? series.firstMs : askedMs, lastMs: askedMs };
+    const continuesSeries =
+      series !== undefined && this.misses > 0 && askedMs - series.lastMs <= AWAKE_MS;
+    this.series = { firstMs: continuesSeries ? series.firstMs : askedMs, lastMs: askedMs };
     this.misses += 1;
   }
 
@@ -194,8 +210,8 @@ export class KnownHost {
   }
 
   /**
-   * A phone has one IPv4 address in a subnet, so a new one puts the others in doubt. If two go on
-   * answering in turns, they belong to two hosts.
+   * Tells a change of address from a shared MAC address. A phone has one IPv4 address in a subnet,
+   * so a new one puts the others in doubt. If two keep answering in turn, they belong to two hosts.
    */
   private compareIpv4(
     address: KnownAddress,
@@ -207,22 +223,25 @@ export class KnownHost {
     );
     if (others.length === 0 || this.state !== "here") return;
 
-    const together = others.filter(({ provedMs }) => nowMs - provedMs <= DOUBT_MS).length + 1;
-    const isSure = together >= ADDRESSES_OF_SEVERAL || (wasDoubted && this.hasReturned);
-    if (isSure || this.isShared(nowMs)) this.markShared(nowMs);
+    const activeCount = others.filter(({ provedMs }) => nowMs - provedMs <= DOUBT_MS).length + 1;
+    const isClearlyShared = activeCount >= SHARED_MAC_IPS_MIN || (wasDoubted && this.hasReturned);
+    if (isClearlyShared || this.isShared(nowMs)) this.markShared(nowMs);
     else if (isNewInStay || wasDoubted) {
       this.hasReturned = wasDoubted;
       for (const other of others) other.doubtedMs ??= nowMs;
     }
   }
 
-  /** Undefined if the host has too many that are in use. A router can answer for hundreds. */
+  /**
+   * Adds an address, replacing an old one if the list is full. Returns undefined if none can be
+   * replaced. The list is limited because a router can answer for hundreds of addresses.
+   */
   private add(ip: string, nowMs: Millis): KnownAddress | undefined {
     if (this.addresses.length >= HOST_IPS_MAX) {
-      const isSpare = (other: KnownAddress) =>
+      const isReplaceable = (other: KnownAddress) =>
         isIpv4(ip) ? !isIpv4(other.ip) || !this.isShared(nowMs) : !isIpv4(other.ip);
       const [oldest] = this.addresses
-        .filter(isSpare)
+        .filter(isReplaceable)
         .sort((left, right) => (left.provedMs < right.provedMs ? -1 : 1));
       if (oldest === undefined) return undefined;
       this.drop(oldest.ip);

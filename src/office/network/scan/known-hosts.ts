@@ -1,12 +1,16 @@
+// Holds the hosts that this Pi knows in one subnet, including those that it doesn't publish. It
+// gives each IP address to a single host, decides when hosts are gone, and forgets old ones.
+// `known-host.ts` explains the terms.
+
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { PresenceSpans } from "../host-views.ts";
 import type { HostReport } from "../reports.ts";
 import type { Proof } from "./arp-probes.ts";
 import { KnownHost } from "./known-host.ts";
 
-/** Hosts of one subnet, besides the registered ones: a full /22, and some that have left. */
+/** The limit for unregistered hosts in a subnet. It fits a full /22, plus some that have left. */
 export const HOSTS_MAX = 1_200;
-/** This long after `away_after`, a host is unknown if it was not asked often enough. */
+/** This long after `away_after`, a silent host that had too few probes becomes unchecked. */
 const REGISTERED_OVERDUE_MS = 5 * MINUTE_MS;
 const OTHER_OVERDUE_MS = HOUR_MS;
 
@@ -15,38 +19,39 @@ export interface HostRules extends PresenceSpans {
   readonly registered: ReadonlySet<string>;
 }
 
-/** The hosts of one subnet that this Pi knows, whether it shares them or not. */
 export class KnownHosts {
   readonly byMac = new Map<string, KnownHost>();
   /** When a host was last left out for lack of space. */
   fullMs: Millis = -Infinity;
-  /** It can have former holders too. `holderOf` checks. */
+  /** This index can be out of date, so read it through `holderOf`. */
   private readonly byIp = new Map<string, KnownHost>();
 
   constructor(private readonly rules: HostRules) {}
 
-  /** The host that was last seen with an address. */
+  /** Returns the host that was last seen with an address. */
   holderOf(ip: string): KnownHost | undefined {
     const host = this.byIp.get(ip);
     return host?.addresses.some((address) => address.ip === ip) ? host : undefined;
   }
 
+  /** Records a proof, and takes its IP address away from any host that had it before. */
   prove({ mac, ip, provedMs }: Proof, nowMs: Millis): void {
     const former = this.holderOf(ip);
     if (former?.mac !== mac) former?.drop(ip);
 
-    const host = this.find(mac, provedMs, nowMs);
+    const host = this.findOrAdd(mac, provedMs, nowMs);
     if (host === undefined) return;
     host.prove(ip, provedMs, nowMs, this.rules.awayAfterMs);
     this.byIp.set(ip, host);
   }
 
-  /** Continues from a report about a host that is not here, and was seen `agoMs` ago. */
+  /** Takes over a report about a host that this Pi doesn't see, and that was seen `agoMs` ago. */
   inherit(report: HostReport, agoMs: Millis, nowMs: Millis): void {
-    const host = this.find(report.mac, nowMs - agoMs, nowMs);
+    const host = this.findOrAdd(report.mac, nowMs - agoMs, nowMs);
     if (host === undefined) return;
     host.inherit(report, agoMs, nowMs, this.rules.awayAfterMs);
 
+    // If two hosts claim an address, the host that is here or was seen later keeps it.
     for (const ip of report.ips) {
       const conflicting: KnownHost = this.holderOf(ip) ?? host;
       const loser: KnownHost =
@@ -56,8 +61,10 @@ export class KnownHosts {
     }
   }
 
-  /** Decides who has left. For the Pi that scans, while the network answers it. */
-  judge(nowMs: Millis): void {
+  /**
+   * Marks the hosts that have left. Only the scanner calls this, and only while it gets replies.
+   */
+  detectDepartures(nowMs: Millis): void {
     const { awayAfterMs, registered } = this.rules;
     for (const host of this.byMac.values()) {
       if (host.state === "gone") continue;
@@ -72,14 +79,15 @@ export class KnownHosts {
   }
 
   /**
-   * For a Pi that can't ask: it no longer knows about hosts without recent proof. A sweep confirms
-   * hosts seldom, so they stay a while after its own scan ended, until its successor has them.
+   * Marks hosts without recent proof as unchecked, on a Pi that can't probe them. The sweep rarely
+   * confirms an unregistered host, so those stay for a while after this Pi stopped scanning
+   * (`scannedMs`), until the next scanner has found them.
    */
-  letFade(nowMs: Millis, scannedMs: Millis): void {
+  expireUnconfirmed(nowMs: Millis, scannedMs: Millis): void {
     const { awayAfterMs, registered } = this.rules;
     const isHandingOver = nowMs - scannedMs < awayAfterMs / 2;
     for (const host of this.byMac.values()) {
-      host.giveInToDoubts(nowMs);
+      host.confirmOldDoubts(nowMs);
       if (host.state !== "here" || (isHandingOver && !registered.has(host.mac))) continue;
       if (nowMs - host.provedMs > awayAfterMs || host.addresses.length === 0) {
         host.state = "unchecked";
@@ -87,7 +95,6 @@ export class KnownHosts {
     }
   }
 
-  /** Forgets old hosts and addresses. */
   forgetOld(nowMs: Millis): void {
     for (const host of this.byMac.values()) {
       host.dropUnusedAddresses();
@@ -100,8 +107,8 @@ export class KnownHosts {
     return nowMs - seenMs > this.rules.keepMs && !this.rules.registered.has(mac);
   }
 
-  /** The host with this MAC address. A new one is added, unless it is too old or has no place. */
-  private find(mac: string, seenMs: Millis, nowMs: Millis): KnownHost | undefined {
+  /** Returns undefined for a new host that was seen too long ago, or for which there is no room. */
+  private findOrAdd(mac: string, seenMs: Millis, nowMs: Millis): KnownHost | undefined {
     const known = this.byMac.get(mac);
     if (known !== undefined) return known;
     if (this.isTooOld(mac, seenMs, nowMs)) return undefined;
@@ -112,15 +119,19 @@ export class KnownHosts {
     return host;
   }
 
-  /** Forgets the host that left first, if there is no place for one that was seen later. */
+  /**
+   * Returns whether a host that was seen at `seenMs` can be added. If the list is full, it replaces
+   * the host that left first, provided that this host was last seen earlier.
+   */
   private makeRoom(seenMs: Millis, nowMs: Millis): boolean {
     if (this.byMac.size < HOSTS_MAX) return true;
+
     const { registered } = this.rules;
-    const others = [...this.byMac.values()].filter(({ mac }) => !registered.has(mac));
-    if (others.length < HOSTS_MAX) return true;
+    const unregistered = [...this.byMac.values()].filter(({ mac }) => !registered.has(mac));
+    if (unregistered.length < HOSTS_MAX) return true;
 
     let oldest: KnownHost | undefined;
-    for (const host of others) {
+    for (const host of unregistered) {
       if (host.state !== "here" && host.seenMs < (oldest?.seenMs ?? seenMs)) oldest = host;
     }
     if (oldest === undefined) this.fullMs = nowMs;

@@ -1,3 +1,6 @@
+// Finds the names of a subnet's hosts through reverse lookups. It asks both the host itself over
+// mDNS and the office's DNS servers, and prefers the host's answer.
+
 import type { Counters } from "#base/counters";
 import { isIpv4 } from "#base/ip";
 import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -9,21 +12,20 @@ import type { KnownHost } from "./known-host.ts";
 import type { KnownHosts } from "./known-hosts.ts";
 import { isPrivate, type OwnSubnet, sourceFor } from "./own-subnets.ts";
 
-/** A full /24 has its names within a minute. */
+/** At this rate, all hosts of a full /24 are looked up within a minute. */
 const HOSTS_PER_SECOND = 5;
-/** A host that has just started may not tell its name yet. The pause doubles with each try. */
+/** A host that has just started may not answer yet. The pause doubles with each attempt. */
 const FIRST_PAUSE_MS = 30 * SECOND_MS;
-/** A name changes at most this often, whatever its host says. */
+/** How often a known name is looked up again. This limits how often a host can change it. */
 const REFRESH_MS = HOUR_MS;
-/** A host answers a question that is sent directly to this port (RFC 6762, section 5.5). */
+/** A host answers a query that is sent directly to this port (RFC 6762, section 5.5). */
 const MDNS_PORT = 5353;
 /** A Chromecast calls itself by a UUID, which would hide the name that the router knows. */
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i;
 
-/** Looks up the names of one subnet's hosts. It asks the host itself, then the office's DNS. */
 export class NameLookups {
   private readonly tries = new WeakMap<KnownHost, { count: number; nextMs: Millis }>();
-  /** A packet to any other host would cost a broadcast. */
+  /** Only hosts in the neighbour table are looked up, because others would need a broadcast. */
   private neighbours: readonly Neighbour[] = [];
   private routerIp: string | undefined;
   private steppedMs: Millis = -Infinity;
@@ -35,14 +37,14 @@ export class NameLookups {
     private readonly mayShare: (mac: string) => boolean,
   ) {}
 
-  /** Takes this subnet's part of the neighbour table. */
+  /** Stores this subnet's part of the neighbour table for the next steps. */
   read(neighbours: readonly Neighbour[], routerIp: string | undefined): void {
     this.neighbours = neighbours.filter(({ ip }) => isIpv4(ip));
     this.routerIp = routerIp;
   }
 
-  /** Begins the look-ups that are due, for new hosts first. Only the scanner calls it. */
-  step(own: OwnSubnet, nowMs: Millis): void {
+  /** Starts the lookups that are due, beginning with new hosts. Only the scanner calls this. */
+  step(ownSubnet: OwnSubnet, nowMs: Millis): void {
     if (nowMs - this.steppedMs < SECOND_MS) return;
     this.steppedMs = nowMs;
 
@@ -58,7 +60,7 @@ export class NameLookups {
     const asked = new Set<KnownHost>();
     for (const { host, ip, count } of due) {
       if (asked.size === HOSTS_PER_SECOND) return;
-      if (asked.has(host) || sourceFor(ip, own) === undefined) continue;
+      if (asked.has(host) || sourceFor(ip, ownSubnet) === undefined) continue;
       asked.add(host);
       void this.lookUp(host, ip, count, nowMs);
     }
@@ -69,7 +71,8 @@ export class NameLookups {
     const tried = { count: count + 1, nextMs: nowMs + pauseMs };
     this.tries.set(host, tried);
 
-    // A sleeping host keeps its own name, and does not change to that of the router and back.
+    // Skip DNS once the host has given its own name. Otherwise, the name would switch to the
+    // router's version whenever the host sleeps.
     const servers = host.foundName?.source === "mdns" ? [] : this.dnsServers(ip);
     const answers = await Promise.all([
       this.ask(ip, `${ip}:${MDNS_PORT}`, "mdns"),
@@ -83,8 +86,9 @@ export class NameLookups {
   }
 
   /**
-   * The first private DNS server, and the router. A cache on this machine may pass questions on to
-   * a public resolver, and any server does so for a public address.
+   * Returns the servers to ask, which are the first private DNS server and the router. Queries must
+   * stay in the office. A cache on this machine may forward them to a public resolver, and any
+   * server does so for a public address.
    */
   private dnsServers(ip: string): readonly string[] {
     if (!isPrivate(ip)) return [];

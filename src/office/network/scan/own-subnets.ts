@@ -1,3 +1,5 @@
+// Groups this Pi's own IP addresses into subnets, and finds the address to send a probe from.
+
 import { groupBy } from "#base/group-by";
 import { addressRange, isInSubnet, isIpv4, isLinkLocal } from "#base/ip";
 import type { Neighbour } from "#firmware-bridge/network/arp-table";
@@ -10,14 +12,14 @@ const PRIVATE_RANGES = ["private", "uniqueLocal"];
 /** A network in which this Pi has an address. IPv6 belongs to the IPv4 subnet of its interface. */
 export interface OwnSubnet {
   readonly subnet: string;
-  /** The address from which the Pi asks: one with a cable, if it has several. */
+  /** The address that this Pi sends probes from. A wired interface is preferred. */
   readonly main: OwnAddress;
   readonly addresses: readonly OwnAddress[];
 }
 
-/** The subnets of these addresses, without those of VPNs, whose hosts are behind a router. */
-export function ownSubnets(all: readonly OwnAddress[]): readonly OwnSubnet[] {
-  const addresses = all
+/** Groups addresses by subnet. VPNs are left out, because their hosts are behind a router. */
+export function ownSubnets(ownAddresses: readonly OwnAddress[]): readonly OwnSubnet[] {
+  const addresses = ownAddresses
     .filter(({ mac }) => mac !== undefined)
     .sort(
       (left, right) =>
@@ -31,9 +33,9 @@ export function ownSubnets(all: readonly OwnAddress[]): readonly OwnSubnet[] {
     return isIpv4(address.ip) ? address.subnet : first.subnet;
   };
 
-  return [...groupBy(addresses, subnetOf)].flatMap(([subnet, own]) => {
-    const [main] = own;
-    return main === undefined ? [] : { subnet, main, addresses: own };
+  return [...groupBy(addresses, subnetOf)].flatMap(([subnet, members]) => {
+    const [main] = members;
+    return main === undefined ? [] : { subnet, main, addresses: members };
   });
 }
 
@@ -46,19 +48,24 @@ export function isPrivate(ip: string): boolean {
   return PRIVATE_RANGES.includes(addressRange(ip) ?? "");
 }
 
-/** The subnet in which a neighbour is: by its IPv4 address, or else by its interface. */
+/** Finds a neighbour's subnet by its interface, and by its address if that leaves several. */
 export function subnetOfNeighbour(
   { ip, interface: name }: Neighbour,
   subnets: readonly OwnSubnet[],
 ): OwnSubnet | undefined {
-  const linked = subnets.filter(({ addresses }) => addresses.some((own) => own.interface === name));
-  const fitting = linked.length > 1 && linked.find(({ subnet }) => isInSubnet(ip, subnet));
-  return fitting || linked[0];
+  const linked = subnets.filter(({ addresses }) =>
+    addresses.some((address) => address.interface === name),
+  );
+  const matching = linked.length > 1 && linked.find(({ subnet }) => isInSubnet(ip, subnet));
+  return matching || linked[0];
 }
 
-/** The own address from which `ip` is reached without a router. Undefined if there is none. */
+/**
+ * Returns this Pi's address from which `ip` can be reached without a router. Returns undefined if
+ * there is none, or if `ip` belongs to this Pi.
+ */
 export function sourceFor(ip: string, { main, addresses }: OwnSubnet): OwnAddress | undefined {
-  if (addresses.some((own) => own.ip === ip)) return undefined;
+  if (addresses.some((address) => address.ip === ip)) return undefined;
   if (isLinkLocal(ip)) return isIpv4(ip) ? undefined : main;
   return addresses.find(({ subnet }) => isHostAddress(ip, subnet));
 }

@@ -1,3 +1,8 @@
+// Helps the Pis of a subnet to agree on a single scanner.
+//
+// Separate networks can use the same address range, and each needs its own scanner. So a Pi checks
+// whether another Pi with that range is "near" (in the same network) or "far" (in a different one).
+
 import type { NodeId } from "#base/id";
 import { type Hash, rendezvous } from "#base/rendezvous";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -8,14 +13,14 @@ import type { KnownHosts } from "./known-hosts.ts";
 /** A Pi that was not found after this many probes is in another network. */
 const TRIES = 2;
 const TRY_MS = 6 * SECOND_MS;
-/** After this time it is asked again, in case the probes were lost. */
-const VERDICT_MS = 10 * MINUTE_MS;
+/** A far Pi is probed again after this time, in case the earlier probes were lost. */
+const RECHECK_MS = 10 * MINUTE_MS;
 
 const ABLE_ROLES: readonly SubnetMember["role"][] = ["ready", "scanning", "deaf"];
 
 /**
- * Orders the Pis that would scan a subnet. The first choice is one that gets answers, then one
- * with a cable, then the one that scans already. Rendezvous hashing decides the rest.
+ * Ranks the Pis that are able to scan a subnet, best first. It prefers Pis that get replies, then
+ * wired Pis, then the current scanner. Rendezvous hashing breaks ties.
  */
 export function rankScanners(members: readonly SubnetMember[], hash: Hash): SubnetMember[] {
   const able = members.filter(({ role }) => ABLE_ROLES.includes(role));
@@ -41,30 +46,33 @@ export class Peers {
 
   constructor(private readonly hosts: KnownHosts) {}
 
-  /** Whether both have one router, or this Pi has had the other one in its neighbour table. */
+  /** Whether the peer has the same router, or has appeared in this Pi's neighbour table. */
   isNear({ macs, routerMac }: SubnetMember): boolean {
     const isSameRouter = routerMac !== undefined && routerMac === this.routerMac;
     if (isSameRouter && !VIRTUAL_ROUTER.test(routerMac)) return true;
     return macs.some((mac) => (this.hosts.byMac.get(mac)?.provedMs ?? -Infinity) > -Infinity);
   }
 
-  /** Whether probes have not found the other Pi. */
+  /** Whether probes have failed to find the peer. Until they finish, it is neither near nor far. */
   isFar(peer: SubnetMember, nowMs: Millis): boolean {
     const { count = 0, lastMs = 0 } = this.tries.get(peer.pi) ?? {};
     return !this.isNear(peer) && (count > TRIES || (count === TRIES && nowMs - lastMs >= TRY_MS));
   }
 
-  /** Whether to continue the work of another Pi. One that is dead can't be asked where it is. */
-  mayFollow(peer: SubnetMember, nowMs: Millis): boolean {
+  /**
+   * Whether this Pi may take over a peer's reports. An offline peer can't be found by a probe, so
+   * the answer is yes unless there is a sign that it is in another network.
+   */
+  mayInheritFrom(peer: SubnetMember, nowMs: Millis): boolean {
     if (this.isNear(peer)) return true;
     const hasOtherRouter = peer.routerMac !== undefined && this.routerMac !== undefined;
     return !hasOtherRouter && !this.isFar(peer, nowMs);
   }
 
-  /** Whether to probe the other Pi now. Counts the probe. */
-  takeTurn(peer: SubnetMember, nowMs: Millis): boolean {
+  /** Returns whether the peer should be probed now, and if so, counts the attempt. */
+  claimProbe(peer: SubnetMember, nowMs: Millis): boolean {
     const { count = 0, lastMs = -Infinity } = this.tries.get(peer.pi) ?? {};
-    if (this.isNear(peer) || nowMs - lastMs < (count < TRIES ? TRY_MS : VERDICT_MS)) return false;
+    if (this.isNear(peer) || nowMs - lastMs < (count < TRIES ? TRY_MS : RECHECK_MS)) return false;
     this.tries.set(peer.pi, { count: count + 1, lastMs: nowMs });
     return true;
   }

@@ -1,7 +1,16 @@
+// Finds and reports the hosts of one subnet. Every Pi in the subnet watches its neighbour table,
+// but only one of them, the scanner, probes for hosts. `HostScan` calls these methods regularly:
+// - `choose` decides whether this Pi is the scanner.
+// - `step` sends the probes that are due.
+// - `read` collects the answers from the neighbour table.
+// - `publish` decides which hosts are here, and tells the other Pis.
+//
+// A scanner that gets no replies at all is called deaf. `known-host.ts` explains the other terms.
+
 import { isLinkLocal } from "#base/ip";
 import type { Hash } from "#base/rendezvous";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
-import { deviceIp, type Neighbour } from "#firmware-bridge/network/arp-table";
+import { type Neighbour, parseHostIp } from "#firmware-bridge/network/arp-table";
 import type { LocalNetworks } from "#firmware-bridge/network/port";
 import type { NodeContext } from "#mesh/node-context";
 import { silentNodes } from "../../nodes/contact.ts";
@@ -10,7 +19,7 @@ import { type HostReport, reportsByMac } from "../reports.ts";
 import { PI_MACS_MAX, type SubnetRecord, subnetTable } from "../tables.ts";
 import { type ProbeBudget, Probes } from "./arp-probes.ts";
 import { addressCount, Sweep } from "./arp-sweep.ts";
-import { dueProbes } from "./due-probes.ts";
+import { findDueProbes } from "./due-probes.ts";
 import { Hints } from "./hints.ts";
 import { HostPublisher, type PublishingRules } from "./host-publisher.ts";
 import { KnownHosts } from "./known-hosts.ts";
@@ -20,17 +29,20 @@ import { Peers, rankScanners } from "./peers.ts";
 
 /** The scanner takes a step this often. */
 export const STEP_MS = SECOND_MS;
-/** The limit of the first sweep is 10 addresses a second, with those that other Pis ask. */
+/** Keeps the first sweep within 10 addresses per second, including the probes of other Pis. */
 const PROBES_PER_STEP_MAX = 9;
 /** A quick scan covers a /24 in four steps. */
 const QUICK_PROBES_PER_STEP_MAX = 64;
-/** Pis that start together learn of each other in this time, so only one begins. */
+/** Pis that start together wait this long to learn of each other, so that only one scans. */
 const SETTLE_MS = 10 * SECOND_MS;
-/** A hint adds nothing about an address with proof of this age. */
+/** Hints and the sweep skip an address whose last proof is at most this old. */
 const FRESH_MS = MINUTE_MS;
-/** The scanner asks its router after so much silence, and is deaf after twice as much. */
+/** The scanner probes its router after this much silence, and is deaf after twice as much. */
 const SILENCE_MS = MINUTE_MS;
-/** A Pi that takes over during the first sweep asks at most this many addresses again. */
+/**
+ * The first sweep's progress is published in steps of this size. A Pi that takes over repeats at
+ * most this many addresses.
+ */
 const PROGRESS_STEP = 64;
 
 export interface ScanRules extends PublishingRules {
@@ -49,12 +61,11 @@ export interface ScanRules extends PublishingRules {
   readonly isQuick: boolean;
 }
 
-/** Finds and reports the hosts of one subnet. It sends probes only while it is this Pi's turn. */
 export class SubnetScan {
   readonly hosts: KnownHosts;
   /** Undefined while this Pi has no address in the subnet. */
   own: OwnSubnet | undefined;
-  /** When it last had one. */
+  /** When this Pi last had an address in the subnet. */
   ownMs: Millis;
   isScanner = false;
   private readonly probes = new Probes((ip) => this.send(ip));
@@ -70,9 +81,10 @@ export class SubnetScan {
   private routerAskedMs: Millis = -Infinity;
   private ableSinceMs: Millis | undefined;
   private judgedMs: Millis = -Infinity;
+  /** Whether this Pi decides which hosts have left, because it is the scanner and isn't deaf. */
   private isJudging = false;
   private hasScanned = false;
-  /** The last proof of any other host. */
+  /** When this Pi last had proof of any other host. */
   private heardMs: Millis = -Infinity;
 
   /** `aheadMs` is the office's time minus the monotonic time. */
@@ -115,11 +127,11 @@ export class SubnetScan {
     return this.probes.awaits("main", "spare") ? "later" : "none";
   }
 
-  /** Follows this Pi's addresses and the other Pis, and decides whether to scan. */
-  choose(own: OwnSubnet | undefined, nowMs: Millis): void {
-    this.own = own;
-    if (own !== undefined) this.ownMs = nowMs;
-    this.ableSinceMs = this.obstacle() === undefined ? (this.ableSinceMs ?? nowMs) : undefined;
+  /** Updates this Pi's addresses, decides whether it is the scanner, and publishes its role. */
+  choose(ownSubnet: OwnSubnet | undefined, nowMs: Millis): void {
+    this.own = ownSubnet;
+    if (ownSubnet !== undefined) this.ownMs = nowMs;
+    this.ableSinceMs = this.findObstacle() === undefined ? (this.ableSinceMs ?? nowMs) : undefined;
 
     this.isScanner = this.isFirstChoice(nowMs);
     this.hasScanned ||= this.isScanner;
@@ -127,7 +139,7 @@ export class SubnetScan {
     this.writeRole(nowMs);
   }
 
-  /** Takes this subnet's part of the neighbour table, as it was at `readMs`. */
+  /** Processes this subnet's part of the neighbour table, as it was at `readMs`. */
   read(neighbours: readonly Neighbour[], routers: readonly string[], readMs: Millis): void {
     const { hosts, own } = this;
     const { proofs, missed } = this.probes.read(neighbours, readMs);
@@ -139,7 +151,7 @@ export class SubnetScan {
       if (mac !== undefined) hosts.prove({ mac, ip, provedMs: readMs }, readMs);
     }
 
-    // A link-local address fits every subnet, also one without a router.
+    // Ignore link-local routers, which would match every subnet, even one that has no router.
     this.routerIp = routers.find((ip) => own && !isLinkLocal(ip) && sourceFor(ip, own));
     const router = neighbours.find(({ ip }) => ip === this.routerIp);
     if (router !== undefined) {
@@ -160,15 +172,15 @@ export class SubnetScan {
     const wasJudging = this.isJudging;
     this.isJudging = this.isScanner && !this.isDeaf(nowMs);
 
-    // Nobody has asked in the meantime.
+    // Hosts that were gone may have returned while this Pi wasn't probing them.
     if (this.isJudging && !wasJudging) {
       for (const host of hosts.byMac.values()) if (host.state === "gone") host.recheck();
     }
     if (this.isScanner) this.takeOver(aheadMs, nowMs);
 
     if (this.isJudging) this.judgedMs = nowMs;
-    if (this.isJudging) hosts.judge(nowMs);
-    else hosts.letFade(nowMs, this.judgedMs);
+    if (this.isJudging) hosts.detectDepartures(nowMs);
+    else hosts.expireUnconfirmed(nowMs, this.judgedMs);
     hosts.forgetOld(nowMs);
 
     this.writeRole(nowMs);
@@ -182,15 +194,15 @@ export class SubnetScan {
     this.names.step(own, nowMs);
 
     const mayAsk = (ip: string) => !probes.isPending(ip) && sourceFor(ip, own) !== undefined;
-    const due = dueProbes([...this.hosts.byMac.values()], this.rules, nowMs, mayAsk);
-    let left =
+    const due = findDueProbes([...this.hosts.byMac.values()], this.rules, nowMs, mayAsk);
+    let probesLeft =
       this.rules.isQuick && sweep.isFirst ? QUICK_PROBES_PER_STEP_MAX : PROBES_PER_STEP_MAX;
     const askAll = (ips: readonly string[], budget: ProbeBudget) => {
       for (const ip of ips) {
-        if (left === 0 || !probes.allows(budget, nowMs)) return;
+        if (probesLeft === 0 || !probes.allows(budget, nowMs)) return;
         if (!mayAsk(ip)) continue;
         this.ask(ip, budget, nowMs);
-        left -= 1;
+        probesLeft -= 1;
       }
     };
 
@@ -203,7 +215,7 @@ export class SubnetScan {
     askAll(this.otherHints.due(nowMs), "spare");
 
     const budget = (): ProbeBudget => (sweep.isFirst ? "free" : "main");
-    for (let next = budget(); left > 0 && probes.allows(next, nowMs); next = budget()) {
+    for (let next = budget(); probesLeft > 0 && probes.allows(next, nowMs); next = budget()) {
       const ip = sweep.next(nowMs);
       if (ip === undefined) break;
       if (nowMs - probes.provedMs(ip) > FRESH_MS) askAll([ip], next);
@@ -215,8 +227,8 @@ export class SubnetScan {
     this.listening = undefined;
   }
 
-  /** Why this Pi can't scan here. */
-  private obstacle(): SubnetRecord["role"] | undefined {
+  /** Returns the reason why this Pi can't scan the subnet, or undefined if it can. */
+  private findObstacle(): SubnetRecord["role"] | undefined {
     const { scan, isUnreadable } = this.rules;
     if (this.own === undefined) return "left";
     if (isUnreadable) return "unreadable";
@@ -225,8 +237,9 @@ export class SubnetScan {
   }
 
   /**
-   * A Pi with a loose cable must not show everybody as away. A router is expected to reply, even
-   * to a Pi that has just taken over and has never heard it. Without a router, silence is normal.
+   * Whether nothing replies to this Pi. Misses don't count then, so that a loose cable doesn't show
+   * everyone as away. A router is expected to reply, even to a Pi that has just taken over and has
+   * never heard from it. Without a router, long silences are normal.
    */
   private isDeaf(nowMs: Millis): boolean {
     if (this.routerIp === undefined) return this.heardMs === -Infinity;
@@ -239,7 +252,10 @@ export class SubnetScan {
     return isDue && this.routerIp !== undefined ? [this.routerIp] : [];
   }
 
-  /** Whether no better Pi is in this network. Asks for one whose network is not known yet. */
+  /**
+   * Whether this Pi should scan, because no better candidate is in the same network. It probes a
+   * better candidate whose network isn't known yet.
+   */
   private isFirstChoice(nowMs: Millis): boolean {
     const { self, replica } = this.context;
     const { isQuick } = this.rules;
@@ -248,15 +264,15 @@ export class SubnetScan {
     const silent = new Set(silentNodes(replica, self, nowMs));
     const members = membersBySubnet(replica).get(this.subnet) ?? [];
     for (const peer of members) {
-      // The copy outlives the removal of that Pi.
+      // Copy the peer's progress, so that the first sweep isn't repeated if the peer is removed.
       if (!isQuick && this.peers.isNear(peer)) this.sweep.continueFrom(peer.sweptUpTo);
     }
 
-    const living = members.filter(({ pi }) => !silent.has(pi));
-    for (const peer of rankScanners(living, this.rules.hash)) {
+    const online = members.filter(({ pi }) => !silent.has(pi));
+    for (const peer of rankScanners(online, this.rules.hash)) {
       if (peer.pi === self) break;
-      const ip = deviceIp(peer.ip ?? "");
-      if (this.peers.takeTurn(peer, nowMs) && ip) this.probes.ask(ip, "free", nowMs);
+      const ip = parseHostIp(peer.ip ?? "");
+      if (this.peers.claimProbe(peer, nowMs) && ip) this.probes.ask(ip, "free", nowMs);
       if (!this.peers.isFar(peer, nowMs)) return false;
     }
 
@@ -264,14 +280,16 @@ export class SubnetScan {
     return nowMs - this.ableSinceMs >= SETTLE_MS && !this.rules.awaitsContact;
   }
 
-  /** Continues from the later sightings of other Pis, above all of the former scanner. */
+  /** Takes over the newer reports of other Pis in this network, mainly the previous scanner. */
   private takeOver(aheadMs: Millis, nowMs: Millis): void {
     const { context, peers, subnet } = this;
     const coverage = new Coverage(context);
     const followed = (membersBySubnet(context.replica).get(subnet) ?? [])
       .filter(({ pi }) => pi !== context.self)
       .filter((peer) =>
-        coverage.isScanning(peer.pi, subnet) ? peers.isNear(peer) : peers.mayFollow(peer, nowMs),
+        coverage.isScanning(peer.pi, subnet)
+          ? peers.isNear(peer)
+          : peers.mayInheritFrom(peer, nowMs),
       );
     const pis = new Set(followed.map(({ pi }) => pi));
 
@@ -292,10 +310,11 @@ export class SubnetScan {
   }
 
   private reports(): readonly HostReport[] {
-    const all = [...reportsByMac(this.context.replica).values()].flat();
-    return all.filter(({ subnet }) => subnet === this.subnet);
+    const allReports = [...reportsByMac(this.context.replica).values()].flat();
+    return allReports.filter(({ subnet }) => subnet === this.subnet);
   }
 
+  /** Listens for hints while this Pi is the scanner, and starts again if its address changes. */
   private listen(): void {
     const main = this.isScanner ? this.own?.main : undefined;
     const at = main && `${main.interface} ${main.ip}`;
@@ -317,15 +336,15 @@ export class SubnetScan {
   }
 
   private ask(ip: string, budget: ProbeBudget, nowMs: Millis): void {
-    const address = this.hosts.holderOf(ip)?.addresses.find((one) => one.ip === ip);
+    const address = this.hosts.holderOf(ip)?.addresses.find((known) => known.ip === ip);
     if (address !== undefined) address.askedMs = nowMs;
     if (ip === this.routerIp) this.routerAskedMs = nowMs;
-    this.newHints.asked(ip, nowMs);
-    this.otherHints.asked(ip, nowMs);
+    this.newHints.markProbed(ip, nowMs);
+    this.otherHints.markProbed(ip, nowMs);
     this.probes.ask(ip, budget, nowMs);
   }
 
-  /** Addresses come from strangers and other Pis. No probe may leave the subnet. */
+  /** Sends a probe only within the subnet, because addresses come from strangers and other Pis. */
   private send(ip: string): void {
     const from = this.own && sourceFor(ip, this.own);
     if (from !== undefined) this.rules.networks.ask(ip, from);
@@ -347,7 +366,7 @@ export class SubnetScan {
     const workingRole = this.isScanner ? "scanning" : "ready";
 
     const record: SubnetRecord = {
-      role: this.obstacle() ?? (isDeaf ? "deaf" : workingRole),
+      role: this.findObstacle() ?? (isDeaf ? "deaf" : workingRole),
       ip: own?.main.ip,
       macs: [...macs].slice(0, PI_MACS_MAX),
       wired: own !== undefined && isWired(own.main) ? 1 : undefined,

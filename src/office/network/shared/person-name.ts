@@ -1,12 +1,14 @@
-/** Accents of Latin, Greek and Cyrillic. In other scripts, marks change the letter. */
+// Decides when two spellings of a name refer to the same person.
+
+/** Matches Latin, Greek and Cyrillic accents. Marks in other scripts make a different letter. */
 const ACCENTS = /[\u0300-\u036f]/g;
 
 /**
- * A key that is equal for different spellings of a name, such as "José  Silva" and "jose silva".
- * Ignores case, accents and extra spaces. Never shown to people.
+ * Returns a key for comparing names, which is never displayed. It ignores case, accents and extra
+ * spaces, so "José Silva" and "jose silva" have the same key.
  */
 export function personKey(name: string): string {
   const plain = name.normalize("NFKD").replace(ACCENTS, "");
-  // Upper case first: it makes "ß" equal to "ss", and both small sigmas equal.
+  // Converting to upper case first makes "ß" equal to "ss", and "ς" equal to "σ".
   return plain.toUpperCase().toLowerCase().replace(/\s+/g, " ").trim();
 }

@@ -1,3 +1,6 @@
+// Defines which hosts are listed as unknown because nobody has identified them. This is unrelated
+// to the host state "unknown".
+
 import type { HostDocument } from "../schemas.ts";
 
 /** Whether a host is here, and has no name of any kind. */

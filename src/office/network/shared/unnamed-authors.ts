@@ -1,7 +1,9 @@
+// The placeholders that the API returns for the author of a change, if the reader may not see the
+// author's name.
+
 import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
 
-/** The API uses these words for an author whose name the reader may not see. */
 export const AN_ADMINISTRATOR = "an administrator";
 export const SOMEONE = "someone";
 

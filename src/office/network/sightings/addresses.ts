@@ -2,7 +2,7 @@
 
 import { isIpv4 } from "#base/ip";
 import { canonicalMac } from "#base/mac";
-import { deviceIp } from "#firmware-bridge/network/arp-table";
+import { parseHostIp } from "#firmware-bridge/network/arp-table";
 
 /** A colon after a label, as in `MAC:3c:22:…`, would look like a part of the address. */
 const LABEL_COLON = /(?<=[g-z][a-f\d]{0,4}):/gi;
@@ -41,7 +41,7 @@ function collectMacs(texts: readonly (string | undefined)[]): readonly string[] 
  */
 export function findIp(text: string): string | undefined {
   const candidates = splitWords(text).filter((word) => /[.:]/.test(word));
-  const all = [...new Set(candidates.flatMap((word) => deviceIp(word) ?? []))];
+  const all = [...new Set(candidates.flatMap((word) => parseHostIp(word) ?? []))];
   const ips = all.some(isIpv4) ? all.filter(isIpv4) : all;
   return ips.length === 1 ? ips[0] : undefined;
 }

@@ -1,3 +1,5 @@
+// Describes reporters (routers and access points) for the API and for the list of problems.
+
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import type { FeatureContext } from "#feature/feature";
@@ -17,10 +19,10 @@ export function reporterDocument(reporter: Reporter): ReporterDocument {
   };
 }
 
-/** One problem for each reporter that has fallen silent. */
+/** Returns a problem for each reporter that has stopped reporting. */
 export function reporterProblems(context: FeatureContext): readonly Problem[] {
   return currentReporters(context)
     .filter(({ state }) => state === "silent")
     .map(({ name }) => fault("reporter-silent", { reporter: name }))
-    .map((found) => problemOf(found, { subject: THE_OFFICE, room: "" }));
+    .map((reporterFault) => problemOf(reporterFault, { subject: THE_OFFICE, room: "" }));
 }

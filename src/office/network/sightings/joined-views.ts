@@ -1,11 +1,12 @@
-// Joins the hosts that routers report with those that the Pis see themselves.
+// Merges the hosts that routers and access points report with those that the Pis see themselves.
+// Several sources can know the same host, and may disagree about whether it is here.
 
 import { groupBy } from "#base/group-by";
 import { isInSubnet, isIpv4 } from "#base/ip";
 import { HOUR_MS } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { HostView } from "../host-views.ts";
-import { ADDRESSES_OF_SEVERAL } from "../scan/known-host.ts";
+import { SHARED_MAC_IPS_MIN } from "../scan/known-host.ts";
 import type { Reporter } from "./reporters.ts";
 import type { ReportedHost } from "./tables.ts";
 
@@ -16,44 +17,48 @@ interface SourceView extends HostView {
   readonly isMissed?: boolean;
 }
 
-/** One view for each MAC address, in the order of the addresses. */
+/** Returns one merged view for each MAC address, sorted by that address. */
 export function withReportedHosts(
-  ofPis: readonly HostView[],
+  piViews: readonly HostView[],
   reporters: readonly Reporter[],
 ): readonly HostView[] {
-  if (reporters.length === 0) return ofPis;
+  if (reporters.length === 0) return piViews;
 
-  const reported = reporters.flatMap((one) => one.hosts.map((host) => viewOf(host, one)));
-  const views = new Map(ofPis.map((view) => [view.mac, view]));
+  const reported = reporters.flatMap((reporter) =>
+    reporter.hosts.map((host) => buildSourceView(host, reporter)),
+  );
+  const views = new Map(piViews.map((view) => [view.mac, view]));
   for (const [mac, sources] of groupBy(reported, ({ mac }) => mac)) {
-    const ofPi = views.get(mac);
-    const all = ofPi?.stay === undefined ? sources : [{ ...ofPi, stay: ofPi.stay }, ...sources];
-    const view = joined(all);
+    const piView = views.get(mac);
+    const allSources =
+      piView?.stay === undefined ? sources : [{ ...piView, stay: piView.stay }, ...sources];
+    const view = mergeSources(allSources);
     if (view !== undefined) views.set(mac, view);
   }
 
-  const all = [...views.values()].sort((left, right) => compareTexts(left.mac, right.mac));
-  const takenIps = new Set(all.flatMap(({ state, ips }) => (state === "here" ? ips : [])));
-  return all.map((view) =>
+  // An absent host loses any IP address that now belongs to a host that is here.
+  const sorted = [...views.values()].sort((left, right) => compareTexts(left.mac, right.mac));
+  const takenIps = new Set(sorted.flatMap(({ state, ips }) => (state === "here" ? ips : [])));
+  return sorted.map((view) =>
     view.state === "here" ? view : { ...view, ips: view.ips.filter((ip) => !takenIps.has(ip)) },
   );
 }
 
-function viewOf(host: ReportedHost, reporter: Reporter): SourceView {
+function buildSourceView(host: ReportedHost, reporter: Reporter): SourceView {
   const { mac, ips, name, maker, sinceWallMs, lastListed } = host;
-  const verdict = verdictOf(host, reporter);
+  const decision = decideHostState(host, reporter);
 
-  // Open dashboards would otherwise receive all hosts again after each report.
+  // Round down to the hour, or open dashboards would receive every host again after each report.
   const listedWallMs =
-    verdict.state === "here" ? reporter.wallMs - (reporter.wallMs % HOUR_MS) : reporter.wallMs;
+    decision.state === "here" ? reporter.wallMs - (reporter.wallMs % HOUR_MS) : reporter.wallMs;
   return {
     mac,
-    ...verdict,
+    ...decision,
     ips,
     stay: { sinceWallMs, seenWallMs: lastListed?.wallMs ?? Math.max(sinceWallMs, listedWallMs) },
     maker,
     foundName: name ? { name, source: "reporter" } : undefined,
-    isShared: ips.filter(isIpv4).length >= ADDRESSES_OF_SEVERAL,
+    isShared: ips.filter(isIpv4).length >= SHARED_MAC_IPS_MIN,
     isMissed: lastListed !== undefined,
     seenBy: [],
     reportedBy: [reporter.name],
@@ -61,7 +66,10 @@ function viewOf(host: ReportedHost, reporter: Reporter): SourceView {
   };
 }
 
-function verdictOf(host: ReportedHost, reporter: Reporter): Pick<HostView, "state" | "reason"> {
+function decideHostState(
+  host: ReportedHost,
+  reporter: Reporter,
+): Pick<HostView, "state" | "reason"> {
   if (reporter.state === "silent") return { state: "unknown", reason: "reporter-silent" };
   if (reporter.state === "awaited" || host.state === "unchecked") {
     return { state: "unknown", reason: "not-checked" };
@@ -69,16 +77,17 @@ function verdictOf(host: ReportedHost, reporter: Reporter): Pick<HostView, "stat
   return { state: host.state };
 }
 
-function joined(sources: readonly SourceView[]): HostView | undefined {
-  const deciding = decidingSources(sources);
+function mergeSources(sources: readonly SourceView[]): HostView | undefined {
+  const deciding = findDecidingSources(sources);
   const [first] = deciding;
   if (first === undefined) return undefined;
 
-  // An access point knows no IP addresses, but the router does.
-  const alike = [...deciding, ...sources.filter(({ state }) => state === first.state)];
-  const withIps = deciding.some(({ ips }) => ips.length > 0) ? deciding : alike;
-  const reportedBy = deciding.flatMap((one) => one.reportedBy ?? []);
-  const subnet = sources.find((one) => isWithin(one, first))?.subnet;
+  // If the deciding sources have no IP address, use other sources that agree on the state. An
+  // access point doesn't know IP addresses, but the router does.
+  const agreeing = [...deciding, ...sources.filter(({ state }) => state === first.state)];
+  const withIps = deciding.some(({ ips }) => ips.length > 0) ? deciding : agreeing;
+  const reportedBy = deciding.flatMap((source) => source.reportedBy ?? []);
+  const subnet = sources.find((source) => isWithin(source, first))?.subnet;
   return {
     ...first,
     ...(subnet && { subnet }),
@@ -91,14 +100,17 @@ function joined(sources: readonly SourceView[]): HostView | undefined {
     },
     maker: sources.find(({ maker }) => maker !== undefined)?.maker,
     foundName: sources.find(({ foundName }) => foundName !== undefined)?.foundName,
-    isShared: alike.some(({ isShared }) => isShared),
-    reportedBuilding: deciding.find((one) => one.reportedBuilding)?.reportedBuilding,
+    isShared: agreeing.some(({ isShared }) => isShared),
+    reportedBuilding: deciding.find((source) => source.reportedBuilding)?.reportedBuilding,
     ...(reportedBy.length > 0 && { reportedBy }),
   };
 }
 
-/** A host is here if any source says so. Otherwise the source that saw it last decides. */
-function decidingSources(sources: readonly SourceView[]): readonly SourceView[] {
+/**
+ * Returns the sources that determine the state. A host is here if any source says so. Otherwise,
+ * the source that saw it last decides.
+ */
+function findDecidingSources(sources: readonly SourceView[]): readonly SourceView[] {
   const here = sources.filter(({ state }) => state === "here");
   const listed = here.filter(({ isMissed }) => !isMissed);
   if (listed.length > 0) return listed;
@@ -109,7 +121,7 @@ function decidingSources(sources: readonly SourceView[]): readonly SourceView[] 
 
   // If a Pi and a router watch the same subnet, either of them can tell that the host has left.
   const gone = sources.find(
-    (one) => one.state === "gone" && (isWithin(one, last) || isWithin(last, one)),
+    (source) => source.state === "gone" && (isWithin(source, last) || isWithin(last, source)),
   );
   return [gone ?? last];
 }

@@ -1,10 +1,13 @@
-// Reads a report, which is either the output of a program that lists hosts, or plain lines of the
-// form `MAC [IP] [NAME]`. Only a plain line gives its host a name.
+// Parses the list of hosts that a router or an access point has sent. It is either a table that
+// some program printed, or plain lines of the form `MAC [IP] [NAME]`. Names aren't read from
+// tables.
+//
+// A report that looks incomplete is refused, because the missing hosts would seem to have left.
 
 import { utf8 } from "#base/bytes/bytes";
 import { canonicalMac, parseMac } from "#base/mac";
 import { err, ok, type Result } from "#base/result";
-import { deviceIp } from "#firmware-bridge/network/arp-table";
+import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import type { RejectedLine, SentSighting } from "../schemas.ts";
 import { LABEL_BYTES_MAX } from "../tables.ts";
 import { findIp, findMacs } from "./addresses.ts";
@@ -36,11 +39,12 @@ const IP_SHAPE = /^\d+\.\d+\.[\d./]*$|^[\da-f]*:[\da-f]*:/i;
 /** Programs print these for a host without an address. */
 const NO_IP = ["", "-", "*", "0.0.0.0"];
 
+/** Matches broadcast and multicast addresses, and the zeros of an unresolved address. */
 const NO_HOST_MAC = /^(?:ff:ff|01:00|01:80:c2|33:33|00:00:00:00:00:00)/;
 const COLUMN_GAP = /\s{2,}|[\t,;]|\s\|/;
 const HEADING = /(?:^|[^a-z])(?:mac|addr|address)(?![a-z])/i;
 const OWN_INTERFACE = /^(?:interface: |using interface |listening on )/i;
-/** A command that has failed halfway has left out some hosts. */
+/** Matches error messages. A command that failed halfway will have left out some hosts. */
 const FAILURE = /^\W*(?:error|fatal)[:!]|timed out|no response from|connection reset|broken pipe/i;
 /** A failed command prints nothing, so a script has to say that its list is really empty. */
 const NO_HOSTS = "no hosts";
@@ -71,10 +75,12 @@ interface ParsedReport {
   readonly rejected: readonly RejectedLine[];
 }
 
-/** Returns the hosts of a report, or the reason why the report says nothing about who is in. */
+/** Returns the hosts of a report, or a message that explains why the whole report is unusable. */
 export function parseSightings(sent: readonly SentSighting[]): Result<ParsedReport> {
-  const all = sent.map((one, at) => prepareLine(typeof one === "string" ? one : "", at + 1));
-  const lines = clearBanner(all);
+  const allLines = sent.map((item, index) =>
+    prepareLine(typeof item === "string" ? item : "", index + 1),
+  );
+  const lines = clearBanner(allLines);
   const failure = lines.find(({ text, macs }) => macs.length === 0 && FAILURE.test(text));
   if (failure !== undefined) {
     const fix = "Check that your command prints the whole list of hosts.";
@@ -89,11 +95,12 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
   const results = parseLines(lines);
   const entries = new Map<string, Entry>();
   const rejected: RejectedLine[] = [];
-  for (const [at, one] of sent.entries()) {
-    const parsed = typeof one === "string" ? results[at] : checked(one.mac, one.ip, one.name);
-    // A file of leases is a journal, in which a later entry replaces an earlier one.
+  for (const [index, item] of sent.entries()) {
+    const parsed =
+      typeof item === "string" ? results[index] : validateHost(item.mac, item.ip, item.name);
+    // A file of DHCP leases is a journal, in which a later entry replaces an earlier one.
     if (parsed?.ok) entries.set(identifyEntry(parsed.value), parsed.value);
-    else if (parsed !== undefined) rejected.push({ line: at + 1, detail: parsed.error });
+    else if (parsed !== undefined) rejected.push({ line: index + 1, detail: parsed.error });
   }
 
   const isEmptyList = sent.length === 0 || lines.some(({ text }) => text === NO_HOSTS);
@@ -106,7 +113,10 @@ export function parseSightings(sent: readonly SentSighting[]): Result<ParsedRepo
   return ok({ listed, skipped: entries.size - listed.length, rejected });
 }
 
-/** A scanner first names its own interface, which doesn't show that the scan has worked. */
+/**
+ * Blanks the line in which a scanning program names its own interface. The MAC address in that line
+ * would make a failed scan look successful.
+ */
 function clearBanner(lines: readonly Line[]): readonly Line[] {
   const [first, ...others] = lines.filter(({ macs }) => macs.length > 0);
   const namesInterface = ({ text }: Line) => OWN_INTERFACE.test(text);
@@ -144,7 +154,9 @@ function findLeadingMac(text: string): string | undefined {
 /** Returns one result for each line, which is undefined if the line isn't about a host. */
 function parseLines(lines: readonly Line[]): readonly (Result<Entry> | undefined)[] {
   const hasHeading = lines.some(({ text, macs }) => macs.length === 0 && HEADING.test(text));
-  const rows = new Set(lines.filter((one) => one.macs.length > 0 && (hasHeading || !isPlain(one))));
+  const rows = new Set(
+    lines.filter((line) => line.macs.length > 0 && (hasHeading || !isPlain(line))),
+  );
   const blocks = findBlocks(rows.size > 0 ? lines : []);
   const legend = readLegend(lines);
 
@@ -178,11 +190,11 @@ function parseRow(
   block: Block | undefined,
   legend: Legend,
 ): Result<Entry> | undefined {
-  const [mac, other] = macs.flatMap((one) => parseMac(one) ?? []);
+  const [mac, other] = macs.flatMap((candidate) => parseMac(candidate) ?? []);
   const ip = findIp(text);
-  // Tables list broadcast and multicast destinations and unresolved addresses as a matter of
-  // course.
-  if (macs.every((one) => NO_HOST_MAC.test(one))) return undefined;
+
+  // It is normal for tables to list broadcast, multicast and unresolved addresses, so skip them.
+  if (macs.every((candidate) => NO_HOST_MAC.test(candidate))) return undefined;
   if (mac === undefined) return err("The MAC address is a multicast address, which no host has.");
   if (other !== undefined) return err(SEVERAL_MACS);
 
@@ -197,12 +209,14 @@ function parsePlainLine(text: string): Result<ListedHost> {
   const words = text.slice(mac.length).split(SEPARATORS).filter(Boolean);
 
   // Some programs print the name before the address.
-  const at = NO_IP.includes(words[0] ?? "") ? 0 : words.findIndex((word) => IP_SHAPE.test(word));
-  const [ip] = at < 0 ? [] : words.splice(at, 1);
-  return checked(mac, ip, words.join(" "));
+  const ipIndex = NO_IP.includes(words[0] ?? "")
+    ? 0
+    : words.findIndex((word) => IP_SHAPE.test(word));
+  const [ip] = ipIndex < 0 ? [] : words.splice(ipIndex, 1);
+  return validateHost(mac, ip, words.join(" "));
 }
 
-function checked(
+function validateHost(
   sentMac: string,
   sentIp: string | null | undefined,
   name: string | null | undefined,
@@ -212,7 +226,7 @@ function checked(
     return err("The line must contain the MAC address of a host, such as 3c:22:fb:01:02:03.");
   }
 
-  const ip = deviceIp(sentIp ?? "");
+  const ip = parseHostIp(sentIp ?? "");
   if (ip === undefined && !NO_IP.includes(sentIp ?? "")) {
     return err(
       "The IP address is not valid. Use an address such as 192.168.1.20, or leave it out.",
@@ -222,8 +236,9 @@ function checked(
 }
 
 /**
- * Reduces a name to plain words without a domain, of at most 63 bytes. Hosts choose their own
- * names, which end up in chat messages, so no markup or link may remain. Undefined if it is empty.
+ * Reduces a name to at most 63 bytes of plain words, without a domain. Hosts choose their own
+ * names, which end up in chat messages, so no markup or link may remain. Returns undefined if
+ * nothing is left.
  */
 export function plainName(text: string): string | undefined {
   const words = text

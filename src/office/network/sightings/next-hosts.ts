@@ -1,4 +1,5 @@
-// Works out what a reporter knows after another report.
+// Applies a new report to a reporter's list of hosts. The hosts in the report are here, and those
+// that it leaves out are gone once they have been missing for long enough.
 
 import { groupBy } from "#base/group-by";
 import { isIpv4 } from "#base/ip";
@@ -11,17 +12,21 @@ import { REPORTED_IPS_MAX, type ReportedHost } from "./tables.ts";
 /** A report that has just arrived. */
 export interface ArrivedReport {
   readonly listed: readonly ListedHost[];
-  /** The makers of the hosts that have none yet, by MAC address. */
+  /** The manufacturers that were just looked up, by MAC address. */
   readonly makers: ReadonlyMap<string, string | undefined>;
-  /** The time of the report by the reporter's own clock, and by the office's. */
+  /** The time of the report, counted from the reporter's first report. */
   readonly elapsedMs: Millis;
+  /** The time of the report on the office's clock. */
   readonly wallMs: Millis;
   readonly awayAfterMs: Millis;
-  /** When the stay of a host began, if the office already has it as here. */
+  /** Returns when a host's stay began, if the office already knows that it is here. */
   stayingSince(mac: string): Millis | undefined;
 }
 
-/** The listed hosts, and those that `before` knew. A host that is still listed does not change. */
+/**
+ * Returns the listed hosts, followed by the other hosts in `before`. A host that is listed as
+ * before keeps an identical record, so it doesn't have to be written again.
+ */
 export function nextHosts(before: Reporter | undefined, report: ArrivedReport): ReportedHost[] {
   const linesByMac = groupBy(report.listed, ({ mac }) => mac);
   const takenIps = new Set(report.listed.map(({ ip }) => ip));
@@ -33,20 +38,24 @@ export function nextHosts(before: Reporter | undefined, report: ArrivedReport): 
     const host = known.get(mac);
     const ips = [...new Set(lines.flatMap(({ ip }) => ip ?? []))].sort(ipv4First);
     const [name = host?.name] = lines.flatMap((line) => line.name ?? []).sort();
-    const goesOn = host !== undefined && before !== undefined && isStaying(host, before, report);
+    const continuesStay =
+      host !== undefined && before !== undefined && isStaying(host, before, report);
     return {
       mac,
       state: "here",
       ips: ips.length > 0 ? ips.slice(0, REPORTED_IPS_MAX) : freeIps(host),
       name,
       maker: host?.maker ?? report.makers.get(mac),
-      sinceWallMs: goesOn ? host.sinceWallMs : (report.stayingSince(mac) ?? report.wallMs),
+      sinceWallMs: continuesStay ? host.sinceWallMs : (report.stayingSince(mac) ?? report.wallMs),
     };
   });
   if (before === undefined) return hosts;
 
   const missing = [...known.values()].filter(({ mac }) => !linesByMac.has(mac));
-  return [...hosts, ...missing.map((one) => missed({ ...one, ips: freeIps(one) }, before, report))];
+  return [
+    ...hosts,
+    ...missing.map((host) => updateMissingHost({ ...host, ips: freeIps(host) }, before, report)),
+  ];
 }
 
 function isStaying(host: ReportedHost, before: Reporter, report: ArrivedReport): boolean {
@@ -54,13 +63,20 @@ function isStaying(host: ReportedHost, before: Reporter, report: ArrivedReport):
   return report.wallMs - (host.lastListed ?? before).wallMs <= report.awayAfterMs;
 }
 
-/** Phones sleep, so a host is only gone when the reports have missed it for `away_after`. */
-function missed(host: ReportedHost, before: Reporter, report: ArrivedReport): ReportedHost {
+/**
+ * Updates a host that the report doesn't list. Phones sleep, so a host is only gone when it has
+ * been missing for `away_after`.
+ */
+function updateMissingHost(
+  host: ReportedHost,
+  before: Reporter,
+  report: ArrivedReport,
+): ReportedHost {
   if (host.state === "gone") return host;
 
   const { elapsedMs, wallMs } = host.lastListed ?? before;
   if (before.state !== "reporting") {
-    // Nobody looked while the reporter was silent, so the host gets some time to show up again.
+    // Nothing is known about the time without reports, so give the host some time to reappear.
     const restartMs = Math.max(0, Math.floor(report.elapsedMs - report.awayAfterMs / 2));
     return { ...host, state: "unchecked", lastListed: { elapsedMs: restartMs, wallMs } };
   }

@@ -1,3 +1,6 @@
+// The API operations through which routers and access points report their hosts, and through which
+// these reporters are listed and removed.
+
 import * as v from "valibot";
 import { isRoomName, ROOM_NAME_LENGTH_MAX, ROOM_NAME_PATTERN, roomKey } from "#base/text/room-name";
 import { SECOND_MS } from "#base/time/time";
@@ -20,7 +23,7 @@ const INTERVAL_S_MAX = INTERVAL_MS_MAX / SECOND_MS;
 const NAME_RULE =
   `A name must contain a letter or digit, ` +
   `and can have up to ${ROOM_NAME_LENGTH_MAX} characters.`;
-const UNKNOWN = "There is no reporter with this name.";
+const NO_REPORTER = "There is no reporter with this name.";
 
 const params = v.object({ reporter: textParameter("router") });
 
@@ -58,7 +61,7 @@ export const sightingOperations: readonly Operation<Network>[] = [
     bodyBytesMax: REPORT_BYTES_MAX,
     returns: receivedSchema,
     answers: {
-      // OpenWrt's wget treats 202 as an error.
+      // This is 200 because OpenWrt's wget treats 202 as an error.
       200: "The valid lines were accepted.",
       403: "The token has the wrong role, or is limited to a room, a floor or another building.",
       409:
@@ -104,10 +107,10 @@ export const sightingOperations: readonly Operation<Network>[] = [
     summary: "Get a reporter",
     params,
     returns: reporterSchema,
-    answers: { 404: UNKNOWN },
+    answers: { 404: NO_REPORTER },
     run: ({ params, caller }, network) => {
       checkSeesPeople(caller);
-      return reporterDocument(knownReporter(params.reporter, network));
+      return reporterDocument(requireReporter(params.reporter, network));
     },
   }),
   operation({
@@ -117,16 +120,19 @@ export const sightingOperations: readonly Operation<Network>[] = [
     params,
     answers: {
       204: "The reporter was removed. It will reappear if it sends another report.",
-      404: UNKNOWN,
+      404: NO_REPORTER,
     },
     run: ({ params, caller }, network) => {
-      const { key, name, version } = knownReporter(params.reporter, network);
+      const { key, name, version } = requireReporter(params.reporter, network);
       return caller.change([removedReporterTable.change(key, { name, version })]);
     },
   }),
 ];
 
-/** A report decides who is in a whole building or, if it names none, in the whole office. */
+/**
+ * Throws `Refused` unless the caller has access to everything that a report affects. That is the
+ * whole building or, if the report names none, the whole office.
+ */
 function checkBuilding(caller: Caller, building: string | undefined): void {
   if (reachesPlace(caller, { building })) return;
 
@@ -137,7 +143,10 @@ function checkBuilding(caller: Caller, building: string | undefined): void {
   );
 }
 
-/** Only the name of a token says what its sender is. Others report in the name of the Pi. */
+/**
+ * Returns the name of the caller's API token, which describes the sender. For other callers it
+ * returns undefined, and the report is stored under the name of the Pi.
+ */
 function defaultName({ kind, name = "" }: Caller): string | undefined {
   return kind === "token" && isRoomName(name) ? name : undefined;
 }
@@ -146,8 +155,8 @@ function findReporter(name: string, network: Network): Reporter | undefined {
   return network.sightings.reporters().find(({ key }) => key === roomKey(name));
 }
 
-function knownReporter(name: string, network: Network): Reporter {
+function requireReporter(name: string, network: Network): Reporter {
   const found = findReporter(name, network);
-  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/reporters.`);
+  if (found === undefined) throw new Refused(404, `${NO_REPORTER} See GET /v1/reporters.`);
   return found;
 }

@@ -1,11 +1,12 @@
-// Reads the rows of all Pis, and tells which reporters work and which hosts each one knows.
+// Reads the current reporters (routers and access points) and their hosts from the replica. A
+// reporter can send to any Pi, so several Pis may have rows for it. The highest version wins.
 
 import { groupBy } from "#base/group-by";
 import { parseMac } from "#base/mac";
 import { oncePer } from "#base/once-per";
 import { visibleText } from "#base/text/visible-text";
 import { type Millis, SECOND_MS } from "#base/time/time";
-import { deviceIp } from "#firmware-bridge/network/arp-table";
+import { parseHostIp } from "#firmware-bridge/network/arp-table";
 import type { NodeContext } from "#mesh/node-context";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -21,11 +22,11 @@ import {
   reporterTable,
 } from "./tables.ts";
 
-/** One report may get lost, and the next one may be late. */
+/** A reporter is silent after this many intervals. This allows one lost and one late report. */
 const SILENT_INTERVALS = 2.5;
 const SILENT_SLACK_MS = 10 * SECOND_MS;
 
-/** A router or an access point, as this Pi judges it now. */
+/** A router or an access point, with its current state as this Pi sees it. */
 export interface Reporter extends ReporterRecord {
   readonly key: string;
   /** The time since this Pi heard of its last report. */
@@ -33,7 +34,7 @@ export interface Reporter extends ReporterRecord {
   readonly hosts: readonly ReportedHost[];
 }
 
-/** All reporters that were not removed, in the order of their keys. */
+/** Returns all reporters that haven't been removed, sorted by key. */
 export function currentReporters({
   replica,
   self,
@@ -42,7 +43,7 @@ export function currentReporters({
   const nowMs = clock.monotonicMs();
   return lastReports(replica).map(({ key, value, origin, heardMs }) => {
     const ageMs = nowMs - heardMs;
-    // The row of a Pi that is off can reach this one long after it was written.
+    // An offline Pi's row can arrive here long after it was written, and must not look fresh.
     const quietMs = Math.max(ageMs, unreachedMs(replica, self, nowMs, origin));
     const isSilent = quietMs > value.intervalMs * SILENT_INTERVALS + SILENT_SLACK_MS;
     return {
@@ -56,19 +57,19 @@ export function currentReporters({
   });
 }
 
-/** The last version of a reporter that an administrator removed, or 0. */
+/** Returns the version at which an administrator removed a reporter, or 0 if none has. */
 export function removedVersion(replica: Replica, reporter: string): number {
   return removedReporterTable.get(replica, reporter)?.version ?? 0;
 }
 
-/** The row of `reporterTable` that counts for each reporter. */
+/** Returns the winning row of `reporterTable` for each reporter. */
 export const lastReports = ofTables([reporterTable, removedReporterTable], (replica) =>
   latestOfEachKey(reporterTable.rows(replica)).filter(
     ({ key, value }) => value.version > removedVersion(replica, key),
   ),
 );
 
-/** The row of `reportedHostsTable` that counts for each group of hosts. */
+/** Returns the winning row of `reportedHostsTable` for each group of hosts. */
 export const currentGroups = ofTables([reportedHostsTable, removedReporterTable], (replica) =>
   latestOfEachKey(reportedHostsTable.rows(replica)).filter(
     ({ key, value }) => value.version > removedVersion(replica, key.reporter),
@@ -87,7 +88,7 @@ const validHosts = oncePer((hosts: readonly ReportedHost[]): readonly ReportedHo
     .filter(({ mac }) => parseMac(mac) === mac)
     .map((host) => ({
       ...host,
-      ips: host.ips.filter((ip) => deviceIp(ip) === ip),
+      ips: host.ips.filter((ip) => parseHostIp(ip) === ip),
       name: host.name && plainName(host.name),
       maker: host.maker && visibleText(host.maker),
     })),

@@ -1,7 +1,8 @@
-// Routers and access points, the reporters, send lists of the hosts that they see to any Pi.
+// Stores the lists of hosts that reporters (routers and access points) send to this Pi.
 //
-// The receiving Pi compares a list with the rows of all Pis, and writes only the groups of hosts
-// that differ. When that Pi dies, its rows stay valid for as long as the reports reach another one.
+// A reporter can send to any Pi. Its hosts are divided into groups, with one row for each group.
+// The receiving Pi compares a list with the rows of all Pis, and only writes the groups that
+// differ. If that Pi goes offline, its rows stay valid for as long as the reports reach another Pi.
 
 import { equalBytes } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
@@ -42,7 +43,7 @@ const REPORTER_HOSTS_MAX = 1_500;
 /** All reporters share this many hosts, but each one may always have `REPORTER_HOSTS_MIN`. */
 const OFFICE_HOSTS_MAX = 3_000;
 const REPORTER_HOSTS_MIN = 100;
-/** Reports add nothing to a Pi that is this full. The rest is for its sensors and settings. */
+/** Reports are refused above this fraction of a Pi's quota. Sensors and settings need the rest. */
 const FILLED_MAX = 0.75;
 const MAKERS_MS_MAX = SECOND_MS;
 const ROWS_PER_SECOND = 5;
@@ -50,10 +51,10 @@ const ROWS_BURST = REPORTERS_MAX * HOST_GROUPS;
 
 /** An unchanged report that follows another one sooner than this is not written. */
 const REPORT_MS_MIN = 5 * SECOND_MS;
-/** Unless a reporter states its interval, it is assumed to be this at first, and at most. */
+/** The initial and the highest estimate for a reporter that doesn't state its interval. */
 const GUESSED_INTERVAL_MS = 5 * MINUTE_MS;
 
-/** A report as its sender made it. */
+/** The parsed content of a report. */
 export interface SentReport {
   /** The name of the reporter. */
   readonly name: string;
@@ -76,7 +77,7 @@ export class Sightings implements Service {
     this.context.mesh.every(MINUTE_MS, () => this.cleanUp());
   }
 
-  /** The reporters, with those of their hosts that the settings allow the office to keep. */
+  /** Returns the reporters, with only those hosts that the settings allow the office to keep. */
   reporters(): readonly Reporter[] {
     if (this.settings.neighbours.record === "none") return [];
     return currentReporters(this.context).map((reporter) => ({
@@ -89,7 +90,7 @@ export class Sightings implements Service {
   async receive({ name, building, intervalMs, listed }: SentReport): Promise<void> {
     const { context } = this;
     const key = roomKey(name);
-    const makers = await this.makersOf(listed, this.admit(key));
+    const makers = await this.lookUpMakers(listed, this.admit(key));
 
     context.mesh.mergeFormerIncarnation();
     const before = this.admit(key);
@@ -107,7 +108,7 @@ export class Sightings implements Service {
     };
     const { awayAfterMs } = this.settings.presence;
     const hosts = nextHosts(before, { ...now, listed, makers, awayAfterMs, stayingSince });
-    const changed = this.changedGroups(key, this.bounded(key, this.keptHosts(hosts, now)));
+    const changed = this.findChangedGroups(key, this.limitToQuota(key, this.keptHosts(hosts, now)));
 
     const isRepeated = before?.state === "reporting" && before.ageMs < REPORT_MS_MIN;
     const hasNewInterval = intervalMs !== undefined && intervalMs !== before?.intervalMs;
@@ -121,13 +122,15 @@ export class Sightings implements Service {
       const row = { version, hosts: members };
       orRefuse(reportedHostsTable.set(context, { reporter: key, group }, row));
     }
-    const reporter = { ...now, name, version, intervalMs: intervalMs ?? guessedInterval(before) };
+    const reporter = { ...now, name, version, intervalMs: intervalMs ?? estimateInterval(before) };
     orRefuse(reporterTable.set(context, key, { ...reporter, building }));
   }
 
-  /** Marks silent reporters, and deletes what is replaced, removed, forgotten or not allowed. */
+  /** Marks silent reporters, and deletes data that is replaced, removed, expired or not allowed. */
   cleanUp(): void {
-    const reporters = new Map(currentReporters(this.context).map((one) => [one.key, one]));
+    const reporters = new Map(
+      currentReporters(this.context).map((reporter) => [reporter.key, reporter]),
+    );
     if (this.settings.neighbours.record === "none") reporters.clear();
 
     this.cleanUpReporters(reporters);
@@ -140,7 +143,7 @@ export class Sightings implements Service {
       const reporter = reporters.get(key);
       if (reporter === undefined) reporterTable.delete(context, key);
 
-      // A Pi that starts later can't tell how old the row is, so the row has to say it.
+      // Store the silence, because a Pi that starts later can't tell how old the row is.
       const hasFallenSilent = reporter?.state === "silent" && value.state !== "silent";
       if (hasFallenSilent) reporterTable.set(context, key, { ...value, state: "silent" });
     }
@@ -163,7 +166,8 @@ export class Sightings implements Service {
       }
     }
 
-    // Hosts are forgotten often, and rewriting the file each time would wear out the SD card.
+    // Only rewrite the database file if recording is restricted. Hosts are forgotten often, and
+    // rewriting it each time would wear out the SD card.
     const isRestricted = this.settings.neighbours.record !== "all";
     if (wiped.length > 0) mesh.erase(isRestricted ? "file" : "log");
   }
@@ -180,7 +184,7 @@ export class Sightings implements Service {
     }
 
     const reporters = currentReporters(this.context);
-    const known = reporters.find((one) => one.key === key);
+    const known = reporters.find((reporter) => reporter.key === key);
     if (known === undefined && reporters.length >= REPORTERS_MAX) {
       const fix = "Ask an administrator to remove a reporter that is no longer used.";
       throw new Refused(409, `An office can have at most ${REPORTERS_MAX} reporters. ${fix}`);
@@ -205,27 +209,30 @@ export class Sightings implements Service {
     }
   }
 
-  /** Each new prefix starts a process, so those that take too long wait for the next report. */
-  private async makersOf(listed: readonly ListedHost[], before: Reporter | undefined) {
+  /**
+   * Looks up the manufacturers that aren't known yet. Each new MAC prefix starts a process, so the
+   * time is limited, and the remaining hosts wait for the next report.
+   */
+  private async lookUpMakers(listed: readonly ListedHost[], before: Reporter | undefined) {
     const { clock } = this.context;
     const untilMs = clock.monotonicMs() + MAKERS_MS_MAX;
     const known = new Map(before?.hosts.map(({ mac, maker }) => [mac, maker]));
 
     const makers = new Map<string, string | undefined>();
-    for (const { mac } of listed.filter((one) => known.get(one.mac) === undefined)) {
+    for (const { mac } of listed.filter((host) => known.get(host.mac) === undefined)) {
       if (clock.monotonicMs() > untilMs) break;
       makers.set(mac, (await this.networks.makerOf(mac))?.slice(0, MAKER_LENGTH_MAX));
     }
     return makers;
   }
 
-  /** Walking from one access point to the next does not begin a new stay. */
+  /** Returns when each present host arrived, so that its stay continues at another access point. */
   private currentStays(): ReadonlyMap<string, Millis | undefined> {
     const here = this.views().filter(({ state }) => state === "here");
     return new Map(here.map(({ mac, stay }) => [mac, stay?.sinceWallMs]));
   }
 
-  /** Applies `neighbours.record` and `neighbours.keep`. */
+  /** Returns the hosts that the settings `neighbours.record` and `neighbours.keep` allow. */
   private keptHosts(
     hosts: readonly ReportedHost[],
     reporter: Pick<Reporter, "state" | "wallMs">,
@@ -239,10 +246,16 @@ export class Sightings implements Service {
     return hosts.filter((host) => registered.has(host.mac) || (record === "all" && isRecent(host)));
   }
 
-  /** The hosts that fit, the most important first: registered, then listed, then seen lately. */
-  private bounded(key: string, hosts: readonly ReportedHost[]): readonly ReportedHost[] {
-    const others = currentReporters(this.context).filter((one) => one.key !== key);
-    const free = others.reduce((left, one) => left - one.hosts.length, OFFICE_HOSTS_MAX);
+  /**
+   * Returns the hosts that fit into a reporter's quota, in order of priority: registered hosts,
+   * then currently listed hosts, then those that were seen most recently.
+   */
+  private limitToQuota(key: string, hosts: readonly ReportedHost[]): readonly ReportedHost[] {
+    const others = currentReporters(this.context).filter((reporter) => reporter.key !== key);
+    const free = others.reduce(
+      (remaining, reporter) => remaining - reporter.hosts.length,
+      OFFICE_HOSTS_MAX,
+    );
     const most = Math.min(REPORTER_HOSTS_MAX, Math.max(REPORTER_HOSTS_MIN, free));
 
     const registered = registeredMacs(this.context.replica);
@@ -255,21 +268,21 @@ export class Sightings implements Service {
         compareTexts(left.mac, right.mac),
     );
 
-    const kept = sorted.filter(({ mac }, at) => at < most || registered.has(mac));
+    const kept = sorted.filter(({ mac }, index) => index < most || registered.has(mac));
     if (sorted[kept.length]?.state === "here") {
       this.context.counters.reached(fault("too-many-reported-hosts", { most }));
     }
     return kept;
   }
 
-  private changedGroups(reporter: string, hosts: readonly ReportedHost[]) {
+  private findChangedGroups(reporter: string, hosts: readonly ReportedHost[]) {
     const rows = currentGroups(this.context.replica).filter(({ key }) => key.reporter === reporter);
     const stored = new Map(rows.map(({ key, value }) => [key.group, value.hosts]));
     const wanted = groupBy(hosts, ({ mac }) => String(groupOf(mac)));
 
     return Array.from({ length: HOST_GROUPS }, (_, group) => ({
       group,
-      members: fitting(wanted.get(String(group)) ?? []),
+      members: fitIntoEntry(wanted.get(String(group)) ?? []),
     })).filter(({ group, members }) => !isSame(members, stored.get(group) ?? []));
   }
 
@@ -284,8 +297,11 @@ export class Sightings implements Service {
   }
 }
 
-/** The guess falls gradually, so that a test run between two runs of cron does not spoil it. */
-function guessedInterval(before: Reporter | undefined): Millis {
+/**
+ * Estimates a reporter's interval. The estimate at most halves with each report, so that a manual
+ * test between two cron runs doesn't spoil it.
+ */
+function estimateInterval(before: Reporter | undefined): Millis {
   if (before === undefined || before.state === "silent") return GUESSED_INTERVAL_MS;
   if (before.state === "awaited" || before.ageMs < REPORT_MS_MIN) return before.intervalMs;
   return Math.round(Math.min(GUESSED_INTERVAL_MS, Math.max(before.ageMs, before.intervalMs / 2)));
@@ -295,17 +311,17 @@ function groupOf(mac: string): number {
   return mac.split(":").reduce((sum, pair) => sum + Number.parseInt(pair, 16), 0) % HOST_GROUPS;
 }
 
-/** As many of the first hosts as fit into one entry, in the order of their MAC addresses. */
-function fitting(hosts: readonly ReportedHost[]): readonly ReportedHost[] {
+/** Drops hosts from the end until the rest fit into one entry, and sorts them by MAC address. */
+function fitIntoEntry(hosts: readonly ReportedHost[]): readonly ReportedHost[] {
   const kept = hosts.slice(0, GROUP_HOSTS_MAX);
-  while (encoded(kept).length > VALUE_BYTES_MAX) kept.pop();
+  while (encodeHosts(kept).length > VALUE_BYTES_MAX) kept.pop();
   return kept.sort((left, right) => compareTexts(left.mac, right.mac));
 }
 
 function isSame(left: readonly ReportedHost[], right: readonly ReportedHost[]): boolean {
-  return equalBytes(encoded(left), encoded(right));
+  return equalBytes(encodeHosts(left), encodeHosts(right));
 }
 
-function encoded(hosts: readonly ReportedHost[]): Uint8Array {
+function encodeHosts(hosts: readonly ReportedHost[]): Uint8Array {
   return reportedHostsTable.encode({ version: VERSION_MAX, hosts });
 }

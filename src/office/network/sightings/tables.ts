@@ -1,3 +1,5 @@
+// The replicated tables for reporters (routers and access points) and the hosts that they report.
+
 import * as v from "valibot";
 import { many, nested, oneOf, optional, record, text, uint } from "#base/bytes/tlv";
 import { HOUR_MS, WALL_MS_MAX } from "#base/time/time";
@@ -13,11 +15,11 @@ const reporterRecord = record({
   name: text(1, TEXT_BYTES_MAX),
   /** Counts the reporter's reports on all Pis, so that the latest wins whatever the clocks say. */
   version: uint(2, VERSION_MAX),
-  /** "awaited": the Pi has restarted since the report, and can't tell how old that is. */
+  /** "awaited" means that the Pi has restarted since the report, and can't tell its age. */
   state: oneOf(3, ["reporting", "awaited", "silent"] as const),
   /** The expected time between two reports. */
   intervalMs: uint(4, INTERVAL_MS_MAX),
-  /** The reporter's own clock: the sum of the times between its reports. */
+  /** The sum of the times between the reports. It measures durations without a wall clock. */
   elapsedMs: uint(5, WALL_MS_MAX),
   wallMs: uint(6, WALL_MS_MAX),
   /** The building in which all of its hosts are, as the reporter spelled it. */
@@ -41,27 +43,27 @@ export const REPORTED_IPS_MAX = 4;
 
 const reportedHostRecord = record({
   mac: text(1, MAC_BYTES),
-  /** "unchecked": it was here before the reporter fell silent, and has not been listed since. */
+  /** "unchecked" means that the host was here before a gap in the reports, but not since. */
   state: oneOf(2, ["here", "gone", "unchecked"] as const),
-  /** IPv4 first. */
+  /** The host's addresses, starting with IPv4. */
   ips: many(text(3, IP_BYTES_MAX), REPORTED_IPS_MAX),
   name: optional(text(4, LABEL_BYTES_MAX)),
   maker: optional(text(5, TEXT_BYTES_MAX)),
   sinceWallMs: uint(6, WALL_MS_MAX),
-  /** When it was last listed. This is missing for as long as the reports go on listing it. */
+  /** When the host was last listed. This is only set once a report leaves the host out. */
   lastListed: optional(
     nested(7, record({ elapsedMs: uint(1, WALL_MS_MAX), wallMs: uint(2, WALL_MS_MAX) })),
   ),
 });
 export type ReportedHost = Parameters<typeof reportedHostRecord.encode>[0];
 
-/** A Pi has too few keys for one row for each host, so a reporter's hosts share this many rows. */
+/** A reporter's hosts share this many rows, because a row per host would exceed a Pi's quota. */
 export const HOST_GROUPS = 32;
 export const GROUP_HOSTS_MAX = 128;
 
 /**
- * The hosts of each reporter. The row with the highest version counts, whichever Pi wrote it, so a
- * reporter can turn to another Pi without its hosts being written again.
+ * The hosts of each reporter. The row with the highest version wins, whichever Pi wrote it, so a
+ * reporter can switch to another Pi without its hosts being written again.
  */
 export const reportedHostsTable = singleWriterTable({
   name: "reported-hosts",

@@ -1,5 +1,7 @@
-/** The name of a Pi, or its id if it was removed or another Pi has the same name. */
+// Refers to a Pi in a way that is readable but unambiguous, for example in an exported file.
+
+/** Returns the name of a Pi, or its ID if it was removed or another Pi has the same name. */
 export function piName(pis: readonly { id: string; name: string }[], id: string): string {
-  const name = pis.find((one) => one.id === id)?.name;
-  return name !== undefined && pis.every((one) => one.name !== name || one.id === id) ? name : id;
+  const name = pis.find((pi) => pi.id === id)?.name;
+  return name !== undefined && pis.every((pi) => pi.name !== name || pi.id === id) ? name : id;
 }

@@ -1,4 +1,5 @@
-// The findings of a report in sentences, for the page, the command and the weekly summary.
+// Turns the findings of a report into sentences for the dashboard, the command line and the weekly
+// summary.
 
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import type { Formats } from "#base/language/formats";
@@ -21,30 +22,32 @@ export const FINDING_TYPES = [
 export type FindingType = (typeof FINDING_TYPES)[number];
 
 /** The fields of a finding's document that its sentence depends on. */
-interface Found {
+interface Finding {
   readonly type: FindingType;
   readonly unit: "h" | "share";
   readonly rooms: readonly { readonly name: string; readonly value: number }[];
   readonly other_rooms: number;
 }
 
-/** Such as "It was too cold in Lab (12 h) and 2 other rooms." */
-function findingSentence(found: Found, formats: Formats): string {
+/** Returns a sentence such as "It was too cold in Lab (12 h) and 2 other rooms." */
+function findingSentence(finding: Finding, formats: Formats): string {
   const t = textsIn(formats.language, "findings");
-  const rooms = found.rooms.map(({ name, value }) => {
+  const rooms = finding.rooms.map(({ name, value }) => {
     const hours = formats.number(value, value < 10 ? 1 : 0);
-    return `${name} (${found.unit === "h" ? `${hours} h` : `${Math.round(100 * value)} %`})`;
+    return `${name} (${finding.unit === "h" ? `${hours} h` : `${Math.round(100 * value)} %`})`;
   });
-  const count = found.other_rooms;
+
+  const count = finding.other_rooms;
   if (count > 0) rooms.push(t("otherRooms", { count }));
+
   const list = new Intl.ListFormat(formats.wordsLocale).format(rooms);
-  return t(found.type, { rooms: list });
+  return t(finding.type, { rooms: list });
 }
 
 /** The fields of a report's document that its sentences depend on. */
 interface Report {
   readonly office: { readonly data: number | null };
-  readonly findings: readonly Found[];
+  readonly findings: readonly Finding[];
 }
 
 interface DatedReport extends Report {
@@ -53,16 +56,19 @@ interface DatedReport extends Report {
   readonly until: string;
 }
 
-/** At least one. Without any readings, as in a new office, no sensor is blamed. */
+/**
+ * Returns a sentence for each finding, or a single sentence if there are no findings. A report
+ * without any readings, as in a new office, says that it has no data instead of blaming sensors.
+ */
 export function findingSentences({ office, findings }: Report, formats: Formats): string[] {
   const t = textsIn(formats.language, "findings");
   if (!office.data) return [t("noData")];
   return findings.length > 0
-    ? findings.map((one) => findingSentence(one, formats))
+    ? findings.map((finding) => findingSentence(finding, formats))
     : [t("nothing")];
 }
 
-/** A heading with the dates of a report, then a line for each finding. */
+/** Returns a heading with the report's dates, followed by a line for each finding. */
 export function reportSummary(report: DatedReport, formats: Formats): string {
   const dateOf = (wallMs: number) => formats.date(localDate(report.time_zone, wallMs), "digits");
   const fromMs = Date.parse(report.from);
@@ -73,14 +79,20 @@ export function reportSummary(report: DatedReport, formats: Formats): string {
   return [heading, ...findingSentences(report, formats)].join("\n");
 }
 
-/** Chat services cut long messages, so a large office gets this many rooms of each extreme. */
+/**
+ * Chat services truncate long messages, so a large office only lists this many of its warmest
+ * rooms, and as many of its coldest.
+ */
 const EXTREME_ROOMS = 8;
 
 type RoomTemperatures = { readonly name: string } & Readonly<
   Record<`temperature_${"min" | "mean" | "max"}_degc`, number | null>
 >;
 
-/** A heading, then a line for each room, the warmest first. Empty without any temperature. */
+/**
+ * Returns a heading, followed by each room's lowest, mean and highest temperature, starting with
+ * the warmest room. The result is empty if no room has a temperature.
+ */
 export function temperatureLines(
   rooms: readonly RoomTemperatures[],
   formats: Formats,
@@ -89,20 +101,20 @@ export function temperatureLines(
   const t = textsIn(formats.language, "findings");
   const text = (degC: number) => formats.fixed(fromCelsius(degC, degrees), 1);
   const lines = [...rooms]
-    .sort((one, other) => (other.temperature_mean_degc ?? 0) - (one.temperature_mean_degc ?? 0))
+    .sort((left, right) => (right.temperature_mean_degc ?? 0) - (left.temperature_mean_degc ?? 0))
     .flatMap((room) => {
-      const all = [
+      const figures = [
         room.temperature_min_degc,
         room.temperature_mean_degc,
         room.temperature_max_degc,
       ];
-      return all.every((one) => one !== null)
-        ? `${room.name}: ${all.map(text).join(" / ")} °${degrees}`
+      return figures.every((figure) => figure !== null)
+        ? `${room.name}: ${figures.map(text).join(" / ")} °${degrees}`
         : [];
     });
 
-  const between = lines.length - 2 * EXTREME_ROOMS;
-  if (between > 1)
-    lines.splice(EXTREME_ROOMS, between, `… ${t("otherRooms", { count: between })} …`);
+  const omitted = lines.length - 2 * EXTREME_ROOMS;
+  if (omitted > 1)
+    lines.splice(EXTREME_ROOMS, omitted, `… ${t("otherRooms", { count: omitted })} …`);
   return lines.length > 0 ? [t("temperatures"), ...lines] : [];
 }

@@ -1,10 +1,12 @@
+// The periods that a report can cover, which are weeks and months in the office's time zone.
+
 import { Temporal } from "temporal-polyfill";
 import type { Millis } from "#base/time/time";
 import { localTime, timeOnDay } from "#base/time/week";
 
 export const PERIOD_PATTERN = "^((last|this)-(week|month)|20\\d\\d-W?\\d\\d)$";
 
-/** A week of ISO 8601 or a month, from local midnight to local midnight. */
+/** An ISO 8601 week or a calendar month. It begins and ends at local midnight. */
 export interface ReportPeriod {
   readonly name: string;
   readonly previous: string;
@@ -24,19 +26,24 @@ const MONTH: typeof WEEK = {
   nameOf: (date) => date.toPlainYearMonth().toString(),
 };
 
-/** Reads `2026-W51`, `2026-12` or words such as `last-week`. Undefined if it does not exist. */
-export function periodOf(text: string, zone: string, nowMs: Millis): ReportPeriod | undefined {
+/**
+ * Parses a period such as `2026-W51`, `2026-12` or `last-week`. Returns undefined if there is no
+ * such period.
+ */
+export function parsePeriod(text: string, zone: string, nowMs: Millis): ReportPeriod | undefined {
   if (!new RegExp(PERIOD_PATTERN).test(text)) return undefined;
 
   const unit = /W|week/.test(text) ? WEEK : MONTH;
   const today = Temporal.PlainDate.from(localTime(zone, nowMs).date);
   const [year, number = 0] = text.match(/\d+/g)?.map(Number) ?? [];
   const offset = text.startsWith("last") ? -1 : 0;
+
   // 4 January is always in the first week.
   const first = year
     ? unit.start(new Temporal.PlainDate(year, 1, 4), number - 1)
     : unit.start(today, offset);
   const name = unit.nameOf(first);
+  // A number that is out of range, as in `2026-13`, rolls over to a period with another name.
   if (year && name !== text) return undefined;
 
   const next = unit.start(first, 1);
@@ -49,5 +56,5 @@ export function periodOf(text: string, zone: string, nowMs: Millis): ReportPerio
   };
 }
 
-/** A longer chart of a room has no targets, and no times of heating, cooling and use. */
+/** A room's chart only shows targets, heating, cooling and use for up to this many days. */
 export const ACTIVITY_DAYS_MAX = 32;

@@ -1,3 +1,6 @@
+// Several rooms can have the same name. A request that uses such a name is refused, so that it
+// can't affect the wrong room.
+
 import { Refused } from "#feature/operation";
 import { roomsCalled } from "../find-room.ts";
 import type { KnownRoom } from "../views.ts";
@@ -7,10 +10,10 @@ import { namesakeLabels } from "./namesakes.ts";
 const LISTED_MAX = 20;
 
 /**
- * Refuses with 409 if a text means several rooms. The error lists them, and says how to name one.
- * `place` is where the text is in the request.
+ * Throws `Refused` with 409 if a text matches several rooms. The error lists them, and explains how
+ * to choose one. `place` is the path to the text within the request.
  */
-export function checkNameIsClear(
+export function checkNameIsUnambiguous(
   text: string,
   rooms: readonly KnownRoom[],
   place?: readonly string[],
@@ -20,7 +23,7 @@ export function checkNameIsClear(
 
   const labels = namesakeLabels(rooms);
   const listed = found.slice(0, LISTED_MAX).map((room) => {
-    const label = labels.get(room) ?? rooms.find((one) => one.room === room)?.name ?? room;
+    const label = labels.get(room) ?? rooms.find((known) => known.room === room)?.name ?? room;
     return `"${label}" with the key ${room}`;
   });
   const more = found.length > LISTED_MAX ? "; and more" : "";

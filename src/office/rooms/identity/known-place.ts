@@ -1,3 +1,5 @@
+// Checks a floor or building in a request against those that the office's rooms are in.
+
 import { Refused } from "#feature/operation";
 import type { KnownRoom } from "../views.ts";
 import { isSamePart } from "./namesakes.ts";
@@ -11,35 +13,36 @@ interface Place {
 const LISTED_MAX = 20;
 
 /**
- * A floor or a building as the rooms spell it. A floor comes with its building, and the building ""
- * means the rooms without one. Throws `Refused` with 422 for an unknown or ambiguous place.
+ * Returns a floor or a building with the spelling that its rooms use. A floor is returned together
+ * with its building. The building "" selects the rooms that have no building. Throws `Refused` with
+ * 422 if the place is unknown or ambiguous.
  */
 export function knownPlace({ floor, building }: Place, rooms: readonly KnownRoom[]): Place {
   if (!floor && !building) return {};
 
   const found = rooms.filter(
-    (one) =>
-      (!floor || isSamePart(one.floor, floor)) &&
-      (building === undefined || isSamePart(one.building, building)),
+    (room) =>
+      (!floor || isSamePart(room.floor, floor)) &&
+      (building === undefined || isSamePart(room.building, building)),
   );
   const refusal = (detail: string) =>
     new Refused(422, detail, [{ place: [floor ? "floor" : "building"], detail }]);
 
   const [first] = found;
   if (first === undefined) {
-    const known = listOf(rooms);
+    const known = listPlaces(rooms);
     const advice = known ? `Choose one of these: ${known}.` : "Assign a room to it first.";
     throw refusal(`There are no rooms on this floor or in this building. ${advice}`);
   }
-  if (found.some((one) => !isSamePart(one.building, first.building))) {
+  if (found.some((room) => !isSamePart(room.building, first.building))) {
     throw refusal(
-      `Several buildings have a floor with this name: ${listOf(found)}. Specify the building too.`,
+      `Several buildings have a floor with this name: ${listPlaces(found)}. Specify the building too.`,
     );
   }
   return { floor: floor ? first.floor : undefined, building: first.building };
 }
 
-function listOf(rooms: readonly KnownRoom[]): string {
+function listPlaces(rooms: readonly KnownRoom[]): string {
   const places = rooms
     .filter(({ floor, building }) => floor ?? building)
     .map(

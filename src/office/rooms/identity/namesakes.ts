@@ -1,5 +1,5 @@
-// Rooms in different places can have the same name. This file compares their places, and gives
-// each of them a key and a label of its own.
+// Rooms in different places (buildings or floors) can have the same name, and are then called
+// namesakes. This file compares their places, and gives each of them a unique key and label.
 
 import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
@@ -9,7 +9,7 @@ import type { KnownRoom, RoomDetails } from "../views.ts";
 export const PLACE_FIELDS = ["building", "floor"] as const;
 export type RoomPlace = Pick<RoomDetails, (typeof PLACE_FIELDS)[number]>;
 
-/** The present name of a room, in a form that ignores case, accents and punctuation. */
+/** Returns a room's current name in a form that ignores case, accents and punctuation. */
 export const plainName = oncePer(({ room, name }: KnownRoom) => roomKey(name ?? room));
 
 /** Whether two floors or two buildings are the same, or both are missing. */
@@ -26,15 +26,16 @@ export function contradicts(left: RoomPlace, right: RoomPlace): boolean {
 }
 
 /**
- * Whether two rooms of one name are the same room. A missing floor can be any floor. A missing
- * building is a place of its own, because offices often name only their second building.
+ * Whether two rooms with the same name are in the same place, and so are the same room. A missing
+ * floor matches any floor. A missing building counts as a separate building, because offices often
+ * only name their second building.
  */
 export function isSamePlace(left: RoomPlace, right: RoomPlace): boolean {
   return isSamePart(left.building, right.building) && !contradicts(left, right);
 }
 
 /**
- * The first free key for a new room: `kitchen`, `kitchen-floor-2`, `kitchen-2` and so on.
+ * Returns the first free key for a new room: `kitchen`, `kitchen-floor-2`, `kitchen-2` and so on.
  *
  * A building is always part of the key, as in `kitchen-boston`. Two sites that can't reach each
  * other therefore never choose the same key.
@@ -44,9 +45,9 @@ export function freeKey(
   { building, floor }: RoomPlace,
   isFree: (key: string) => boolean,
 ): string {
-  const own = roomKey(name);
-  const isComplete = !building || `-${own}-`.includes(`-${roomKey(building)}-`);
-  const first = isComplete ? own : roomKey(`${own} ${building}`);
+  const nameKey = roomKey(name);
+  const isComplete = !building || `-${nameKey}-`.includes(`-${roomKey(building)}-`);
+  const first = isComplete ? nameKey : roomKey(`${nameKey} ${building}`);
 
   const readable = [first, ...(floor ? [roomKey(`${first} ${floorText(floor)}`)] : [])];
   let key = readable.find(isFree);
@@ -57,28 +58,29 @@ export function freeKey(
 }
 
 /**
- * The labels of the rooms that share their name with another one, by their keys: "Kitchen (Boston)"
- * or "Kitchen (floor 2)". A label has only those parts of the place that tell the rooms apart.
+ * Returns a label such as "Kitchen (Boston)" or "Kitchen (floor 2)" for each room that has a
+ * namesake, by the room's key. A label only has the parts of the place that tell the rooms apart.
  */
 export function namesakeLabels(rooms: readonly KnownRoom[]): ReadonlyMap<string, string> {
   const labels = new Map<string, string>();
   for (const namesakes of groupBy(rooms, plainName).values()) {
     if (namesakes.length < 2) continue;
 
-    for (const one of namesakes) {
-      const name = one.name ?? nameOfRoomKey(one.room);
-      const place = distinction(one, namesakes);
-      labels.set(one.room, place === "" ? name : `${name} (${place})`);
+    for (const namesake of namesakes) {
+      const name = namesake.name ?? nameOfRoomKey(namesake.room);
+      const place = distinction(namesake, namesakes);
+      labels.set(namesake.room, place === "" ? name : `${name} (${place})`);
     }
   }
   return labels;
 }
 
-/** The name of a room in lists and messages, with its place if another room has the same name. */
+/** Returns the name to show in lists and messages, which includes the place of a namesake. */
 export function labelOf({ room, name, label }: KnownRoom): string {
   return label ?? name ?? nameOfRoomKey(room);
 }
 
+/** Returns the text that tells a room apart from its namesakes. The key is the last resort. */
 function distinction(room: KnownRoom, namesakes: readonly KnownRoom[]): string {
   const inBuilding = namesakes.filter(({ building }) => isSamePart(building, room.building));
   const onFloor = inBuilding.filter(({ floor }) => isSamePart(floor, room.floor));

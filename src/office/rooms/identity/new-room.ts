@@ -1,29 +1,33 @@
+// Interprets the text that someone has entered for a room that doesn't exist yet.
+
 import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { KnownRoom } from "../views.ts";
 import { isSamePart, plainName, type RoomPlace } from "./namesakes.ts";
 
-/** "floor 3" and "piso 3", or "3rd floor" and "3.º andar". */
+/** Matches "floor 3" and "piso 3". */
 const FLOOR_BEFORE = /^(?:floor|level|piso|andar) (-?\d+)$/i;
+/** Matches "3rd floor" and "3.º andar". */
 const FLOOR_AFTER = /^(-?\d+)(?:st|nd|rd|th|\.?º)? (?:floor|level|piso|andar)$/i;
 /** How many rooms the error lists. */
 const LISTED_MAX = 20;
 
 /**
- * The name and the place of a new room in a text such as "Kitchen, floor 3" or "Office, Boston".
- * Throws `Refused` with 422 if an existing room's name is followed by an unknown place.
+ * Splits a text such as "Kitchen, floor 3" or "Office, Boston" into a name and a place. If the
+ * place is unknown, the whole text becomes the name. However, if an existing room's name is
+ * followed by an unknown place, this throws `Refused` with 422.
  */
-export function nameAndPlace(
+export function parseNameAndPlace(
   text: string,
   rooms: readonly KnownRoom[],
 ): RoomPlace & { readonly name: string } {
   const [name = "", ...rest] = text.split(",").map((part) => part.trim());
   if (name === "" || rest.length === 0) return { name: text };
 
-  const places = rest.map((part) => placeCalled(part, rooms));
+  const places = rest.map((part) => parsePlace(part, rooms));
   if (!places.includes(undefined)) return Object.assign({ name }, ...places);
 
-  const namesakes = rooms.filter((one) => plainName(one) === roomKey(name));
+  const namesakes = rooms.filter((room) => plainName(room) === roomKey(name));
   if (namesakes.length === 0) return { name: text };
 
   const listed = namesakes.slice(0, LISTED_MAX).map(({ building, floor }) => {
@@ -37,15 +41,15 @@ export function nameAndPlace(
   );
 }
 
-function placeCalled(text: string, rooms: readonly KnownRoom[]): RoomPlace | undefined {
+function parsePlace(text: string, rooms: readonly KnownRoom[]): RoomPlace | undefined {
   const number = (FLOOR_BEFORE.exec(text) ?? FLOOR_AFTER.exec(text))?.[1];
   if (number !== undefined) return { floor: number };
-  // A number alone can be anything.
+  // A number on its own doesn't necessarily mean a floor.
   if (!/\p{L}/u.test(text)) return undefined;
 
-  const building = rooms.find((one) => isSamePart(one.building, text))?.building;
+  const building = rooms.find((room) => isSamePart(room.building, text))?.building;
   if (building !== undefined) return { building };
 
-  const floor = rooms.find((one) => isSamePart(one.floor, text))?.floor;
+  const floor = rooms.find((room) => isSamePart(room.floor, text))?.floor;
   return floor === undefined ? undefined : { floor };
 }

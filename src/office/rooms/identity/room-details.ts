@@ -1,3 +1,7 @@
+// Works out the details of each room, such as its name, floor and building. They come from
+// administrators, from the Pis' configuration files and from pushed readings. Each Pi publishes the
+// last two with `RoomDirectory`, and `roomDetails` merges all of them.
+
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import { fault } from "#base/problems/fault";
@@ -26,15 +30,18 @@ type Office = Pick<BareNode, "replica" | "joinedAs">;
 type ConfiguredRoom = Parameters<typeof configuredRoomsTable.encode>[0]["rooms"][number];
 
 /**
- * The details of all rooms. Those that people set count. Otherwise the Pis' configuration does,
- * that of the Pi which joined first before others.
+ * Returns the details of all rooms, by key. An administrator's settings take precedence. Otherwise,
+ * the Pis' configuration applies, and the Pi that joined first wins any conflict.
  */
 export function roomDetails(office: Office): ReadonlyMap<string, RoomDetails> {
-  const all = inOrderOfJoining(office).flatMap((pi) => configuredBy(office, pi));
-  const ownFirst = [...all.filter((one) => one.inFile), ...all.filter((one) => !one.inFile)];
+  const configured = inOrderOfJoining(office).flatMap((pi) => configuredBy(office, pi));
+  const filesFirst = [
+    ...configured.filter((room) => room.inFile),
+    ...configured.filter((room) => !room.inFile),
+  ];
 
   const found = new Map<string, RoomDetails>();
-  for (const { room, name, floor, building } of ownFirst) {
+  for (const { room, name, floor, building } of filesFirst) {
     const given = Object.entries({ name, floor, building }).filter(([, text]) => text);
     found.set(room, { ...Object.fromEntries(given), ...found.get(room) });
   }
@@ -46,8 +53,8 @@ export function roomDetails(office: Office): ReadonlyMap<string, RoomDetails> {
 }
 
 /**
- * The changes that keep Pis in their rooms when an administrator edits a room. Without them, a Pi
- * whose file says "Sales" could not tell that its own room has just been renamed.
+ * Returns the changes that keep Pis in their rooms when an administrator edits a room. Without
+ * them, a Pi whose file says "Sales" couldn't tell that its own room has just been renamed.
  */
 export function confirmationChanges(changes: readonly Change[], office: Office): Change[] {
   const { replica } = office;
@@ -56,11 +63,11 @@ export function confirmationChanges(changes: readonly Change[], office: Office):
 
   const affected = new Set(written.flatMap(({ key, value }) => [key, roomKey(value?.name ?? key)]));
   return [...replica.origins()].flatMap(({ origin: pi }) => {
-    const own = configuredBy(office, pi).find((one) => one.inFile);
-    if (own === undefined || confirmedRoomTable.get(replica, pi) === own.room) return [];
+    const fromFile = configuredBy(office, pi).find((room) => room.inFile);
+    if (fromFile === undefined || confirmedRoomTable.get(replica, pi) === fromFile.room) return [];
 
-    const isAffected = affected.has(own.room) || affected.has(own.inFile ?? "");
-    return isAffected ? confirmedRoomTable.change(pi, own.room) : [];
+    const isAffected = affected.has(fromFile.room) || affected.has(fromFile.inFile ?? "");
+    return isAffected ? confirmedRoomTable.change(pi, fromFile.room) : [];
   });
 }
 
@@ -75,24 +82,28 @@ function configuredBy({ replica }: Office, pi: NodeId): readonly ConfiguredRoom[
   return configuredRoomsTable.get(replica, pi, ONLY)?.rooms ?? [];
 }
 
-/** How often to check whether this node is in another room now. */
+/** How often to check whether this node has moved to another room. */
 const CHECK_MS = 2 * SECOND_MS;
-/** News about other Pis and rooms within this time is handled together. */
+/** Changes to other Pis and rooms that arrive within this time are handled together. */
 const GATHER_MS = 250;
 const BY_FILE: Author = { kind: "root", name: "watercooler.yaml" };
 
 /**
- * Finds the room that this node's configuration means, and publishes its details and the names in
- * pushed readings.
+ * Decides which room this node's configuration file refers to, and publishes that room's details.
+ * It also publishes the names of new rooms that pushed readings mention.
  */
 export class RoomDirectory implements Service {
+  /** The rooms that were last published, as JSON. */
   private written: string | undefined;
-  /** Undefined if the file only has a key, which needs no decision. */
+  /**
+   * The room in the configuration file. Undefined if the file only has a key, which leaves nothing
+   * to decide.
+   */
   private readonly file: RoomInFile | undefined;
   /** The key of the room in the file. */
   private room: string;
-  /** The key that this node used before, while its devices may still name it. */
-  private left: string | undefined;
+  /** The key that this node used before. It is kept until the node's devices have been moved. */
+  private formerRoom: string | undefined;
   private isStopped = false;
   private cancelDecision: (() => void) | undefined;
 
@@ -126,7 +137,9 @@ export class RoomDirectory implements Service {
     this.writeConfigured([{ room, ...details, pushed: 1 }]);
   }
 
-  /** Until this node has decided again, its readings may count for the wrong room. */
+  /**
+   * Schedules a new decision promptly, because until then readings may count for the wrong room.
+   */
   private decideSoon(): void {
     if (this.file === undefined || this.isStopped) return;
 
@@ -142,43 +155,50 @@ export class RoomDirectory implements Service {
     this.writeConfigured();
   }
 
-  /** Undefined if the file names another room now. Adding a floor or a building changes nothing. */
+  /**
+   * Returns the room key that this node used before it restarted, or undefined if the file now
+   * names a different room. Merely adding a floor or a building doesn't make it a different room.
+   */
   private roomOfLastRun(): string | undefined {
     const { replica, self, config } = this.context;
     const { room: inFile } = config.node;
-    const own = configuredBy(this.context, self).find((one) => one.inFile);
-    if (own === undefined) return nodeRoom(replica, self) === inFile ? inFile : undefined;
+    const published = configuredBy(this.context, self).find((room) => room.inFile);
+    if (published === undefined) return nodeRoom(replica, self) === inFile ? inFile : undefined;
 
-    return own.inFile === inFile && !contradicts(own, config.node) ? own.room : undefined;
+    return published.inFile === inFile && !contradicts(published, config.node)
+      ? published.room
+      : undefined;
   }
 
-  private decide(held: string | undefined): void {
+  private decide(currentKey: string | undefined): void {
     if (this.file === undefined) return;
 
     const { context } = this;
     const { replica, self } = context;
     const pis = inOrderOfJoining(context);
     const rows = roomTable.rows(replica);
-    this.room = roomOfFile(this.file, held, {
+    this.room = roomOfFile(this.file, currentKey, {
       stored: new Map(rows.map(({ key, value }) => [key, { room: key, ...value }])),
       ofEarlierPis: pis.slice(0, pis.indexOf(self)).flatMap((pi) => this.roomOfOther(pi)),
       confirmed: confirmedRoomTable.get(replica, self),
     });
 
-    if (held !== undefined && held !== this.room) this.left = held;
+    if (currentKey !== undefined && currentKey !== this.room) this.formerRoom = currentKey;
     context.use(nodesFeature).naming.setConfiguredRoom(this.room);
   }
 
   private roomOfOther(pi: NodeId): KnownRoom | [] {
-    const own = configuredBy(this.context, pi).find((one) => one.inFile);
-    const room = own?.room ?? nodeRoom(this.context.replica, pi);
-    return room === "" ? [] : { room, name: own?.name, floor: own?.floor, building: own?.building };
+    const fromFile = configuredBy(this.context, pi).find((configured) => configured.inFile);
+    const room = fromFile?.room ?? nodeRoom(this.context.replica, pi);
+    return room === ""
+      ? []
+      : { room, name: fromFile?.name, floor: fromFile?.floor, building: fromFile?.building };
   }
 
-  /** Takes this node's devices along when its room turns out to be another one than it thought. */
+  /** Moves this node's devices along with it when it has decided on a different room. */
   private moveDevices(): void {
-    const { context, left, room } = this;
-    this.left = undefined;
+    const { context, formerRoom: left, room } = this;
+    this.formerRoom = undefined;
     if (left === undefined || context.use(nodesFeature).naming.room !== room) return;
 
     context.log.write("info", `the configured room has changed from ${left} to ${room}`);
@@ -188,16 +208,17 @@ export class RoomDirectory implements Service {
     }
   }
 
-  private writeConfigured(more: readonly ConfiguredRoom[] = []): void {
+  private writeConfigured(added: readonly ConfiguredRoom[] = []): void {
     const { context } = this;
-    const own = this.ownRooms();
-    const pushed = [...more, ...configuredBy(context, context.self)].filter(
-      (one) => one.pushed && !own.some(({ room }) => room === one.room),
+    const fromFile = this.ownRooms();
+    const pushed = [...added, ...configuredBy(context, context.self)].filter(
+      (configured) => configured.pushed && !fromFile.some(({ room }) => room === configured.room),
     );
-    const rooms = [...own, ...pushed];
+    const rooms = [...fromFile, ...pushed];
 
-    const [lost] = rooms.splice(CONFIGURED_ROOMS_MAX);
-    if (lost) context.counters.reached(fault("too-many-rooms", { room: lost.room }));
+    const [firstDropped] = rooms.splice(CONFIGURED_ROOMS_MAX);
+    if (firstDropped)
+      context.counters.reached(fault("too-many-rooms", { room: firstDropped.room }));
 
     const text = JSON.stringify(rooms);
     if (text === this.written) return;
@@ -206,7 +227,10 @@ export class RoomDirectory implements Service {
     this.written = text;
   }
 
-  /** The room in the file. Its place also describes a room into which this node was moved. */
+  /**
+   * Returns the room in the configuration file. If this node has been moved to another room, that
+   * room is included too, with the floor and building from the file.
+   */
   private ownRooms(): ConfiguredRoom[] {
     if (this.file === undefined) return [];
 
@@ -214,10 +238,10 @@ export class RoomDirectory implements Service {
     const { floor, building, room: inFile } = context.config.node;
     const byDefault = room === inFile ? undefined : nameOfRoomKey(inFile);
     const name = context.config.roomNames.get(inFile) ?? byDefault;
-    const own = { room, name, floor, building, inFile };
+    const fromFile = { room, name, floor, building, inFile };
 
     const { room: present } = context.use(nodesFeature).naming;
     const isMoved = present !== room && (floor ?? building) !== undefined;
-    return isMoved ? [own, { room: present, floor, building }] : [own];
+    return isMoved ? [fromFile, { room: present, floor, building }] : [fromFile];
   }
 }

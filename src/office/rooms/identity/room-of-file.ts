@@ -30,41 +30,50 @@ export interface OtherRooms {
   readonly confirmed: string | undefined;
 }
 
-/** Returns the key of a Pi's room. `held` is the key that the Pi has used for this room so far. */
-export function roomOfFile(file: RoomInFile, held: string | undefined, others: OtherRooms): string {
+/** Returns the key of a Pi's room. `currentKey` is the key that the Pi has used for it so far. */
+export function roomOfFile(
+  file: RoomInFile,
+  currentKey: string | undefined,
+  others: OtherRooms,
+): string {
   const { stored, ofEarlierPis, confirmed } = others;
   const plain = roomKey(file.name);
+
   // A file can also name a room by its key.
   const isNamed = (room: KnownRoom) => room.room === file.name || plainName(room) === plain;
   const isContested = (key: string) =>
-    ofEarlierPis.some((one) => one.room === key && contradicts(one, file));
+    ofEarlierPis.some((room) => room.room === key && contradicts(room, file));
   const fits = (key: string) => {
     const row = stored.get(key);
     if (isContested(key) || (row && contradicts(row, file))) return false;
 
-    const room = row ?? ofEarlierPis.find((one) => one.room === key);
+    const room = row ?? ofEarlierPis.find((other) => other.room === key);
     return room === undefined || row?.deleted === true || isNamed(room);
   };
-  if (held !== undefined && held === confirmed && !isContested(held)) return held;
+
+  if (currentKey !== undefined && currentKey === confirmed && !isContested(currentKey))
+    return currentKey;
 
   const existing = [
     ...[...stored.values()].filter(({ deleted }) => !deleted),
     ...ofEarlierPis.filter(({ room }) => !stored.has(room)),
   ];
   const matches = existing.filter(
-    (one) => plainName(one) === plain && isSamePlace(one, file) && fits(one.room),
+    (room) => plainName(room) === plain && isSamePlace(room, file) && fits(room.room),
   );
   const onFloor = matches.filter(({ floor }) => isSamePart(floor, file.floor));
 
-  if (held !== undefined && fits(held)) {
-    // A Pi leaves a room of its own only for one that is clearly the same.
-    const isShared = existing.some(({ room }) => room === held);
+  if (currentKey !== undefined && fits(currentKey)) {
+    // If nothing else uses the Pi's room, the Pi only leaves it for a room that is clearly the
+    // same.
+    const isShared = existing.some(({ room }) => room === currentKey);
     const better = onFloor[0] ?? onlyRoom(matches.filter(({ room }) => stored.has(room)));
-    return isShared ? held : (better?.room ?? held);
+    return isShared ? currentKey : (better?.room ?? currentKey);
   }
   return (onFloor[0] ?? onlyRoom(matches))?.room ?? freeKey(file.name, file, fits);
 }
 
+/** Returns the room if all items have the same key, and undefined otherwise. */
 function onlyRoom(rooms: readonly KnownRoom[]): KnownRoom | undefined {
   return rooms.every(({ room }) => room === rooms[0]?.room) ? rooms[0] : undefined;
 }

@@ -1,4 +1,5 @@
-// The Pi decides which room a pushed reading means, because a push token can't look rooms up.
+// Decides which room a pushed reading belongs to. The Pi has to do this, because a script with a
+// push token can't look rooms up.
 
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import type { Device } from "../../devices/devices.ts";
@@ -6,7 +7,7 @@ import { sensorOfRoom } from "../../devices/shared/script-sensor.ts";
 import { findRoom } from "../find-room.ts";
 import type { Rooms } from "../office-rooms.ts";
 import { checkNotDeleted } from "../room-life.ts";
-import { checkNameIsClear } from "./ambiguity.ts";
+import { checkNameIsUnambiguous } from "./ambiguity.ts";
 import { plainName } from "./namesakes.ts";
 
 interface Address {
@@ -15,11 +16,11 @@ interface Address {
 }
 
 /**
- * The sensor and the room of a reading. The room stays as it is written if it is unknown. Throws
- * `Refused` for a name that several rooms have.
+ * Returns the sensor and the room key for a reading. An unknown room is returned as it was written.
+ * Throws `Refused` if several rooms have the name.
  *
- * The default sensor follows the name: if `script-sales` is in another room than the one that is
- * called "Sales" now, the reading goes to the sensor that is named after that room's key.
+ * A room's default sensor follows the room's name. For example, if `script-sales` isn't in the room
+ * that is now called "Sales", the reading goes to the sensor that is named after that room's key.
  */
 export function addressOfReading(
   { sensor, room: text }: Address,
@@ -28,32 +29,34 @@ export function addressOfReading(
 ): Address {
   if (text === undefined) return { sensor };
 
-  const own = find(sensor)?.room;
+  const sensorRoom = find(sensor)?.room;
   const isDefault = sensor === sensorOfRoom(text);
-  if (own === text && !isDefault) return { sensor, room: own };
+  if (sensorRoom === text && !isDefault) return { sensor, room: sensorRoom };
 
   const room = presentRoom(text, rooms);
   if (room === undefined) {
-    // A key begins with the first name of its room, so a script survives a rename.
-    const isRenamed = own !== undefined && `${own}-`.startsWith(`${roomKey(text)}-`);
-    return { sensor, room: isRenamed ? own : text };
+    // A key begins with its room's original name, so a script keeps working after a rename.
+    const isRenamed = sensorRoom !== undefined && `${sensorRoom}-`.startsWith(`${roomKey(text)}-`);
+    return { sensor, room: isRenamed ? sensorRoom : text };
   }
 
-  const isElsewhere = isDefault && own !== undefined && own !== room;
+  const isElsewhere = isDefault && sensorRoom !== undefined && sensorRoom !== room;
   return { sensor: isElsewhere ? sensorOfRoom(room) : sensor, room };
 }
 
-/** A present name comes before the key of a renamed room, as in all commands. */
+/** Finds a room. As in all commands, a current name wins over the key of a renamed room. */
 function presentRoom(text: string, rooms: Rooms): string | undefined {
-  const all = rooms.known();
-  const others = all.filter((one) => one.room !== text || plainName(one) === text);
-  if (others.length < all.length && others.some((one) => plainName(one) === text)) {
-    checkNameIsClear(nameOfRoomKey(text), others);
+  const known = rooms.known();
+  const others = known.filter(
+    (candidate) => candidate.room !== text || plainName(candidate) === text,
+  );
+  if (others.length < known.length && others.some((candidate) => plainName(candidate) === text)) {
+    checkNameIsUnambiguous(nameOfRoomKey(text), others);
     return findRoom(text, others);
   }
 
-  checkNameIsClear(text, all);
-  const found = findRoom(text, all);
+  checkNameIsUnambiguous(text, known);
+  const found = findRoom(text, known);
   if (found !== undefined) checkNotDeleted(text, rooms);
   return found;
 }

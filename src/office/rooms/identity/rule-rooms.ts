@@ -1,5 +1,6 @@
-// A rule can be written before its room exists, and then has the room's name instead of its key.
-// The two differ if a Pi or a script later adds the room in a building, as in `pantry-boston`.
+// Finds the rooms that rules refer to. A rule can be written before its room exists, and then has
+// the room's name instead of its key. The two differ if a Pi or a script later adds the room in a
+// building, as in `pantry-boston`.
 
 import type { Rule } from "#config/shared/rule";
 import { findRoom } from "../find-room.ts";
@@ -10,7 +11,6 @@ interface KnownRooms {
   isDeleted(key: string): boolean;
 }
 
-/** Finds the rooms of rules. */
 export class RuleRooms {
   private written: readonly Rule[] = [];
   private known: readonly KnownRoom[] = [];
@@ -18,7 +18,9 @@ export class RuleRooms {
 
   constructor(private readonly rooms: KnownRooms) {}
 
-  /** The rules with the keys of their rooms. It is the same array until a rule or key changes. */
+  /**
+   * Returns the rules with their rooms' keys. The array is reused until a rule or a key changes.
+   */
   resolve(written: readonly Rule[]): readonly Rule[] {
     if (written.every(({ room }) => room === undefined)) return written;
 
@@ -29,7 +31,7 @@ export class RuleRooms {
       if (rule.room === undefined || this.rooms.isDeleted(rule.room)) return rule;
       return { ...rule, room: findRoom(rule.room, known) ?? rule.room };
     });
-    const hasMoved = resolved.some(({ room }, at) => room !== this.resolved[at]?.room);
+    const hasMoved = resolved.some(({ room }, index) => room !== this.resolved[index]?.room);
     if (written !== this.written || hasMoved) this.resolved = resolved;
 
     this.written = written;

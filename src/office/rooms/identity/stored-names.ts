@@ -11,11 +11,11 @@ import { findRoom } from "../find-room.ts";
 import type { Rooms } from "../office-rooms.ts";
 import { roomTable } from "../tables.ts";
 import type { KnownRoom } from "../views.ts";
-import { checkNameIsClear } from "./ambiguity.ts";
+import { checkNameIsUnambiguous } from "./ambiguity.ts";
 
-/** All rooms as they will be after some changes. The changes need not be valid. */
+/** Returns all rooms as they will be after the changes, which don't have to be valid. */
 export function roomsAfter(changes: readonly Change[], rooms: readonly KnownRoom[]): KnownRoom[] {
-  const after = new Map(rooms.map((one) => [one.room, one]));
+  const after = new Map(rooms.map((known) => [known.room, known]));
   for (const { key, value } of changes) {
     const room = roomTable.keyOf(key);
     if (room === undefined || !isMapping(value)) continue;
@@ -48,29 +48,30 @@ export function withRoomKeys(
       rooms ??= roomsAfter(changes, office.known());
       return storedKey(text, rooms, [...key.split("/"), field]);
     };
-    const resolved = (settings: unknown) => {
+    const resolveRooms = (settings: unknown) => {
       if (!isMapping(settings)) return settings;
       const { room, for_rooms: shared } = settings;
       return {
         ...settings,
         ...(room !== undefined && { room: keyOf("room", room) }),
-        ...(Array.isArray(shared) && { for_rooms: shared.map((one) => keyOf("for_rooms", one)) }),
+        ...(Array.isArray(shared) && { for_rooms: shared.map((name) => keyOf("for_rooms", name)) }),
       };
     };
 
     if (!isMapping(value)) return value === undefined ? { key } : { key, value };
-    if (deviceTable.has(key)) return { key, value: resolved(value) };
+    if (deviceTable.has(key)) return { key, value: resolveRooms(value) };
 
     const isRule = settingsTable.keyOf(key)?.startsWith("rules.") && isMapping(value.value);
-    return { key, value: isRule ? { ...value, value: resolved(value.value) } : value };
+    return { key, value: isRule ? { ...value, value: resolveRooms(value.value) } : value };
   });
 }
 
 /**
- * Stores the key in rules that were written before their room. This happens with any edit of a
- * room, because the edit may rename that room or add a namesake.
+ * Returns the changes that store the room's key in rules that were written before their room
+ * existed. This is done whenever any room is edited, because the edit may rename the rule's room or
+ * add another room with the same name.
  */
-export function waitingRules(changes: readonly Change[], office: Rooms): Change[] {
+export function resolveWaitingRules(changes: readonly Change[], office: Rooms): Change[] {
   const written = new Set(changes.map(({ key }) => key));
   if (![...written].some((key) => roomTable.has(key))) return [];
 
@@ -88,12 +89,15 @@ export function waitingRules(changes: readonly Change[], office: Rooms): Change[
   });
 }
 
-/** An unknown name stays as it is, because a rule may be written before its room has a Pi. */
+/**
+ * Returns the key to store for a room's name. An unknown name is kept as it is, because a rule may
+ * be written before its room has a Pi.
+ */
 function storedKey(text: string, rooms: readonly KnownRoom[], place: readonly string[]): string {
   const found = findRoom(text, rooms);
   if (found !== undefined) return found;
 
-  checkNameIsClear(text, rooms, place);
+  checkNameIsUnambiguous(text, rooms, place);
   const renamed = rooms.find(({ room }) => room === roomKey(text));
   if (renamed === undefined) return text;
 

@@ -1,11 +1,11 @@
-// The floor plans: a picture for each floor, and the places of the rooms on it.
+// The API operations for floor plans. A plan is a picture of a floor with its rooms' positions.
 
 import { base64 } from "@scure/base";
 import * as v from "valibot";
 import { newId } from "#base/text/readable-id";
 import { roomParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
-import { pictureChanges, pictureSlot } from "../changes.ts";
+import { choosePictureSlot, pictureChanges } from "../changes.ts";
 import type { Rooms } from "../office-rooms.ts";
 import { knownRoom } from "../room-of-request.ts";
 import { pictureBody, placeBody, planPictureSchema, planSchema } from "../schemas.ts";
@@ -14,10 +14,10 @@ import { PICTURE_BYTES_MAX, PICTURES_MAX } from "../shared/plan-limits.ts";
 import { picturePartTable, pictureTable, placeTable } from "../tables.ts";
 import { pictureBytes, planPictures } from "./pictures.ts";
 
-/** An SVG picture can neither run scripts nor load anything. */
+/** This content security policy stops an SVG picture from running scripts or loading anything. */
 const PICTURE_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 const NO_ROOM = "The room doesn't exist.";
-const ofRoom = v.object({ room: roomParameter });
+const roomParams = v.object({ room: roomParameter });
 
 export const planOperations: readonly Operation<Rooms>[] = [
   operation({
@@ -58,7 +58,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
     run: async ({ body: { floor, type, data }, caller, context }, rooms) => {
       const { replica, random } = context;
       const bytes = decodePicture(data);
-      const slot = pictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));
+      const slot = choosePictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));
       if (slot === undefined) {
         throw new Refused(
           409,
@@ -92,7 +92,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
     at: "PUT /v1/plan/places/{room}",
     summary: "Place a room on its floor plan",
     needs: "admin",
-    params: ofRoom,
+    params: roomParams,
     body: placeBody,
     answers: { 204: "The room was placed on the floor plan.", 404: NO_ROOM },
     run: ({ params, body, caller }, rooms) =>
@@ -102,14 +102,14 @@ export const planOperations: readonly Operation<Rooms>[] = [
     at: "DELETE /v1/plan/places/{room}",
     summary: "Remove a room from its floor plan",
     needs: "admin",
-    params: ofRoom,
+    params: roomParams,
     answers: { 204: "The room is no longer on the floor plan.", 404: NO_ROOM },
     run: ({ params, caller }, rooms) =>
       caller.change([placeTable.change(knownRoom(params.room, rooms))]),
   }),
 ];
 
-/** Throws `Refused` unless the text is a picture of an allowed size in base64. */
+/** Decodes a picture from base64. Throws `Refused` if it is malformed, empty or too large. */
 function decodePicture(data: string): Uint8Array {
   let bytes: Uint8Array;
   try {

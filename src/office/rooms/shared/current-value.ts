@@ -1,10 +1,10 @@
-// The values that leave Watercooler. Every export takes them from here, so that all agree with the
-// dashboard, and none passes on a stale value as a current one.
+// Provides the values that Watercooler sends to other systems. Every export takes them from here,
+// so that it agrees with the dashboard, and never presents a stale value as current.
 
 import type { Kind } from "#base/readings/kind";
 import type { RoomView } from "../views.ts";
 
-/** The value of a reading in the unit of its kind, or undefined if it is stale. Yes is 1. */
+/** Returns a reading's value in its standard unit, or undefined if it is stale. True becomes 1. */
 export function currentValue(reading: {
   readonly value: number | boolean;
   readonly stale: boolean;
@@ -12,9 +12,9 @@ export function currentValue(reading: {
   return reading.stale ? undefined : Number(reading.value);
 }
 
-/** The room's value of a kind, as the dashboard shows it. Undefined if it has no current one. */
+/** Returns a room's value as the dashboard shows it, or undefined if it is missing or stale. */
 export function currentRoomValue(room: RoomView, kind: Kind): number | undefined {
-  const reading = room.readings.find((one) => one.kind === kind);
+  const reading = room.readings.find((candidate) => candidate.kind === kind);
   const value = reading && currentValue(reading);
 
   // The count of a room covers all of its doors.

@@ -1,23 +1,29 @@
+// Identifies floors in URLs and floor plans. Two buildings can have floors with the same name, so a
+// floor's key includes its building.
+
 interface Placed {
   readonly floor?: string | null | undefined;
   readonly building?: string | null | undefined;
 }
 
-/** Names a room's floor in addresses and plans: `FLOOR`, `BUILDING/FLOOR`, or "" for none. */
+/** Returns the key of a room's floor: `FLOOR`, `BUILDING/FLOOR`, or "" if it has neither. */
 export function floorKey({ floor, building }: Placed): string {
   return building ? `${building}/${floor ?? ""}` : (floor ?? "");
 }
 
 /**
- * The keys of the floors that a text can mean. A key, such as `Boston/2`, means its own floor. A
- * floor without its building means that floor in each building that has it.
+ * Returns the keys of the floors that a text can refer to. An exact key, such as `Boston/2`, only
+ * matches that floor. A floor without a building matches in every building that has such a floor.
  */
 export function floorsCalled(text: string, rooms: readonly Placed[]): readonly string[] {
   if (rooms.some((room) => floorKey(room) === text)) return [text];
   return [...new Set(rooms.filter(({ floor }) => floor === text).map(floorKey))].sort();
 }
 
-/** Views name floors only if this is true. Rooms without a floor don't make a second one. */
+/**
+ * Whether the rooms are on more than one floor, in which case views show the floors' names. Rooms
+ * without a floor don't count as a separate floor.
+ */
 export function hasSeveralFloors(rooms: Iterable<Placed>): boolean {
   return new Set([...rooms].map(floorKey).filter(Boolean)).size > 1;
 }

@@ -1,3 +1,5 @@
+// Parses and validates the targets that people enter.
+
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
@@ -7,55 +9,62 @@ import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 
 const NUMBER = /^([+-]?\d+(?:[.,]\d+)?)\s*(\D.*)?$/;
-/** As in "1,000 ppm". */
+/** Matches a number with a thousands separator, as in "1,000 ppm". */
 const THOUSANDS = /^(\d{1,3})[.,\s](\d{3})(?!\d)/;
 
 /**
- * The target that a person wrote, such as "21,5", "72F" or "21 °C", in the unit of its kind.
- * Booleans are 1 and 0. For a reader of °F, a bare number that is too high for °C is in °F.
+ * Parses a target such as "21,5", "72F" or "21 °C" into the standard unit for its kind. Booleans
+ * become 1 and 0. If `degrees` is "F", a number without a unit is read as °F if it is too high for
+ * °C. Returns a refusal if the text is invalid (400) or out of range (422).
  */
-export function targetValue(
+export function parseTarget(
   kind: Kind,
   written: number | boolean | string,
   degrees: Degrees = "C",
 ): Result<number, WriteRefusal> {
   const text = String(written).trim().replace("−", "-");
   if (isBooleanKind(kind)) {
-    const wanted = yesOrNo(text.toLowerCase());
+    const wanted = parseYesOrNo(text.toLowerCase());
     return wanted === undefined
       ? unreadable(`A ${kind} target must be yes or no.`)
       : ok(Number(wanted));
   }
+
   const plain = KINDS[kind].decimals === 0 ? text.replace(THOUSANDS, "$1$2") : text;
   const [, digits, unit = ""] = NUMBER.exec(plain) ?? [];
   const given = Number(digits?.replace(",", "."));
-  const isInDegrees = kind === "temperature" && given > targetRange(kind).max;
-  const meant = unit === "" && isInDegrees ? degrees : unit;
-  const value = Number.isNaN(given) ? undefined : convertUnit(kind, given, meant);
-  if (value !== undefined) return possibleTarget(kind, value, degrees);
+
+  const isTooHighForCelsius = kind === "temperature" && given > targetRange(kind).max;
+  const intendedUnit = unit === "" && isTooHighForCelsius ? degrees : unit;
+  const value = Number.isNaN(given) ? undefined : convertUnit(kind, given, intendedUnit);
+  if (value !== undefined) return checkTargetRange(kind, value, degrees);
+
   return unreadable(
     `"${written}" is not a valid ${kind} target. Use a value ${rangeText(kind, degrees)}.`,
   );
 }
 
-/** Refuses a target that no room can reach. */
-export function possibleTarget(
+/** Returns the value, or a refusal with 422 if no room could reach it. */
+export function checkTargetRange(
   kind: Kind,
   value: number,
   degrees: Degrees = "C",
 ): Result<number, WriteRefusal> {
   const { min, max } = targetRange(kind);
   if (value >= min && value <= max) return ok(value);
+
+  // If the number would be valid in °F, suggest adding that unit.
   const degC = kind === "temperature" ? (convertUnit(kind, value, "F") ?? min - 1) : min - 1;
   const hint =
     degrees === "C" && degC >= min && degC <= max ? `, or write ${value}F for Fahrenheit` : "";
-  const wanted = shown(kind, value, degrees).join(" ").trim();
+
+  const wanted = toDisplayUnit(kind, value, degrees).join(" ").trim();
   const detail =
     `A target of ${wanted} is out of range. ` + `Use a value ${rangeText(kind, degrees)}${hint}.`;
   return err({ status: 422, detail });
 }
 
-function yesOrNo(word: string): boolean | undefined {
+function parseYesOrNo(word: string): boolean | undefined {
   const inAllLanguages = (key: "yes" | "no") =>
     LANGUAGE_CODES.map((code) => textsIn(code, "kinds")(key).toLowerCase());
   if (["true", "on", ...inAllLanguages("yes")].includes(word)) return true;
@@ -64,11 +73,15 @@ function yesOrNo(word: string): boolean | undefined {
 
 function rangeText(kind: Kind, degrees: Degrees): string {
   const { min, max } = targetRange(kind);
-  const [lowest] = shown(kind, min, degrees);
-  return `from ${lowest} to ${shown(kind, max, degrees).join(" ")}`.trim();
+  const [lowest] = toDisplayUnit(kind, min, degrees);
+  return `from ${lowest} to ${toDisplayUnit(kind, max, degrees).join(" ")}`.trim();
 }
 
-function shown(kind: Kind, value: number, degrees: Degrees): [value: number, symbol: string] {
+function toDisplayUnit(
+  kind: Kind,
+  value: number,
+  degrees: Degrees,
+): [value: number, symbol: string] {
   if (kind !== "temperature") return [value, UNITS[unitOf(kind)].symbol];
   return [Number(fromCelsius(value, degrees).toFixed(2)), `°${degrees}`];
 }

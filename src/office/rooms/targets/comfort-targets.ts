@@ -1,3 +1,6 @@
+// Presents a thermostat's comfort temperature as its room's target, unless someone has set another
+// target today.
+
 import { DAY_MS } from "#base/time/time";
 import { localDate } from "#base/time/week";
 import { isAuthenticated } from "#feature/author";
@@ -15,20 +18,20 @@ import type { ThermostatChoices } from "./thermostat-choices.ts";
 type AllTargets = readonly AnyTargetView[];
 
 /**
- * Returns a function that gives the targets which count now. A room with a thermostat has its
- * comfort temperature as its target, unless a person has set another one today.
+ * Returns a function that turns the stored targets into those that apply now. The function caches
+ * its result until the day or any other input changes.
  */
 export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets) => AllTargets {
   const { replica, use } = choices.context;
   let cached: { readonly basis: readonly unknown[]; readonly targets: AllTargets } | undefined;
-  /** A room is computed again if its target is another object. */
+  /** Unchanged views are reused, because a new target object makes its room be computed again. */
   let views = new Map<string, TargetView>();
 
   const comfortView = (room: string, equipment: Equipment): TargetView => {
     const value = choices.of(room, equipment).comfort;
     const row = (["comfort", "comfort_cooling"] as const)
       .map((field) => thermostatTable.row(replica, { room, field }))
-      .find((one) => one?.value === value);
+      .find((candidate) => candidate?.value === value);
     const view: TargetView = {
       room,
       kind: "temperature",
@@ -42,6 +45,7 @@ export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets)
       at: instant(row?.wallMs ?? 0),
       concurrent: [],
     };
+
     const known = views.get(room);
     return known && JSON.stringify(known) === JSON.stringify(view) ? known : view;
   };
@@ -49,19 +53,25 @@ export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets)
   return (stored) => {
     const rooms = equipmentByRoom(replica);
     if (rooms.size === 0) return stored;
+
     const week = officeWeek(replica);
     const day = Math.floor(localDate(week.zone, choices.time.nowMs()).getTime() / DAY_MS);
     const settings = use(settingsFeature).now;
     const basis = [stored, rooms, week, day, settings, thermostatTable.rows(replica)];
-    if (cached?.basis.every((part, at) => part === basis[at])) return cached.targets;
+    if (cached?.basis.every((part, index) => part === basis[index])) return cached.targets;
+
     const hasComfort = (room: string) =>
       (choices.hasMode(room) || hasChosenTemperature(replica, room)) &&
       typeof choices.todayOf(room) !== "number";
     const withComfort = [...rooms].filter(([room]) => hasComfort(room));
     views = new Map(withComfort.map(([room, equipment]) => [room, comfortView(room, equipment)]));
+
     const hasEnded = ({ room, kind, value }: AnyTargetView) =>
       kind === "temperature" && value !== null && views.has(room);
-    cached = { basis, targets: [...stored.filter((one) => !hasEnded(one)), ...views.values()] };
+    cached = {
+      basis,
+      targets: [...stored.filter((target) => !hasEnded(target)), ...views.values()],
+    };
     return cached.targets;
   };
 }

@@ -1,3 +1,7 @@
+// Finds each room's equipment, which is the actuators that heat or cool it. A room with equipment
+// has a thermostat. Heating and cooling are called the two jobs. A shared device, such as a boiler,
+// lists the rooms that it serves in `for_rooms`.
+
 import type { ThermostatMode } from "#config/shared/thermostat-modes";
 import { isAirConditioner } from "#firmware-bridge/actuators/catalogue";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -13,7 +17,7 @@ import { nodeRoom } from "../../nodes/nodes.ts";
 import { nodeTable } from "../../nodes/tables.ts";
 import { thermostatTable } from "./tables.ts";
 
-/** The devices that heat and cool a room, shared ones too. An air conditioner may do both. */
+/** The devices that heat and cool a room, including shared ones. An air conditioner may do both. */
 export interface Equipment {
   readonly heating: readonly ActuatorDevice[];
   readonly cooling: readonly ActuatorDevice[];
@@ -21,14 +25,15 @@ export interface Equipment {
 
 export const JOBS = ["heating", "cooling"] as const;
 
-/** The rooms that an actuator works for: those of `for_rooms`, or else its own. */
+/** Returns the rooms that an actuator serves: those in `for_rooms`, or otherwise its own room. */
 export function roomsOf(replica: Replica, { config, room, pi }: ActuatorDevice): readonly string[] {
   return config.for_rooms ?? [room ?? nodeRoom(replica, pi)];
 }
 
 /**
- * The last choice of a mode for the rooms of a heater or cooler. `id` changes with each choice, and
- * is empty before the first. `isOff`: people have turned all these thermostats off.
+ * Describes the thermostat modes that people last chose in the rooms that a heater or cooler
+ * serves. `id` changes with each choice, and is empty before the first. `isOff` is true if people
+ * have turned all of these thermostats off.
  */
 export function lastModeChoice(replica: Replica, device: ActuatorDevice) {
   const { kind } = device.config;
@@ -43,7 +48,7 @@ export function lastModeChoice(replica: Replica, device: ActuatorDevice) {
   return { id: `${isOff ? "off" : "on"}-${wallMs}`, isOff };
 }
 
-/** The rooms that have a thermostat. The same map until one may have changed. */
+/** Returns the equipment of each room that has any. The map is reused until it may have changed. */
 export const equipmentByRoom = ofTables([...DEVICE_SOURCES, nodeTable], (replica) =>
   groupEquipment(replica, officeDevices(replica).values()),
 );
@@ -58,6 +63,7 @@ export function groupEquipment(
     if (device.role !== "actuator") continue;
     const { kind } = device.config;
     if (kind !== "heating" && kind !== "cooling") continue;
+
     for (const room of new Set(roomsOf(replica, device))) {
       const equipment = rooms.get(room) ?? { heating: [], cooling: [] };
       equipment[kind].push(device);
@@ -68,7 +74,7 @@ export function groupEquipment(
   return rooms;
 }
 
-/** The possible modes. The last one uses all of the devices. */
+/** Returns the modes that the equipment supports. The last mode uses all of the devices. */
 export function modesOf({ heating, cooling }: Equipment): readonly ThermostatMode[] {
   if (heating.length === 0) return ["off", "cool"];
   return cooling.length === 0 ? ["off", "heat"] : ["off", "heat", "cool", "auto"];
@@ -84,21 +90,26 @@ export function resolveMode(stored: unknown, equipment: Equipment): ThermostatMo
   return modes.find((mode) => mode === wanted) ?? "off";
 }
 
-/** The devices that a room's thermostat switches. With a valve of its own, a boiler is not one. */
+/**
+ * Returns the devices that a room's thermostat switches directly. If the room has its own device,
+ * such as a radiator valve, shared devices such as a boiler are left out. An air conditioner
+ * doesn't have that effect.
+ */
 export function ownDevices(devices: readonly ActuatorDevice[]): readonly ActuatorDevice[] {
-  const own = devices.filter(({ config }) => config.for_rooms === undefined);
-  return own.some(({ config }) => !isAirConditioner(config.platform)) ? own : devices;
+  const unshared = devices.filter(({ config }) => config.for_rooms === undefined);
+  return unshared.some(({ config }) => !isAirConditioner(config.platform)) ? unshared : devices;
 }
 
-/** The same for both jobs together. */
+/** Returns the devices that a room's thermostat switches directly, for heating and cooling. */
 export function allOwnDevices(equipment: Equipment | undefined): readonly ActuatorDevice[] {
   return [...new Set(JOBS.flatMap((job) => ownDevices(equipment?.[job] ?? [])))];
 }
 
-/** The rooms whose hours of heating or cooling an actuator counts for. */
+/** Returns the rooms and jobs for which an actuator's run time counts as heating or cooling. */
 export function jobsOf(replica: Replica, device: ActuatorDevice) {
   const { kind } = device.config;
   if (kind !== "heating" && kind !== "cooling") return [];
+
   return [...new Set(roomsOf(replica, device))].flatMap((room) => {
     const equipment = equipmentByRoom(replica).get(room);
     return JOBS.filter((job) =>

@@ -1,3 +1,5 @@
+// Reads the targets as people have set them. `targets.ts` decides which of them still apply.
+
 import { oncePer } from "#base/once-per";
 import { isBooleanKind, unitOf } from "#base/readings/kind";
 import { isAuthenticated } from "#feature/author";
@@ -14,31 +16,37 @@ import { thermostatTable } from "./tables.ts";
 
 type TargetRow = NonNullable<ReturnType<typeof targetTable.row>>;
 
-/** All targets, cleared ones too. Each is the same object until it or a name changes. */
+/**
+ * Returns all stored targets, including cleared ones. Each view remains the same object until the
+ * target, or the name of a Pi or phone, changes.
+ */
 export const targetViews = ofTables([targetTable, nodeTable, phoneTable], (replica) =>
   targetTable.rows(replica).map(viewsIn(replica)),
 );
 
-/** Nodes and phones have the names of who set a target. */
+/**
+ * Returns a caching function that converts a row to its view. It depends on the tables of nodes and
+ * phones, which provide the names of a target's Pi and author.
+ */
 const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
   oncePer((row: TargetRow): AnyTargetView => {
     const { room, kind } = row.key;
-    const shown = (stored: number | null = null) =>
+    const toValue = (stored: number | null = null) =>
       stored !== null && isBooleanKind(kind) ? stored !== 0 : stored;
     return {
       room,
       kind,
       unit: unitOf(kind),
-      value: shown(row.value.value),
+      value: toValue(row.value.value),
       by: nodeName(replica, row.by),
       ...writerOf(replica, row),
       visitor: !isAuthenticated(row.author),
       comfort: false,
       preset: row.value.preset,
-      undo: shown(row.value.before),
+      undo: toValue(row.value.before),
       at: instant(row.wallMs),
       concurrent: row.concurrent.map((other) => ({
-        value: shown(other.value?.value),
+        value: toValue(other.value?.value),
         by: nodeName(replica, other.by),
         at: instant(other.wallMs),
       })),
@@ -46,7 +54,7 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
   }),
 );
 
-/** The last temperature that somebody set or cleared, whether it still counts or not. */
+/** Returns the temperature target that was last set or cleared, even if it has expired. */
 export function storedTemperature(replica: Replica, room: string): AnyTargetView | undefined {
   const row = targetTable.row(replica, { room, kind: "temperature" });
   return row && viewsIn(replica)(row);

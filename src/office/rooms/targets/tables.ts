@@ -1,3 +1,6 @@
+// The table of thermostat settings. It is part of the `rooms` feature, because a thermostat's
+// comfort temperature serves as its room's target.
+
 import * as v from "valibot";
 import type { WrittenHours } from "#base/time/week";
 import { roomTemperature, standbyOffset } from "#config/office-schema";
@@ -19,8 +22,8 @@ export type ThermostatValue = ThermostatMode | number | WrittenHours;
 type FieldKey = { readonly room: string; readonly field: Field };
 
 /**
- * The lasting settings of a room's thermostat: its mode, its comfort temperatures and standby
- * offset in °C, and its working hours. A target for today is in `targetTable`.
+ * The permanent settings of a room's thermostat: its mode, its working hours, and its comfort
+ * temperatures and standby offset in °C. A target for today is stored in `targetTable` instead.
  */
 export const thermostatTable = lwwMap<FieldKey, ThermostatValue>({
   name: "thermostat",

@@ -1,3 +1,5 @@
+// Provides the targets that currently apply in each room, and sets those that arrive over MQTT.
+
 import { type Kind, UNITS, unitOf } from "#base/readings/kind";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
@@ -13,14 +15,13 @@ import { targetViews } from "./stored-targets.ts";
 import { ThermostatChoices } from "./thermostat-choices.ts";
 import { expireTargets } from "./until-midnight.ts";
 
-/** Changes of one person within this time are undone together. */
+/** Changes that one person makes within this time are undone together. */
 const UNDO_TOGETHER_MS = 10 * MINUTE_MS;
 
-/** Reads the targets of rooms, and sets them for MQTT. */
 export class Targets {
   readonly choices: ThermostatChoices;
-  /** With a thermostat, a target ends at midnight, and the comfort temperature follows. */
-  private readonly inForce: ReturnType<typeof comfortTargets>;
+  /** Replaces a thermostat's target with its comfort temperature once it has ended at midnight. */
+  private readonly withComfort: ReturnType<typeof comfortTargets>;
   private readonly unexpired: ReturnType<typeof expireTargets>;
 
   constructor(
@@ -28,51 +29,61 @@ export class Targets {
     time: OfficeTime,
   ) {
     this.choices = new ThermostatChoices(context, time);
-    this.inForce = comfortTargets(this.choices);
+    this.withComfort = comfortTargets(this.choices);
     this.unexpired = expireTargets(this.choices);
   }
 
-  /** The targets that count now, and the cleared ones. */
+  /** Returns the targets that apply now, and those that have been cleared. */
   all(): readonly AnyTargetView[] {
-    return this.inForce(this.unexpired(targetViews(this.context.replica)));
+    return this.withComfort(this.unexpired(targetViews(this.context.replica)));
   }
 
   get(room: string, kind: Kind): TargetView | undefined {
     return this.all().find(
-      (one): one is TargetView => one.room === room && one.kind === kind && one.value !== null,
+      (target): target is TargetView =>
+        target.room === room && target.kind === kind && target.value !== null,
     );
   }
 
-  /** Sets a target within the limits for visitors. Null clears it. On disk when this returns. */
+  /**
+   * Sets a target within the limits for visitors, or clears it if `value` is null. The change is on
+   * disk by the time this returns.
+   */
   set(room: string, kind: Kind, value: number | null, author: Author): Result<void, WriteRefusal> {
     let allowed = checkVisitorTarget(kind, value);
     if (allowed.ok && value !== null) allowed = this.choices.checkDate({ room, kind });
     if (!allowed.ok) return allowed;
-    const before = this.before(room, kind, value === null ? undefined : author.name);
+
+    const before = this.valueForUndo(room, kind, value === null ? undefined : author.name);
     return targetTable.set(this.context, { room, kind }, { value, before }, author);
   }
 
   /**
-   * The target that undoing a new change restores. It skips recent changes by the same `author`.
+   * Returns the target that undoing a new change should restore, or null for no target. Recent
+   * changes by the same `author` are skipped, so that they are undone together.
    */
-  before(room: string, kind: Kind, author: string | undefined): number | null {
+  valueForUndo(room: string, kind: Kind, author: string | undefined): number | null {
     const { mesh, replica, clock } = this.context;
-    // An earlier incarnation of this node, known only to other nodes, may have set it too.
+    // An earlier incarnation of this node may have set the target too, in a write that only other
+    // nodes still have.
     mesh.mergeFormerIncarnation();
+
     const row = targetTable.row(replica, { room, kind });
     const heardMs = row && replica.get(row.by, targetTable.entryKey(row.key))?.heardMs;
     const isRecent = clock.monotonicMs() - (heardMs ?? -Infinity) < UNDO_TOGETHER_MS;
-    const isSame = author !== undefined && row?.author?.name === author && isRecent;
-    const now = this.get(room, kind);
-    const current = now?.comfort ? null : now?.value;
-    const wanted = isSame ? row.value.before : current;
+    const isFollowUp = author !== undefined && row?.author?.name === author && isRecent;
+
+    const target = this.get(room, kind);
+    const current = target?.comfort ? null : target?.value;
+    const wanted = isFollowUp ? row.value.before : current;
     return wanted === undefined || wanted === null ? null : Number(wanted);
   }
 }
 
-/** Refuses a target that a visitor may not set. Null clears it. */
+/** Returns a refusal if a visitor may not set this target. A null value clears the target. */
 export function checkVisitorTarget(kind: Kind, value: number | null): Result<void, WriteRefusal> {
   if (isVisitorTarget(kind, value)) return ok(undefined);
+
   const range = VISITOR_TARGETS[kind]?.join(" to ");
   const detail =
     range === undefined

@@ -1,3 +1,6 @@
+// Looks up what people have chosen for a room's thermostat: its mode, its comfort temperatures and
+// today's target. None of this depends on sensor readings.
+
 import type { Kind } from "#base/readings/kind";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
@@ -12,10 +15,9 @@ import { type Equipment, equipmentByRoom, resolveMode } from "./equipment.ts";
 import { storedTemperature } from "./stored-targets.ts";
 import { thermostatTable } from "./tables.ts";
 
-/** The time of the office is known no better than this. */
+/** The uncertainty of the office's shared time. */
 const CLOCK_ERROR_MS = 2 * MINUTE_MS;
 
-/** Reads the choices that people made for rooms with heating or cooling. It needs no reading. */
 export class ThermostatChoices {
   constructor(
     readonly context: FeatureContext,
@@ -23,25 +25,25 @@ export class ThermostatChoices {
   ) {}
 
   /**
-   * A room's mode, or else `tried`, and its comfort temperatures in °C. `comfort` is the one that
-   * its thermostat shows in that mode.
+   * Returns a room's mode and its comfort temperatures in °C. `comfort` is the temperature that the
+   * thermostat shows in that mode. Pass `trialMode` to use it instead of the stored mode.
    */
-  of(room: string, equipment: Equipment, tried?: ThermostatMode) {
+  of(room: string, equipment: Equipment, trialMode?: ThermostatMode) {
     const { replica, use } = this.context;
     const chosen = thermostatTable.get(replica, { room, field: "mode" });
-    const mode = tried ?? resolveMode(chosen, equipment);
+    const mode = trialMode ?? resolveMode(chosen, equipment);
 
     const settings = use(settingsFeature).now.thermostat;
-    const own = (field: "comfort" | "comfort_cooling") =>
+    const roomSetting = (field: "comfort" | "comfort_cooling") =>
       thermostatTable.get(replica, { room, field }) as number | undefined;
-    const heating = own("comfort") ?? settings.comfort;
-    const cooling = own("comfort_cooling") ?? settings.comfortCooling;
+    const heating = roomSetting("comfort") ?? settings.comfort;
+    const cooling = roomSetting("comfort_cooling") ?? settings.comfortCooling;
 
     const comfort = mode === "cool" || equipment.heating.length === 0 ? cooling : heating;
     return { mode, comfort, heating, cooling };
   }
 
-  /** A person's target or preset, if she has set it today. */
+  /** Returns the target or preset that someone has set today, or undefined if there is none. */
   todayOf(room: string): number | Preset | undefined {
     const target = storedTemperature(this.context.replica, room);
     if (target === undefined || !this.isToday(Date.parse(target.at))) return undefined;
@@ -49,8 +51,9 @@ export class ThermostatChoices {
   }
 
   /**
-   * Whether a target that was set at this time still counts. One from up to a day ahead does,
-   * because clocks go back in a power cut. While no Pi knows the time, the last known day lasts.
+   * Whether a target that was set at `setMs` still applies. A time up to a day in the future is
+   * accepted, because clocks can go back after a power cut. While no Pi knows the time, the last
+   * known day is assumed to continue.
    */
   isToday(setMs: Millis): boolean {
     const { replica } = this.context;
@@ -66,7 +69,7 @@ export class ThermostatChoices {
     return isForToday ? this.checkClock() : ok(undefined);
   }
 
-  /** Refuses a target for today if this Pi would give it another date than the office has. */
+  /** Refuses a target for today if this Pi's clock would give it a date other than the office's. */
   checkClock(): Result<void, WriteRefusal> {
     const { replica, clock } = this.context;
     const ownMs = clock.wallMs();
@@ -74,6 +77,7 @@ export class ThermostatChoices {
     const isAhead = ownMs > endOfDay(officeWeek(replica).zone, nowMs) + CLOCK_ERROR_MS;
     const isRight = nowMs < CLOCK_SET_S * SECOND_MS || (this.isToday(ownMs) && !isAhead);
     if (isRight) return ok(undefined);
+
     const detail = "This Pi's clock is wrong. Set the target through another Pi.";
     return err({ status: 503, detail });
   }

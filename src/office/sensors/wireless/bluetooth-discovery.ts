@@ -1,28 +1,31 @@
+// Discovers Bluetooth sensors. Scanning interferes with a Pi's Wi-Fi, so a Pi that doesn't report
+// any such sensor only scans when someone requests it, and during surveys. A survey is a short scan
+// that finds out which Pis can hear the office's sensors.
+
 import { diagnose } from "#base/problems/diagnoses";
 import type { Service } from "#base/service";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Radio } from "#firmware-bridge/bluetooth/radio";
 import type { Scanner } from "#firmware-bridge/bluetooth/scanner";
 import { LISTENERS_MAX, officeDevices } from "../../devices/devices.ts";
-import { type DiscoveredDevice, ownDiscovered } from "../../devices/discovered-devices.ts";
+import { type DiscoveredDevice, toDiscoveredDevice } from "../../devices/discovered-devices.ts";
 import type { Devices } from "../../devices/served-devices.ts";
 import type { DiscoverySource } from "../discovery.ts";
 
-/** Not whole minutes, so that two surveys can't both miss a sensor that sends once a minute. */
+/**
+ * This isn't a whole number of minutes, so that two surveys in a row can't both miss a sensor that
+ * sends once a minute.
+ */
 const SURVEY_EVERY_MS = 4.5 * MINUTE_MS;
 const CHECK_MS = 3 * SECOND_MS;
-/** A discovered device shows no older values. */
+/** The maximum age of the values that are shown for a discovered device. */
 const SAMPLE_MS_MAX = 2 * MINUTE_MS;
 
-/**
- * Finds Bluetooth sensors. Scanning disturbs a Pi's Wi-Fi, so a Pi that reports no such sensor
- * scans only while somebody looks, and in short surveys that tell which Pis hear the sensors.
- */
 export class BluetoothDiscovery implements Service, DiscoverySource {
   /** Loaded when it is first needed. */
   scanner: Scanner | undefined;
   private surveyedMs: Millis = Number.NEGATIVE_INFINITY;
-  /** The state of each device at the last check. A new one starts a survey at once. */
+  /** The state of each device at the last check. Any new state triggers a survey immediately. */
   private states: ReadonlySet<string> = new Set();
   private isStopped = false;
 
@@ -43,14 +46,16 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
   async find(mode: "looking" | "idle"): Promise<readonly DiscoveredDevice[]> {
     const { self, clock } = this.devices.context;
     if (mode === "looking") (await this.load())?.scan("actively");
+
     return (this.scanner?.newSenders() ?? []).flatMap(({ packet, decoded, heardMs, signal }) => {
       const { model, problem, values } = decoded;
-      // A button on somebody's keys would tell where she is.
+      // Ignore devices without readings. A button on someone's keys would reveal where they are.
       if (values.length === 0 && problem === undefined) return [];
+
       const where = `Bluetooth ${packet.address}`;
       if (problem === "needs-bthome") {
         const what = diagnose("found-bluetooth-format", { name: model });
-        return ownDiscovered(self, { what, where }) ?? [];
+        return toDiscoveredDevice(self, { what, where }) ?? [];
       }
 
       const settings = { platform: "bluetooth", name: model, mac: packet.address };
@@ -66,7 +71,7 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
         needsPassword: decoded.isEncrypted === true,
         signal: signal.value,
       };
-      return ownDiscovered(self, found) ?? [];
+      return toDiscoveredDevice(self, found) ?? [];
     });
   }
 
@@ -84,23 +89,26 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
     );
     const scanner = sensors.length > 0 ? await this.load() : this.scanner;
     if (scanner === undefined || this.isStopped) return;
+
     scanner.adopted = new Set(sensors.map(({ mac }) => mac));
     const states = new Set<string>();
-    let how: "passively" | "actively" = "passively";
+    let scanMode: "passively" | "actively" = "passively";
     for (const { device, mac, sends } of sensors) {
-      const hearing = this.devices.signalsOf(device.id).length;
-      states.add(`${device.id} ${Math.min(hearing, LISTENERS_MAX)}`);
+      const listenerCount = this.devices.signalsOf(device.id).length;
+      states.add(`${device.id} ${Math.min(listenerCount, LISTENERS_MAX)}`);
+
       // Some sensors can't even be recognised without their scan response.
       const decoded = scanner.senders.get(mac)?.decoded;
       const needsResponse = decoded ? decoded.needsScanResponse : sends === "regularly";
       if (!needsResponse || this.devices.pisOf(device)[0] !== self) continue;
       if (decoded) states.add(`${device.id} active`);
-      how = "actively";
+      scanMode = "actively";
     }
+
     const isDue = states.size > 0 && clock.monotonicMs() - this.surveyedMs >= SURVEY_EVERY_MS;
     if (isDue || [...states].some((state) => !this.states.has(state))) {
       this.surveyedMs = clock.monotonicMs();
-      scanner.scan(how);
+      scanner.scan(scanMode);
     }
     this.states = states;
   }

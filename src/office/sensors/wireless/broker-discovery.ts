@@ -1,3 +1,6 @@
+// Discovers the devices that are announced on the office's MQTT broker. One Pi does this for the
+// whole office, and only during a scan that someone has requested.
+
 import type { NodeId } from "#base/id";
 import { fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
@@ -7,23 +10,23 @@ import {
   DISCOVERED_MAX,
   type DiscoveredDevice,
   idOfDiscovered,
-  ownDiscovered,
+  toDiscoveredDevice,
   UNREACHED_BROKER,
 } from "../../devices/discovered-devices.ts";
 import type { Devices } from "../../devices/served-devices.ts";
 import { discoveredTable } from "../../devices/tables.ts";
 import { settingsFeature } from "../../settings/feature.ts";
 
-/** The number of Pis that try, one after the other. */
+/** The number of Pis that try to use the broker, each after the previous one has failed. */
 const PIS_MAX = 3;
-/** Devices that are not understood, such as lamps, must not crowd out other discovered devices. */
+/** Limits unsupported devices, such as lamps, so that they don't crowd out the usable ones. */
 const UNUSABLE_MAX = 16;
 
-/** Lists the devices on the office's broker. One Pi does that, and only while somebody looks. */
 export class BrokerDiscovery {
   private discovery: MqttDiscovery | undefined;
   private discoveredDevices: readonly DiscoveredDevice[] = [];
   private isStopped = false;
+  /** Identifies this class among the users of the shared `MqttDiscovery`. */
   private readonly follower = {};
 
   constructor(private readonly devices: Devices) {}
@@ -33,12 +36,13 @@ export class BrokerDiscovery {
     isUsed: (discovered: DiscoveredDevice) => boolean,
   ): Promise<readonly DiscoveredDevice[]> {
     const { context } = this.devices;
-    const isMine = this.isMine();
-    if (!isMine || mode === "idle") {
+    const isResponsible = this.isResponsible();
+    if (!isResponsible || mode === "idle") {
       this.leave();
-      if (!isMine) this.discoveredDevices = [];
+      if (!isResponsible) this.discoveredDevices = [];
       return this.discoveredDevices;
     }
+
     const { MqttDiscovery } = await import("#firmware-bridge/mqtt/discovery");
     const { offersOf } = await import("#firmware-bridge/mqtt/offers");
     if (this.isStopped) return [];
@@ -46,6 +50,7 @@ export class BrokerDiscovery {
       this.discovery = MqttDiscovery.follow(context, this.follower);
       return this.discoveredDevices;
     }
+
     const { devices, failure, isFull } = this.discovery;
     if (isFull) context.counters.reached(fault("too-many-announced-devices"));
     const announced = [...devices.values()].filter(({ isAnnounced }) => isAnnounced);
@@ -53,14 +58,16 @@ export class BrokerDiscovery {
       offersOf(device),
     );
     if (failure !== undefined) offers.push({ what: failure.type, where: UNREACHED_BROKER });
+
     const discoveredDevices: DiscoveredDevice[] = [];
     const unusable = offers.filter(({ settings }) => !settings).slice(0, UNUSABLE_MAX);
     for (const offer of [...offers.filter(({ settings }) => settings), ...unusable]) {
-      const discovered = ownDiscovered(context.self, offer);
+      const discovered = toDiscoveredDevice(context.self, offer);
       if (discovered && !isUsed(discovered)) discoveredDevices.push(discovered);
-      // One too many makes the Pi say that there are more.
+      // Allow one usable device beyond the limit, so that the Pi reports that there are too many.
       if (discoveredDevices.length >= DISCOVERED_MAX + (offer.settings ? 1 : 0)) break;
     }
+
     this.discoveredDevices = discoveredDevices;
     return discoveredDevices;
   }
@@ -76,10 +83,11 @@ export class BrokerDiscovery {
   }
 
   /** Whether the office has a broker, and all Pis before this one have failed to use it. */
-  private isMine(): boolean {
+  private isResponsible(): boolean {
     const { self, hash, replica, use } = this.devices.context;
     const { url, discovery } = use(settingsFeature).now.mqtt;
     if (url === "" || discovery === "" || this.devices.hasLeftOffice) return false;
+
     const pis = rendezvous("broker", [...this.devices.workingPis()], hash).slice(0, PIS_MAX);
     const hasFailed = (pi: NodeId) =>
       discoveredTable.get(replica, pi, idOfDiscovered(pi, UNREACHED_BROKER));

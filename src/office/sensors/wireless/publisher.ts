@@ -1,6 +1,15 @@
-// Writes the readings of wireless sensors. Up to three Pis hear each, and the office gets each
-// value once: a Pi waits its place in the list times a step, and then writes the value unless the
-// office has it. So nobody has to notice first that a Pi has died.
+// Publishes the readings of wireless sensors. Up to three Pis listen to each sensor, but each value
+// should only be written once.
+//
+// The listening Pis have a fixed order. Each waits one step for every Pi ahead of it, and then
+// writes the value unless it has already arrived from another Pi. If a Pi fails, the next one
+// therefore takes over without having to detect the failure first.
+//
+// This file uses these terms:
+// - A channel is one kind of reading from one sensor.
+// - An event, such as motion, is written as soon as it is this Pi's turn.
+// - Slow values, such as temperatures, are written in rounds. Several sensors share one entry.
+// - A repeat writes an unchanged value again, so that it doesn't become stale.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -46,11 +55,13 @@ import {
 } from "../leak-states.ts";
 import type { Sensors } from "../sensors.ts";
 
-/** Slow values are written this often. All Pis do it in the same second, to wake less often. */
+/** The interval between rounds. All Pis write in the same second, so nodes wake up less often. */
 const ROUND_MS = 10 * SECOND_MS;
-/** How much longer each further Pi waits: until the entry of the one before must have arrived. */
+/**
+ * The wait for each Pi that is ahead of this one. It is long enough for that Pi's entry to arrive.
+ */
 const STEP_MS = { event: 250, slow: ROUND_MS + 2 * SECOND_MS };
-/** After a power cut, all Pis have marked their old values within this time. */
+/** After a power cut, all Pis have marked their old readings as restored within this time. */
 const START_MS = MINUTE_MS;
 
 /** A reading, and when it was heard or repeated. Times are monotonic. */
@@ -59,14 +70,17 @@ interface Measured {
   readonly measuredMs: Millis;
 }
 
-/** The newest reading of a channel that the office has. */
+/** The newest reading of a channel that any Pi has published. */
 interface Newest {
   readonly reading: StoredReading;
   readonly measuredMs: Millis;
   readonly held: HeldEntry;
-  /** Readers show an outdated value of this time, until this reading is repeated after it. */
+  /**
+   * The time at which another Pi repeated an outdated value. Other nodes show that value until this
+   * reading is repeated with a later time.
+   */
   readonly outdatedMs?: Millis;
-  /** Its Pi has restarted, so readers take it for stale until another Pi repeats it. */
+  /** The reading's Pi has restarted, so the reading counts as stale until another Pi repeats it. */
   readonly isOrphan?: true;
 }
 
@@ -86,7 +100,7 @@ export class WirelessPublisher {
   /** The wireless sensors that this Pi listens to, by their ids. */
   private listened = new Map<string, Device>();
   private readonly newest = new Map<string, Newest>();
-  /** Slow readings that are newer than the office's, and since when they differ from it. */
+  /** Unpublished slow readings, with the time since which they differ from the published value. */
   private readonly waiting = new Map<string, Measured & { differsSinceMs: Millis | undefined }>();
   /** The last value of each channel that this Pi has heard itself, and when the sensor took it. */
   private readonly heard = new Map<string, { readonly value: number; readonly takenMs: Millis }>();
@@ -104,25 +118,27 @@ export class WirelessPublisher {
   start(): void {
     const { mesh, replica, clock } = this.context;
     const follow = () => {
-      const all = this.devices.served().filter(isWirelessSensor);
+      const served = this.devices.served().filter(isWirelessSensor);
       const hasOnlyLost =
-        all.length < this.listened.size && all.every(({ id }) => this.listened.has(id));
-      this.listened = new Map(all.map((device) => [device.id, device]));
+        served.length < this.listened.size && served.every(({ id }) => this.listened.has(id));
+      this.listened = new Map(served.map((device) => [device.id, device]));
       for (const key of this.heard.keys()) {
         if (!this.listened.has(deviceOfKey(key))) this.heard.delete(key);
       }
-      if (all.length === 0 || hasOnlyLost) return;
+      if (served.length === 0 || hasOnlyLost) return;
 
-      for (const pi of replica.origins()) sampleRows(pi).forEach(this.note);
+      for (const pi of replica.origins()) sampleRows(pi).forEach(this.noteEntry);
     };
     follow();
+
     this.context.timers.set(START_MS, () => (this.isStarting = false));
     this.devices.onChange(follow);
     mesh.onEntries((entries) => {
       for (const { origin, key } of this.listened.size > 0 ? entries : []) {
-        this.note(replica.get(origin, key));
+        this.noteEntry(replica.get(origin, key));
       }
     });
+
     mesh.every(SECOND_MS, () => {
       const round = Math.floor(clock.wallMs() / ROUND_MS);
       if (round !== this.round) this.writeRound();
@@ -135,34 +151,38 @@ export class WirelessPublisher {
     this.cancelRepeat?.();
   }
 
-  /** Takes a reading if its sensor is wireless. Returns false if it is not. */
+  /** Queues a reading if it comes from a wireless sensor, and returns whether it did. */
   take(reading: Reading): boolean {
     const device = this.listened.get(deviceOfSensor(reading.sensor));
     if (device === undefined) return false;
+
     const key = keyOf(reading);
     const measuredMs = this.context.clock.monotonicMs();
     const newest = this.newest.get(key);
-    // After a failover, the office's value is from before it, even if it is the same.
-    const isFirst = !this.heard.has(key) && this.placeOf(device, this.offline()) === 0;
+    // After a failover, the published reading predates the failover. So the first Pi in line
+    // publishes its first reading even if the value is the same.
+    const isFirst = !this.heard.has(key) && this.countPisAhead(device, this.offline()) === 0;
     this.heard.set(key, { value: reading.value, takenMs: measuredMs - (reading.ageMs ?? 0) });
+
     if (isSlowKind(reading.kind)) {
       const sinceMs = this.waiting.get(key)?.differsSinceMs ?? measuredMs;
       const differsSinceMs = isFirst || differs(reading, newest) ? sinceMs : undefined;
       this.waiting.set(key, { reading, measuredMs, differsSinceMs });
-      // Neither a first value nor the end of a broken one waits for the round.
+      // Start a round early for a first reading, or for one that marks the value as broken.
       if (newest === undefined || isFirst || reading.everyMs === 0) this.round = undefined;
     } else {
-      const waitMs = this.placeOf(device, this.offline()) * STEP_MS.event;
+      const waitMs = this.countPisAhead(device, this.offline()) * STEP_MS.event;
       this.context.timers.set(waitMs, () => this.writeEvent(device, { reading, measuredMs }));
     }
     return true;
   }
 
-  private readonly note = (held: HeldEntry | undefined): void => {
+  /** Updates `newest` with the readings in an entry from any Pi. */
+  private readonly noteEntry = (held: HeldEntry | undefined): void => {
     if (held === undefined || !hasReadings(held.entry.key)) return;
 
     for (const { sensor, readings } of samplesIn(held.entry)) {
-      // Most readings are of sensors that other Pis listen to.
+      // Most readings belong to sensors that only other Pis listen to.
       const device = this.listened.get(deviceOfSensor(sensor));
       for (const reading of readings) {
         if (reading.restored === 1) this.noteRestored(reading, held);
@@ -177,7 +197,7 @@ export class WirelessPublisher {
     const known = this.newest.get(key);
     const measuredMs = heardMs - reading.ageMs;
 
-    // An unchanged reading travels along with the new ones of its entry.
+    // When an entry is rewritten, its unchanged readings arrive again along with the new ones.
     const isKnown =
       known?.held.entry.origin === entry.origin &&
       reading.ageMs > (reading.lateMs ?? 0) &&
@@ -186,8 +206,8 @@ export class WirelessPublisher {
     if (!isHeardByRadio(device) && !this.devices.pisOf(device).includes(entry.origin)) return;
 
     const other = known?.held.entry.origin === entry.origin ? undefined : known;
-    const one = { reading, measuredMs, held };
-    this.newest.set(key, other ? newerOf(other, one) : one);
+    const incoming = { reading, measuredMs, held };
+    this.newest.set(key, other ? chooseNewer(other, incoming) : incoming);
     if ((this.waiting.get(key)?.measuredMs ?? 0) <= measuredMs) this.waiting.delete(key);
   }
 
@@ -196,13 +216,13 @@ export class WirelessPublisher {
     const known = this.newest.get(key);
     if (known?.held.entry.origin !== entry.origin) return;
 
-    // This Pi has restarted too, so nobody has listened for a while.
+    // This Pi has just restarted too, so the value may have changed while no Pi was listening.
     if (this.isStarting) {
       this.newest.delete(key);
       return;
     }
 
-    // A heater would pause until the next repeat.
+    // Repeat the reading right away. Otherwise, a heater would pause until the next regular repeat.
     this.newest.set(key, { ...known, isOrphan: true });
     this.cancelRepeat?.();
     this.cancelRepeat = this.context.timers.set(0, () => this.writeRound());
@@ -215,77 +235,92 @@ export class WirelessPublisher {
       newest && newest.held.entry.origin !== context.self && newest.measuredMs >= event.measuredMs;
     if (this.isStopped || isOvertaken) return;
 
-    const isNews = contradictsLeakState(context, event.reading)
+    const hasChanged = contradictsLeakState(context, event.reading)
       ? mayChangeLeakState(event.reading)
       : differs(event.reading, newest);
-    if (!isNews) return;
+    if (!hasChanged) return;
 
-    writeReadings(context, event.reading.sensor, [this.stored(device, event)]);
+    writeReadings(context, event.reading.sensor, [this.toStoredReading(device, event)]);
   }
 
-  /** Writes the slow values that the office lacks, and repeats the values that still hold. */
+  /**
+   * Writes the slow values that no Pi has published yet, and repeats those that are still valid.
+   */
   private writeRound(): void {
     const nowMs = this.context.clock.monotonicMs();
     const offline = this.listened.size > 0 ? this.offline() : [];
     const keys = new Set([...this.waiting.keys(), ...this.newest.keys()]);
+
     const due: StoredReading[] = [];
-    for (const [id, some] of groupBy(keys, deviceOfKey)) {
+    for (const [id, deviceKeys] of groupBy(keys, deviceOfKey)) {
       const device = this.listened.get(id);
-      const place = device ? this.placeOf(device, offline) : 0;
-      for (const key of some) {
+      const pisAhead = device ? this.countPisAhead(device, offline) : 0;
+      for (const key of deviceKeys) {
         const { measuredMs = 0, reading = { everyMs: 0 } } = this.newest.get(key) ?? {};
         if (!device || nowMs - measuredMs > freshMs(reading.everyMs)) this.newest.delete(key);
         if (!device) this.waiting.delete(key);
-        const next = device && this.dueOf(key, device, place, offline);
-        if (next) due.push(this.stored(device, next));
+        const next = device && this.findDueReading(key, device, pisAhead, offline);
+        if (next) due.push(this.toStoredReading(device, next));
       }
     }
+
     for (const { key } of due) this.waiting.delete(key);
     const events = due.filter(({ kind }) => !isSlowKind(kind));
-    for (const [sensor, some] of groupBy(events, ({ sensor }) => sensor)) {
-      writeReadings(this.context, sensor, some);
+    for (const [sensor, readings] of groupBy(events, ({ sensor }) => sensor)) {
+      writeReadings(this.context, sensor, readings);
     }
     this.writeShared(due.filter(({ kind }) => isSlowKind(kind)));
-    this.dropOvertakenEvents();
+    this.dropSupersededEvents();
   }
 
-  /** The reading of a channel that this Pi has to write now, if any. */
-  private dueOf(key: string, device: Device, place: number, offline: readonly NodeId[]) {
+  /** Returns the new or repeated reading that this Pi has to write for a channel now, if any. */
+  private findDueReading(
+    key: string,
+    device: Device,
+    pisAhead: number,
+    offline: readonly NodeId[],
+  ) {
     const nowMs = this.context.clock.monotonicMs();
     const waiting = this.waiting.get(key);
     const newest = this.newest.get(key);
-    const waitMs = place * STEP_MS.slow;
+    const waitMs = pisAhead * STEP_MS.slow;
     if (newest === undefined) {
       return waiting && nowMs - (waiting.differsSinceMs ?? 0) >= waitMs ? waiting : undefined;
     }
+
     const { reading, measuredMs, held, outdatedMs = Infinity } = newest;
     if (waiting?.differsSinceMs !== undefined) {
       const isTurn = nowMs - Math.max(waiting.differsSinceMs, held.heardMs) >= waitMs;
       return isTurn || newest.isOrphan ? waiting : undefined;
     }
+
+    // The value hasn't changed, so decide whether it has to be repeated.
     const { origin } = held.entry;
     const isListed = this.devices.pisOf(device).includes(origin);
-    // A Pi that is new in the list can't know a value that readers no longer show.
+    // Other nodes hide a reading once its Pi is no longer one of the sensor's listeners. A new
+    // listener can't know that value, so any remaining listener takes it over.
     const isHidden = !isListed && !isHeardByRadio(device);
-    const inherits = isHidden || (place === 0 && (!isListed || offline.includes(origin)));
+    const inherits = isHidden || (pisAhead === 0 && (!isListed || offline.includes(origin)));
     const dueMs = Math.min(measuredMs + reading.everyMs - ROUND_MS, outdatedMs + REPEAT_AGE_MS);
     const isOld = nowMs >= dueMs + waitMs;
+
     if (this.isStarting && origin !== this.context.self) return undefined;
     if (reading.everyMs === 0 || !(isOld || inherits || newest.isOrphan)) return undefined;
     if (!this.hasKnownAge(held) || contradictsLeakState(this.context, reading)) return undefined;
     if (!this.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
+
     const same: Reading = waiting?.reading ?? { ...reading, simulated: false, isCached: true };
     return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
   }
 
-  /** False if the entry arrived after we lost its Pi, in which case it may be hours old. */
+  /** Returns false if the entry arrived after its Pi became unreachable, as it may be hours old. */
   private hasKnownAge({ entry, heardMs }: HeldEntry): boolean {
     const { replica, self, clock } = this.context;
     const sinceMs = heardMs - SILENT_MS;
     return wasReachedSince(replica, self, clock.monotonicMs(), { id: entry.origin, sinceMs });
   }
 
-  private stored(device: Device, { reading, measuredMs }: Measured): StoredReading {
+  private toStoredReading(device: Device, { reading, measuredMs }: Measured): StoredReading {
     const { kind, value } = reading;
     const ageMs = Math.floor(this.context.clock.monotonicMs() - measuredMs);
     const intervalMs = device.role === "sensor" ? device.config.updateIntervalMs : 0;
@@ -294,6 +329,7 @@ export class WirelessPublisher {
     const last = this.newest.get(keyOf(reading));
     const stillMs =
       kind === "motion" && value === 0 ? last && stillAt(measuredMs, last) : undefined;
+
     const stored = {
       ...storedReading(this.context, { ...reading, room, everyMs, ageMs }, stillMs),
       heldMs: this.heldMs({ reading, measuredMs }) || undefined,
@@ -301,94 +337,106 @@ export class WirelessPublisher {
     if (isSlowKind(kind)) return stored;
     if (kind === "leak") return { ...stored, changedMs: stampLeakState(this.context, reading) };
 
+    // `changedMs` orders an event's states across Pis, so it must increase with every change.
     const { changedMs = 0 } = last?.reading ?? {};
     const nextMs = Math.max(Math.floor(this.context.clock.wallMs()), changedMs + 1);
     const isSame = last?.reading.value === value;
     return { ...stored, changedMs: isSame ? changedMs : Math.min(nextMs, Number.MAX_SAFE_INTEGER) };
   }
 
-  /** The time since the last measurement of this value, whichever Pi has heard that. */
+  /** Returns the time since the sensor last measured this value, whichever Pi heard it. */
   private heldMs({ reading, measuredMs }: Measured): Millis {
-    const own = this.heard.get(keyOf(reading));
+    const heardHere = this.heard.get(keyOf(reading));
     const newest = this.newest.get(keyOf(reading));
     const times = [
-      own?.value === reading.value ? own.takenMs : [],
+      heardHere?.value === reading.value ? heardHere.takenMs : [],
       newest?.reading.value === reading.value ? takenAt(newest) : [],
     ].flat();
     return times.length === 0 ? 0 : Math.max(0, Math.ceil(measuredMs - Math.max(...times)));
   }
 
-  /** Writes slow readings into the entries that their sensors share, and tidies these. */
+  /** Writes slow readings to the shared entries, and removes readings that are no longer needed. */
   private writeShared(due: readonly StoredReading[]): void {
     const { context } = this;
     if (due.length > 0) context.mesh.mergeFormerIncarnation();
     const rows = sharedSamplesTable.rowsIn(context.replica.state(context.self));
-    const news = groupBy(due, ({ sensor }) => sensor);
+    const dueBySensor = groupBy(due, ({ sensor }) => sensor);
     const entries = rows.map((row): SharedEntry => {
-      const kept = readingsIn(row.entry).filter((one) => this.isNeeded(one, row));
+      const kept = readingsIn(row.entry).filter((reading) => this.isNeeded(reading, row));
       const sensors = new Set(kept.map(({ sensor }) => sensor));
       const isChanged =
-        kept.length < readingsIn(row.entry).length || [...sensors].some((one) => news.has(one));
+        kept.length < readingsIn(row.entry).length ||
+        [...sensors].some((sensor) => dueBySensor.has(sensor));
       return { key: row.key, row, kept, sensors, isChanged };
     });
-    vacateLast(entries, news);
+    vacateLast(entries, dueBySensor);
 
+    // Go through the entries by number, and fill their free places with sensors that have none.
     const placed = new Set(entries.flatMap(({ sensors }) => [...sensors]));
-    const open = new Map<string, Partial<SharedEntry>>(entries.map((e) => [e.key, e]));
-    const unplaced = [...news.keys()].filter((sensor) => !placed.has(sensor));
-    for (let number = 0; open.size > 0 || unplaced.length > 0; number++) {
+    const unvisited = new Map<string, Partial<SharedEntry>>(entries.map((e) => [e.key, e]));
+    const unplaced = [...dueBySensor.keys()].filter((sensor) => !placed.has(sensor));
+    for (let number = 0; unvisited.size > 0 || unplaced.length > 0; number++) {
       const key = String(number);
-      const { row, kept = [], sensors = new Set<string>(), isChanged } = open.get(key) ?? {};
-      open.delete(key);
+      const { row, kept = [], sensors = new Set<string>(), isChanged } = unvisited.get(key) ?? {};
+      unvisited.delete(key);
       const added = unplaced.splice(0, SHARING_MAX - sensors.size);
       if (!isChanged && added.length === 0) continue;
-      const stay = kept.filter(
-        (one) => !news.get(one.sensor)?.some(({ kind }) => kind === one.kind),
+
+      const unreplaced = kept.filter(
+        (reading) => !dueBySensor.get(reading.sensor)?.some(({ kind }) => kind === reading.kind),
       );
-      const old = groupBy(row ? agedReadings(context, row, stay) : [], ({ sensor }) => sensor);
+      const old = groupBy(
+        row ? agedReadings(context, row, unreplaced) : [],
+        ({ sensor }) => sensor,
+      );
       const samples = [...sensors, ...added].map((sensor) => {
-        const all = [...(old.get(sensor) ?? []), ...(news.get(sensor) ?? [])];
-        return { sensor, ...toSample(all) };
+        const readings = [...(old.get(sensor) ?? []), ...(dueBySensor.get(sensor) ?? [])];
+        return { sensor, ...toSample(readings) };
       });
       if (samples.length > 0) sharedSamplesTable.set(context, key, { samples });
       else sharedSamplesTable.delete(context, key);
     }
   }
 
-  private dropOvertakenEvents(): void {
+  private dropSupersededEvents(): void {
     const { context } = this;
     for (const row of sampleTable.rowsIn(context.replica.state(context.self))) {
       const device = officeDevices(context.replica).get(deviceOfSensor(row.key));
       if (!isWirelessSensor(device)) continue;
-      if (readingsIn(row.entry).some((one) => this.isNeeded(one, row))) continue;
+      if (readingsIn(row.entry).some((reading) => this.isNeeded(reading, row))) continue;
       if (!hasLatestLeakState(context, row.key)) sampleTable.delete(context, row.key);
     }
   }
 
   /**
-   * Whether an own reading may be the newest. Two Pis that wrote at the same time, or while they
-   * were apart, each take the other's for newer. So only a clear lead counts, by both clocks.
+   * Whether one of this Pi's readings must be kept, because it may be the newest. If two Pis wrote
+   * at the same time, or during a network partition, each regards the other's reading as newer. So
+   * a reading is only dropped if the other one is clearly newer, both by age and by timestamp.
    */
-  private isNeeded(reading: StoredReading, own: HeldEntry): boolean {
+  private isNeeded(reading: StoredReading, ownRow: HeldEntry): boolean {
     const { sensor, key, ageMs, everyMs, restored } = reading;
     const { replica, clock } = this.context;
     const id = deviceOfSensor(sensor);
     const newest = this.newest.get(key);
-    const isFresh = clock.monotonicMs() - own.heardMs + ageMs < freshMs(everyMs);
+    const isFresh = clock.monotonicMs() - ownRow.heardMs + ageMs < freshMs(everyMs);
+
     if (!this.listened.has(id)) {
-      // The sensor's new Pis take the value from here, and so does one that now listens alone.
+      // Keep a fresh reading for the Pis that take the sensor over, or for a Pi that is now its
+      // only listener, because they get the value from this entry.
       const device = officeDevices(replica).get(id);
       const isListed = device && this.devices.pisOf(device).includes(this.context.self);
       return isFresh && restored !== 1 && (isListed || isHeardByRadio(device));
     }
     if (newest === undefined || newest.held.entry.origin === this.context.self) return true;
-    const isClose = newest.measuredMs - (own.heardMs - ageMs) < ROUND_MS;
-    const isLater = writtenAt(own.entry, reading) >= writtenAt(newest.held.entry, newest.reading);
+
+    const isClose = newest.measuredMs - (ownRow.heardMs - ageMs) < ROUND_MS;
+    const isLater =
+      writtenAt(ownRow.entry, reading) >= writtenAt(newest.held.entry, newest.reading);
     return restored !== 1 && (isClose || (isFresh && isLater));
   }
 
-  /** The number of Pis before this one that can be expected to write. */
-  private placeOf(device: Device, offline: readonly NodeId[]): number {
+  /** Counts the listening Pis that are ahead of this one and can be expected to write. */
+  private countPisAhead(device: Device, offline: readonly NodeId[]): number {
     const { replica, self } = this.context;
     const pis = this.devices.pisOf(device);
     const fails = (pi: NodeId) => failureRow(replica, pi, device.id) !== undefined;
@@ -403,32 +451,36 @@ export class WirelessPublisher {
 }
 
 /**
- * Sensors that move to other Pis leave gaps, and every Pi checks the signature of each entry. So if
- * fewer entries would do, sensors leave the last one as soon as all their readings are replaced.
+ * Compacts the shared entries. Sensors that move to other Pis leave gaps, and each entry costs
+ * every Pi a signature check. If fewer entries would be enough, a sensor is therefore taken out of
+ * the last entry as soon as all its readings are being replaced.
  */
 function vacateLast(
   entries: readonly SharedEntry[],
-  news: ReadonlyMap<string, readonly StoredReading[]>,
+  dueBySensor: ReadonlyMap<string, readonly StoredReading[]>,
 ): void {
   const count = entries.reduce((sum, { sensors }) => sum + sensors.size, 0);
   const [last] = entries.toSorted((left, right) => Number(right.key) - Number(left.key));
   if (last === undefined || count > (entries.length - 1) * SHARING_MAX) return;
 
   const isReplaced = ({ sensor, key }: StoredReading) =>
-    news.get(sensor)?.some((reading) => reading.key === key) === true;
+    dueBySensor.get(sensor)?.some((reading) => reading.key === key) === true;
   for (const [sensor, readings] of groupBy(last.kept, ({ sensor }) => sensor)) {
     if (readings.every(isReplaced)) last.sensors.delete(sensor);
   }
   last.kept = last.kept.filter(({ sensor }) => last.sensors.has(sensor));
 }
 
-/** When the sensor took a value. A repeat does not change that. */
+/** Returns the monotonic time at which the sensor measured a value. A repeat doesn't change it. */
 function takenAt({ reading, measuredMs }: Newest): Millis {
   return measuredMs - (reading.heldMs ?? 0);
 }
 
-/** Chooses between two Pis. One that was cut off goes on repeating a value that has changed. */
-function newerOf(known: Newest, other: Newest): Newest {
+/**
+ * Chooses the newer of two Pis' readings. That isn't always the one that was written last, because
+ * a Pi that was cut off keeps repeating a value that has since changed.
+ */
+function chooseNewer(known: Newest, other: Newest): Newest {
   const [first, last] = other.measuredMs < known.measuredMs ? [other, known] : [known, other];
   const isOutdated =
     last.reading.value !== first.reading.value &&
@@ -436,20 +488,21 @@ function newerOf(known: Newest, other: Newest): Newest {
   return isOutdated ? { ...first, outdatedMs: last.measuredMs } : last;
 }
 
-/** Whether a reading is news for an office that has `newest`. */
+/** Whether a reading differs enough from the published one to be worth writing. */
 function differs({ kind, value, everyMs }: Reading, newest: Newest | undefined): boolean {
   if (newest === undefined || (everyMs === 0) !== (newest.reading.everyMs === 0)) return true;
+
   const { deadband } = KINDS[kind];
   const before = newest.reading.value;
-  const least =
+  const threshold =
     typeof deadband === "number"
       ? deadband
       : Math.max(deadband.min_value, deadband.share * Math.abs(before));
-  // 21.1 - 21 is a little less than 0.1.
-  return Math.abs(value - before) >= least * 0.999;
+  // Allow for floating-point errors, which can make a step of 0.1 come out slightly smaller.
+  return Math.abs(value - before) >= threshold * 0.999;
 }
 
-/** For a motion sensor that sees none at `atMs`: the time since its last motion, if any. */
+/** Returns the time since the last motion for a sensor that detects none at `atMs`, if known. */
 function stillAt(atMs: Millis, { reading, measuredMs }: Newest): Millis | undefined {
   if (reading.value !== 0) return 0;
   return reading.stillMs === undefined

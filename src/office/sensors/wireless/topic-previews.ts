@@ -1,3 +1,6 @@
+// Listens to MQTT topics while someone fills in a sensor's form, so that the form can show the last
+// message and the values in it. Nothing is stored.
+
 import type { BrokerText, DeviceBroker } from "#base/device-broker";
 import { isBooleanKind, unitOf } from "#base/readings/kind";
 import { readCurrentLine } from "#base/readings/lines/current";
@@ -8,7 +11,7 @@ import type { DiscoveryDeps } from "#firmware-bridge/mqtt/discovery";
 import { whyImpossible } from "#firmware-bridge/sensors/filters/plausibility";
 import type { TopicPreviewDocument } from "../../devices/schemas.ts";
 
-/** A browser repeats the requests of a background tab only once a minute. */
+/** How long to listen after a request. A background tab only repeats its requests once a minute. */
 const WATCH_MS = 2 * MINUTE_MS;
 const TOPICS_MAX = 8;
 const SHOWN_LENGTH_MAX = 2_000;
@@ -19,7 +22,6 @@ interface Watch {
   cancelEnd?: () => void;
 }
 
-/** Listens to MQTT topics while someone fills in a sensor's form. Nothing is stored. */
 export class TopicPreviews {
   /** The topic that was asked for most recently comes last. */
   private readonly watches = new Map<string, Watch>();
@@ -44,7 +46,7 @@ export class TopicPreviews {
       unit: unitOf(kind),
     }));
     const [problem = null] = values.flatMap(
-      (one) => whyImpossible(one.kind, Number(one.value)) ?? [],
+      (reading) => whyImpossible(reading.kind, Number(reading.value)) ?? [],
     );
     return { ...last, values, problem };
   }

@@ -1,3 +1,7 @@
+// Discovers Shelly, ESPHome and AirGradient devices. An mDNS query finds the servers that announce
+// themselves, and a probe then asks each server for its sensors and switches. On each network, one
+// Pi does this on behalf of all.
+
 import { type NodeId, splitAddress } from "#base/id";
 import { parseMac } from "#base/mac";
 import { fault } from "#base/problems/fault";
@@ -10,18 +14,20 @@ import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Probed } from "#firmware-bridge/wifi/polling";
 import type { AnnouncedServer, ServerQuery } from "#mesh/discovery/discovery-port";
-import { type DiscoveredDevice, ownDiscovered } from "../../devices/discovered-devices.ts";
+import { type DiscoveredDevice, toDiscoveredDevice } from "../../devices/discovered-devices.ts";
 import type { Devices } from "../../devices/served-devices.ts";
 import { passwordTable } from "../../devices/tables.ts";
 import { networkFeature } from "../../network/feature.ts";
 
+/** Describes how to recognise and probe one family of devices. */
 interface Family {
+  /** The DNS-SD service types that the devices announce. */
   readonly types: readonly string[];
-  /** The first group has the end of the MAC address, if the host name tells it. */
+  /** Matches their host names. The first group, if any, captures the end of the MAC address. */
   readonly hosts: RegExp;
-  /** Addresses leave out the usual port. */
+  /** The default port, which is left out of addresses. */
   readonly port: number;
-  /** The pause between two probes while somebody looks. */
+  /** The pause between two probes of a server during a requested scan. */
   readonly pauseMs: Millis;
   probe(server: Server, context: FeatureContext): Promise<readonly Probed[]>;
 }
@@ -70,14 +76,13 @@ const FAMILIES: readonly Family[] = [
 
 /** All web servers of the LAN answer each query, so queries are rare. */
 const QUERY_MS = { looking: 15 * SECOND_MS, idle: 5 * MINUTE_MS };
-/** Probes in one round. A stranger can announce any number of devices. */
+/** The maximum number of probes per round, because anyone can announce any number of devices. */
 const PROBES_MAX = 32;
 
 const familyOf = ({ type, host }: AnnouncedServer) =>
   FAMILIES.find(({ types, hosts }) => types.includes(type) && hosts.test(host));
 const digitsOf = (mac = "") => mac.replaceAll(":", "");
 
-/** Finds devices by mDNS. On each network, one Pi does that for all. */
 export class WifiDiscovery {
   /** The answers to the last two queries, because Wi-Fi loses multicast packets. */
   private announced: readonly (readonly Server[])[] = [];
@@ -92,11 +97,13 @@ export class WifiDiscovery {
   private lookedUpMs: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly devices: Devices) {
-    // A Pi that has just started does not know the others on its network yet.
+    // Delay the first query, because a Pi that has just started doesn't know its neighbours yet.
     this.queriedMs = devices.context.clock.monotonicMs() - QUERY_MS.looking;
   }
 
-  /** The sensors and switches that answer. Those in use are seldom asked again. Never rejects. */
+  /**
+   * Returns the sensors and switches that answer. Those in use are rarely probed. Never rejects.
+   */
   async find(
     mode: keyof typeof QUERY_MS,
     isUsed: (discovered: DiscoveredDevice) => boolean,
@@ -107,6 +114,7 @@ export class WifiDiscovery {
       const servers = await this.query((others) => this.isFirstAmong(others));
       this.announced = [...this.announced.slice(-1), servers];
     }
+
     const servers = this.servers();
     this.probed = new Map([...this.probed].filter(([name]) => servers.has(name)));
     const atMs = clock.monotonicMs();
@@ -117,6 +125,7 @@ export class WifiDiscovery {
         mode === "looking" && !(discoveredDevices.length > 0 && discoveredDevices.every(isUsed));
       return atMs - lastMs >= (isWanted ? family.pauseMs : QUERY_MS.idle);
     });
+
     const probes = sample(random, due, PROBES_MAX).map(async ([name, server]) =>
       this.probed.set(name, { discoveredDevices: await this.probe(server).catch(() => []), atMs }),
     );
@@ -125,28 +134,39 @@ export class WifiDiscovery {
   }
 
   /**
-   * Where a device has announced itself last. Asks the LAN again for the next call. Anybody can
-   * announce any device, so this is no address for a password. Only ESPHome never sends its key.
+   * Returns the address that a device last announced, and starts a new query for the next call.
+   *
+   * Anyone can announce any device, so a password must never be sent to such an address. The result
+   * is therefore undefined for a device with a password, except with ESPHome, whose key is never
+   * transmitted.
    */
   addressOf(mac: string, config: { readonly platform: string; readonly password?: string }) {
     if (config.password && !config.platform.startsWith("esphome")) return undefined;
+
     const nowMs = this.devices.context.clock.monotonicMs();
     if (nowMs - this.lookedUpMs >= QUERY_MS.looking) {
       this.lookedUpMs = nowMs;
       void this.query(() => true).then((servers) => {
-        const digitsIn = (one: Server) => one.family.hosts.exec(one.host)?.[1] ?? digitsOf(one.mac);
-        this.addresses = new Map(servers.map((one) => [digitsIn(one), one.address]));
+        const digitsIn = (server: Server) =>
+          server.family.hosts.exec(server.host)?.[1] ?? digitsOf(server.mac);
+        this.addresses = new Map(servers.map((server) => [digitsIn(server), server.address]));
       });
     }
     return this.addresses.get(digitsOf(mac)) ?? this.addresses.get(digitsOf(mac).slice(-6));
   }
 
-  /** The newest server at each address, by a name that changes when a probe would find more. */
+  /**
+   * Returns the server that was last announced at each address. The map's keys include the host
+   * name and the encryption key, so that a server is probed again when either changes.
+   */
   private servers(): ReadonlyMap<string, Server> {
-    const newest = new Map(this.announced.flat().map((one) => [one.address, one]));
-    const named = [...newest.values()].map((one) => {
-      const key = passwordTable.get(this.devices.context.replica, `esphome-${digitsOf(one.mac)}`);
-      return [`${one.address} ${one.host} ${key}`, { ...one, key }] as const;
+    const newest = new Map(this.announced.flat().map((server) => [server.address, server]));
+    const named = [...newest.values()].map((server) => {
+      const key = passwordTable.get(
+        this.devices.context.replica,
+        `esphome-${digitsOf(server.mac)}`,
+      );
+      return [`${server.address} ${server.host} ${key}`, { ...server, key }] as const;
     });
     return new Map(named);
   }
@@ -159,8 +179,8 @@ export class WifiDiscovery {
     const types = FAMILIES.flatMap((family) => family.types);
     const isWanted = (server: AnnouncedServer) =>
       familyOf(server) !== undefined && !office.isOutside(splitAddress(server.address)?.host ?? "");
-    const all = await discovery.findServers({ types, isWanted, shouldAsk });
-    return all.flatMap((server) => {
+    const servers = await discovery.findServers({ types, isWanted, shouldAsk });
+    return servers.flatMap((server) => {
       const family = familyOf(server);
       const address = server.address.replace(new RegExp(`:${family?.port}$`), "");
       return family ? { ...server, family, address, mac: parseMac(server.mac ?? "") } : [];
@@ -177,11 +197,12 @@ export class WifiDiscovery {
   private async probe(server: Server): Promise<readonly DiscoveredDevice[]> {
     const { context } = this.devices;
     const { address } = server;
-    const all = await server.family.probe(server, context).catch((error) => {
+    const results = await server.family.probe(server, context).catch((error) => {
       if (error instanceof TooLong) context.counters.reached(fault("answer-too-long", { address }));
       throw error;
     });
-    return all.flatMap(({ name: what, settings, values = [], needsPassword = false }) => {
+
+    return results.flatMap(({ name: what, settings, values = [], needsPassword = false }) => {
       const name = what.slice(0, DEVICE_NAME_LENGTH_MAX);
       const found = {
         what,
@@ -190,7 +211,7 @@ export class WifiDiscovery {
         values: values.filter(({ kind, value }) => isPlausible(kind, value)),
         needsPassword,
       };
-      return ownDiscovered(context.self, found) ?? [];
+      return toDiscoveredDevice(context.self, found) ?? [];
     });
   }
 }

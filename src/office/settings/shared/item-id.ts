@@ -1,3 +1,5 @@
+// Generates the IDs under which rules and notification destinations are stored in the settings.
+
 import type { Random } from "#base/random";
 import { mappingOf, type Values } from "#base/settings/values";
 import { newId } from "#base/text/readable-id";

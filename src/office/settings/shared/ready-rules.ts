@@ -1,10 +1,11 @@
-// The ready-made rules, as people write them. Every office has some, and the page offers the rest.
+// The ready-made rules, in the form in which people write rules. Some are active in every office by
+// default, and the dashboard offers the rest.
 
 import { textsIn } from "#base/language/translate";
 
 const english = textsIn("en", "rule-messages");
 
-/** A room's value is a median, which would hide the one sensor that is next to the trouble. */
+/** Checks each sensor, because the room's median would hide a single sensor next to the danger. */
 const DANGEROUS_TEMPERATURE = {
   kind: "temperature",
   each_sensor: true,
@@ -56,7 +57,7 @@ export const READY_RULES = {
  */
 export const PROTECTIVE_RULES = ["frost", "overheating", "leak"] as const;
 
-/** These apply until an administrator stores another rule under the same key, or null. */
+/** Each default rule applies until an administrator stores another rule, or null, under its key. */
 export const DEFAULT_RULES: ReadonlyMap<string, object> = new Map(
   [...PROTECTIVE_RULES, "stuffy" as const].map((name) => [`rules.${name}`, READY_RULES[name]]),
 );

@@ -1,4 +1,4 @@
-// The names of settings for people, on the page and in commands.
+// Looks up the translated titles and help texts of settings, for the dashboard and for commands.
 
 import { type Degrees, differenceIn } from "#base/language/degrees";
 import type { Formats } from "#base/language/formats";
@@ -14,24 +14,26 @@ export class SettingNames {
     private readonly degrees: Degrees,
   ) {}
 
-  /** A setting that has no text yet shows its name. */
+  /** Returns a setting's title. If it has none yet, a title is derived from its key. */
   title(path: string): string {
     const name = (keyOf(path).split(".").at(-1) ?? "").replaceAll("_", " ");
     return this.text("titles", path) ?? name.charAt(0).toUpperCase() + name.slice(1);
   }
 
-  /** In quotes and with its section, because several settings are called "URL". */
+  /**
+   * Returns the title in quotes and with its section, because several settings are called "URL".
+   */
   fullTitle(path: string): string {
     const title = `“${this.title(path)}”`;
     if (path.includes(".") && sectionOf(path) === path) return title;
 
     const [section = "", ...inner] = path.split(".");
-    // The page makes up the key of a destination, so it tells the reader nothing.
+    // A destination's ID is generated, so it would mean nothing to the reader.
     const entries = section === "notifications" ? [] : inner.slice(0, -1);
     return `${title} (${[this.title(section), ...entries].join(", ")})`;
   }
 
-  /** A type of destination, such as "mqtt", may have its own help. Undefined if there is none. */
+  /** Returns the help text, if any. A `type` of destination, such as "mqtt", may have its own. */
   help(path: string, type?: string): string | undefined {
     return (type && this.text("helps", `${path}_${type}`)) || this.text("helps", path);
   }
@@ -44,7 +46,9 @@ export class SettingNames {
   }
 }
 
-/** The kind of a number that has no setting `kind` beside it. */
+/**
+ * Returns the kind of reading that a numeric setting refers to, if its path alone determines it.
+ */
 export function kindOfSetting(path: string): "temperature" | "humidity" | "co2" | undefined {
   const limit = COMFORT_FIELDS.find((field) => path.endsWith(`comfort_range.${field}`));
   if (limit !== undefined) return COMFORT_KINDS[limit];
@@ -52,7 +56,7 @@ export function kindOfSetting(path: string): "temperature" | "humidity" | "co2" 
   return /^thermostat\.|\.temperature_offset$/.test(path) ? "temperature" : undefined;
 }
 
-/** All items of a list share their texts. */
+/** Removes the ID of a rule or destination from a path, because all items share their texts. */
 function keyOf(path: string): string {
   return path.replace(/^(rules|notifications)\.[^.]+/, "$1");
 }

@@ -1,9 +1,10 @@
+// Defines where each office setting appears under Settings on the dashboard.
+
 import type { SettingsPage } from "#base/problems/problem-types";
 
 /**
- * The pages of Settings, and the sections of each in their order. A section is a key of the
- * office's settings. A longer key, such as `office.quiet_hours`, takes that setting out of the
- * shorter one.
+ * The sections of each page, in order. A section is named by a key of the office's settings. A more
+ * specific key, such as `office.quiet_hours`, moves that setting out of its parent's section.
  */
 export const SETTINGS_SECTIONS = {
   hours: ["week", "office", "thermostat", "comfort_range"],
@@ -25,7 +26,7 @@ export function isIntegrationSetting(path: string): boolean {
   return INTEGRATION_SECTIONS.includes(path.split(".")[0] ?? "");
 }
 
-/** The section that shows a setting such as `chat.slack.channel`. Undefined if none does. */
+/** Returns the section that shows a setting such as `chat.slack.channel`, if there is one. */
 export function sectionOf(path: string): string | undefined {
   return Object.values(SETTINGS_SECTIONS)
     .flat()
@@ -33,10 +34,10 @@ export function sectionOf(path: string): string | undefined {
     .sort((left, right) => right.length - left.length)[0];
 }
 
-/** The pages that show at least one of these settings. */
+/** Returns the pages that show at least one of these settings. */
 export function pagesOf(paths: Iterable<string>): readonly SettingsPage[] {
   const sections = [...paths].map(sectionOf);
   return SETTINGS_PAGES.filter((page) =>
-    SETTINGS_SECTIONS[page].some((one) => sections.includes(one)),
+    SETTINGS_SECTIONS[page].some((section) => sections.includes(section)),
   );
 }

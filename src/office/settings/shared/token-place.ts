@@ -1,3 +1,5 @@
+// An API token can be limited to a room, a floor or a building. This file checks those limits.
+
 /** A room with its floor and building, a floor, a building, or the whole office if it is empty. */
 interface Place {
   readonly room?: string | null | undefined;
@@ -13,7 +15,7 @@ export function reachesPlace(limit: Place, place: Place): boolean {
   const isSame = (part: keyof Place) => (limit[part] ?? "") === (place[part] ?? "");
   if (limit.room && !isSame("room")) return false;
 
-  // A floor without a building is a floor of the rooms that have no building.
+  // A limit to a floor without a building only covers rooms that have no building either.
   if (limit.floor) return isSame("floor") && isSame("building");
   return !limit.building || isSame("building");
 }

@@ -1,8 +1,10 @@
+// The limits on the targets that visitors can set without signing in.
+
 import { isKind, type Kind } from "#base/readings/kind";
 
 /**
- * The targets that anybody on the office network may set: what a room's heating can be asked for
- * without harm. Other values need an API token or an administrator.
+ * The ranges that anyone on the office network may choose from, because they can do no harm. Other
+ * values need an API token or an administrator.
  */
 export const VISITOR_TARGETS: Readonly<Partial<Record<Kind, [min: number, max: number]>>> = {
   temperature: [15, 28],

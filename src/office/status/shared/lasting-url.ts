@@ -1,6 +1,8 @@
+// Chooses a dashboard address that will still work later, or on another device.
+
 import type { SelfDocument } from "../schemas.ts";
 
-/** An IP address, a name in `.local`, or one without a domain. */
+/** Matches an IP address, a name that ends in `.local`, or a name without a domain. */
 const ONE_MACHINE = /^(?:[\d.]+|\[.*\]|[^.]+|.*\.local)$/;
 const LOOPBACK = /^(?:127\.[\d.]+|\[::1\]|localhost)$/;
 

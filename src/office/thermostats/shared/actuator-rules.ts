@@ -1,22 +1,28 @@
+// Selects the rules that switch an actuator.
+
 import type { ActuatorKind } from "#base/readings/actuator";
 import type { Rule } from "#config/shared/rule";
 
-/** A fan without a rule follows the targets of its room. The differences are guesses. */
+/** A fan without any rule follows its room's targets. The values for hysteresis are guesses. */
 const VENTILATION: readonly Rule[] = [
   { kind: "co2", aboveTarget: 0, forMs: 0, hysteresis: 100 },
   { kind: "humidity", aboveTarget: 0, forMs: 0, hysteresis: 5 },
 ];
 
-/** The rules for an actuator: those that name it or its kind. Heating and cooling have none. */
+/**
+ * Returns the rules that name an actuator or its kind, and apply in its room. Heaters and coolers
+ * have no rules, because their thermostat controls them.
+ */
 export function rulesFor(
   actuator: { readonly name: string; readonly kind: ActuatorKind; readonly room: string },
-  all: readonly Rule[],
+  rules: readonly Rule[],
 ): readonly Rule[] {
   if (actuator.kind === "heating" || actuator.kind === "cooling") return [];
-  const own = all.filter(
+
+  const matching = rules.filter(
     ({ switch: wanted, room }) =>
       (wanted === actuator.name || wanted === actuator.kind) &&
       (room === undefined || room === actuator.room),
   );
-  return own.length === 0 && actuator.kind === "ventilation" ? VENTILATION : own;
+  return matching.length === 0 && actuator.kind === "ventilation" ? VENTILATION : matching;
 }

@@ -1,4 +1,4 @@
-// The event that will change the state of an actuator next, and the sentence that says so.
+// Defines the events that can switch an actuator next, and describes them in a sentence.
 
 import type { LanguageCode } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
@@ -6,7 +6,7 @@ import type { ActuatorKind, Switched } from "#base/readings/actuator";
 import type { Kind, Unit } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
 
-/** The events that an actuator can wait for, and whose time nobody knows. */
+/** The events that an actuator can wait for, but whose time can't be predicted. */
 export const AWAITED_EVENTS = [
   "window-closed",
   "thermostat-turned-on",
@@ -83,8 +83,8 @@ export function explainNextChange(
 }
 
 /**
- * The next change of an actuator, unless it is the end of a manual override. Every view of an
- * actuator already shows that end beside the reason.
+ * Returns an actuator's next change, unless it is the end of a manual override. Every view of an
+ * actuator already shows that end next to the reason for its state.
  */
 export function besidesOverride<Next extends NextChange>(next: Next | undefined): Next | undefined {
   return next?.type === "override-ends" ? undefined : next;

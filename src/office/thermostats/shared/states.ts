@@ -23,7 +23,7 @@ export const THERMOSTAT_STATES = [
 ] as const;
 export type ThermostatState = (typeof THERMOSTAT_STATES)[number];
 
-/** The state that is shown. "unknown": no Pi that this one reaches can tell what the devices do. */
+/** The states that people see. "unknown" means that no reachable Pi knows what the devices do. */
 export const SHOWN_STATES = [...THERMOSTAT_STATES, "unknown"] as const;
 
 /** The reasons for which a room's devices don't do what its thermostat asks. */
@@ -55,7 +55,8 @@ export function explainThermostat(
 ): string {
   const { setpoint, until, time_zone: zone } = thermostat;
   const end = until ? endTexts(zone, Date.parse(until), nowMs, formats) : undefined;
-  const name = sentenceOf(thermostat);
+
+  const name = chooseSentence(thermostat);
   // Only some sentences have a variant that names their end.
   const variant = end ? (`${name}_timed` as SentenceName) : name;
   return textsIn(formats.language, "thermostat-states")(
@@ -66,25 +67,25 @@ export function explainThermostat(
   );
 }
 
-function sentenceOf(thermostat: Explained): SentenceName {
+function chooseSentence(thermostat: Explained): SentenceName {
   const { state, modes, preset, temperature, has_valve, for_booking, action, override } =
     thermostat;
   if (state === "unknown") return state;
   if (override === "manual-on") return `manual-${action === "cooling" ? action : "heating"}`;
 
-  const isBlind = temperature === null && !has_valve;
-  const isResting = state === "off" || state === "window" || isBlind;
+  const lacksReading = temperature === null && !has_valve;
+  const isResting = state === "off" || state === "window" || lacksReading;
   if (isResting && (action === "heating" || action === "cooling")) return `still-${action}`;
   if (state === "off") return modes.includes("heat") ? state : "off-cooling";
   if (state === "window") return state;
-  if (isBlind) return "no-value";
+  if (lacksReading) return "no-value";
 
   if (override !== undefined) return override;
   if (for_booking && (state === "working" || state === "early")) return `${state}-booking`;
   return state === "today" && preset === "eco" ? "today-eco" : state;
 }
 
-/** A time in the office's zone: `18:00` today, and with its day otherwise. Times are Unix ms. */
+/** Formats a Unix time in the office's zone, as in `18:00`, and adds the day unless it is today. */
 export function officeClock(zone: string, atMs: Millis, nowMs: Millis, formats: Formats): string {
   return endTexts(zone, atMs, nowMs, formats).when;
 }

@@ -1,8 +1,14 @@
+// Works out which version is meant when a rollout is shown or cancelled.
+
 import type { UpdatesDocument } from "../schemas.ts";
 
-/** The rollout's version. Other Pis may have stopped at one that this Pi does not take yet. */
+/**
+ * Returns the rollout's version, or null if there is none. A stopped rollout may be for a version
+ * that other Pis have failed with, but that this Pi doesn't plan to install yet.
+ */
 export function rolloutVersion({ state, version, pis }: UpdatesDocument): string | null {
   const failed = pis.flatMap(({ stops }) => stops?.version ?? []);
-  if (state !== "stopped" || failed.some((one) => one === version)) return version;
+  if (state !== "stopped" || failed.some((failedVersion) => failedVersion === version))
+    return version;
   return failed[0] ?? version;
 }

@@ -11,7 +11,7 @@ import { type Decision, decide } from "#office/control/decide";
 import type { ActuatorPolicy } from "#office/control/inputs";
 import { pastOccupancy } from "#office/rooms/occupancy";
 import { resolve } from "#office/settings/resolve";
-import { aimOf, type ThermostatFacts } from "#office/thermostats/aim";
+import { decideAim, type ThermostatFacts } from "#office/thermostats/aim";
 import { actuatorConfig, sensorConfig } from "#test/support/devices";
 
 export const PLACES = ["sand-point", "greensboro"] as const;
@@ -116,7 +116,7 @@ function heat(one: Case, how: "by the week" | "constant") {
       isWindowOpen: false,
     };
     // A Pi notes the early start in the same way. `early-start.slow.test.ts` checks that it lasts.
-    const aim = aimOf(THERMOSTAT, thermostat, { temperature: value, isHeating: false });
+    const aim = decideAim(THERMOSTAT, thermostat, { temperature: value, isHeating: false });
     isEarly = aim.state === "early";
     const decision: Decision = decide(policy, {
       readings: [{ kind: "temperature", value, sensor: "air", ageMs: 0, stale: false }],
