@@ -16,7 +16,7 @@ import type { FeatureContext } from "#feature/feature";
 import { ONLY } from "#mesh/tables/keys";
 import { networkFeature } from "#office/network/feature";
 import { subnetTable } from "#office/network/tables";
-import { nodeName } from "#office/nodes/nodes";
+import { nodeName } from "#office/nodes/node-views";
 import { nodeTable } from "#office/nodes/tables";
 
 const FIRST_CHECK_MS = 20 * SECOND_MS;

@@ -23,13 +23,13 @@ import { mintCertificates } from "#trust/keys/certificate";
 import { newOfficeKey } from "#trust/keys/office-key";
 import { enrol } from "#trust/members/enrol";
 import { addAirConditioner, turnOnCooling } from "./air-conditioner.ts";
+import { serveOutside } from "./fake-services.ts";
 import { addHeater } from "./heater-plug.ts";
 import { serveOfficeAddress } from "./office-address.ts";
 import { DemoRoom, OfficeDay } from "./office-day.ts";
 import type { OfficePlan } from "./offices/plan.ts";
 import { OFFICES, type OfficeSize } from "./offices/sizes.ts";
 import { HEATER } from "./offices/small.ts";
-import { serveOutside } from "./outside.ts";
 import { writePast } from "./past.ts";
 import { PiProcess } from "./pi-process.ts";
 import {

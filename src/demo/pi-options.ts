@@ -9,8 +9,8 @@ import type { DemoChannel } from "./demo-channel.ts";
 import { demoFeature } from "./feature.ts";
 import { DemoNetworks, rememberHosts, VISITOR } from "./network.ts";
 import { AIR_CONDITIONER, HEATER } from "./offices/small.ts";
+import { demoParameters } from "./overlay-parameters.ts";
 import { demoRadio } from "./radio.ts";
-import { demoParameters } from "./small-views.ts";
 
 /** Returns the adjusted configuration, and the ports (dependencies) to run the daemon with. */
 export function piOptions(demo: DemoChannel, config: Config, clock: Clock, board: Hardware) {

@@ -3,7 +3,7 @@
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { ONLY } from "#mesh/tables/keys";
-import { nodeName } from "#office/nodes/nodes";
+import { nodeName } from "#office/nodes/node-views";
 import type { Integration, IntegrationContext } from "./context.ts";
 import type { IntegrationDocument } from "./schemas.ts";
 import { FAILURE_BYTES_MAX, type OutcomeRecord, systemsTable } from "./tables.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { FastifyRequest } from "fastify";
-import { toClientError } from "#api/http/problems";
+import { toClientError } from "#api/http/error-responses";
 
 test("an answer that breaks off is a fault of the Pi only while the client waits", () => {
   const error = { code: "ERR_STREAM_PREMATURE_CLOSE" };

@@ -7,7 +7,7 @@ import test from "node:test";
 import { promisify } from "node:util";
 import { WITH_TSX } from "../support/repository.ts";
 
-const MODULE = new URL("../../src/daemon/service/page-check.ts", import.meta.url);
+const MODULE = new URL("../../src/daemon/service/dashboard-check.ts", import.meta.url);
 
 test("a health check asks the Pi itself, although the environment names a proxy", async (context) => {
   const server = createServer((_, response) => response.writeHead(500).end());

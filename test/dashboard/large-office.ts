@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import type { Browser, CDPSession, Page } from "playwright-core";
 import { nodesFeature } from "#office/nodes/feature";
-import type { NodeView } from "#office/nodes/nodes";
+import type { NodeView } from "#office/nodes/node-views";
 import { roomChange } from "#office/rooms/changes";
 import { node } from "../support/example-views.ts";
 import type { MemoryPi } from "../support/memory-office.ts";

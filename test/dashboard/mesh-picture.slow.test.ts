@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { fault } from "#base/problems/fault";
 import { alertsFeature } from "#office/alerts/feature";
 import { nodesFeature } from "#office/nodes/feature";
-import type { NodeView } from "#office/nodes/nodes";
+import type { NodeView } from "#office/nodes/node-views";
 import { problemAt } from "#office/nodes/problems";
 import type { MemoryPi } from "../support/memory-office.ts";
 import {

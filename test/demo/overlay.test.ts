@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
-import { demoParameters } from "#demo/small-views";
+import { demoParameters } from "#demo/overlay-parameters";
 import { World } from "../simulator/world.ts";
 
 const PIS = 5;

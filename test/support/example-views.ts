@@ -5,7 +5,7 @@ import { type NodeId, nodeIdOfKey, parseAddress } from "#base/id";
 import { type Kind, unitOf } from "#base/readings/kind";
 import { instant } from "#feature/fields";
 import type { ActuatorView } from "#office/control/actuator-views";
-import type { NodeView } from "#office/nodes/nodes";
+import type { NodeView } from "#office/nodes/node-views";
 import type { ReadingView } from "#office/rooms/views";
 
 export const WALL_MS = Date.UTC(2026, 10, 21, 9, 30);

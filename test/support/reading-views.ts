@@ -1,16 +1,16 @@
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { sampleRows, samplesIn } from "#office/devices/stored-readings";
-import { namedNodes } from "#office/nodes/nodes";
-import type { CurrentRooms, OfficeNow } from "#office/rooms/current-rooms";
-import { doorFolds } from "#office/rooms/doors";
-import type { RoomRules } from "#office/rooms/office-rules";
+import { namedNodes } from "#office/nodes/node-views";
 import {
   newestFirst,
   type ReadingsContext,
   roomView,
   sampleView,
   withRoomCount,
-} from "#office/rooms/rooms";
+} from "#office/rooms/build-views";
+import type { RoomRules } from "#office/rooms/combining-rules";
+import type { CurrentRooms, OfficeNow } from "#office/rooms/current-rooms";
+import { doorFolds } from "#office/rooms/doors";
 import type { ReadingView, RoomView } from "#office/rooms/views";
 
 /** The newest value of every sensor, newest first. Unlike `CurrentRooms`, it remembers nothing. */

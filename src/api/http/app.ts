@@ -20,12 +20,12 @@ import { RequestQueue } from "../request-queue.ts";
 import { BODY_BYTES_MAX, keepBodiesRaw } from "./body.ts";
 import { checkHost, checkRate, checkTarget } from "./checks.ts";
 import { addCrossOriginRules, type OfficeNames } from "./cross-origin.ts";
+import { sendProblem, toClientError, UNKNOWN_PATH } from "./error-responses.ts";
 import { callerOf, operationRoute } from "./operation-route.ts";
 import type { OwnNamesReader } from "./own-names.ts";
-import { addSecurityHeaders, asksForManualPage, servePage } from "./page.ts";
-import { sendProblem, toClientError, UNKNOWN_PATH } from "./problems.ts";
 import { sendRemovalNotice } from "./removal-notice.ts";
 import { findOperation, ROUTER_OPTIONS, type Route, routesOf } from "./router.ts";
+import { addSecurityHeaders, asksForManualPage, servePage } from "./static-files.ts";
 
 const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"];
 

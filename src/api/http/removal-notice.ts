@@ -6,7 +6,7 @@ import { closestLanguage, LANGUAGE_TAGS, type LanguageCode } from "#base/languag
 import { textsIn } from "#base/language/translate";
 import { REMOVED, REMOVED_STATUS } from "#base/removed";
 import { Refused } from "#feature/operation";
-import { sendProblem } from "./problems.ts";
+import { sendProblem } from "./error-responses.ts";
 
 const COMMAND = "sudo watercooler join CODE";
 

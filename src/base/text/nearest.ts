@@ -1,6 +1,6 @@
 // Makes "Did you mean ...?" suggestions for misspelled names.
 
-import { editDistance } from "./edits.ts";
+import { editDistance } from "./edit-distance.ts";
 
 /** Longer words are not compared. */
 const WORD_LENGTH_MAX = 64;

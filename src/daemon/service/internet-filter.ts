@@ -4,7 +4,7 @@
 // services such as Slack and ntfy.
 
 import type { Server, Socket } from "node:net";
-import { closeWithProblem } from "#api/http/problems";
+import { closeWithProblem } from "#api/http/error-responses";
 import { isInSubnet } from "#base/ip";
 import { detectProtocol, gateConnections } from "#base/network/first-bytes";
 import { isOnOwnNetwork, OPENING_SERVERS } from "#base/network/listen";

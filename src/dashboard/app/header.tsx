@@ -3,7 +3,7 @@
 import { isOfType } from "#base/problems/fault";
 import { type PageRoute, PROBLEMS_HREF } from "../browser/route.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
-import { useTimedText } from "../browser/use-now.ts";
+import { useTimedText } from "../browser/timers.ts";
 import type { LiveConnection, LossReason } from "../connection/live.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { Icon } from "../parts/icon.tsx";

@@ -4,7 +4,7 @@
 
 import { cacheFiles, isFileMissing, listPageFiles } from "../browser/page-files.ts";
 import { useShared } from "../browser/shared.ts";
-import { useInterval } from "../browser/use-now.ts";
+import { useInterval } from "../browser/timers.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 

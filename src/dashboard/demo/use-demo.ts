@@ -2,7 +2,7 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { DemoDocument } from "#demo/schemas";
-import { useInterval } from "../browser/use-now.ts";
+import { useInterval } from "../browser/timers.ts";
 import { fetchDocument, send } from "../connection/requests.ts";
 
 const REFRESH_MS = 500;

@@ -8,7 +8,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { setQuery, useQuery, useQueryChoice } from "../browser/address.ts";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useShared } from "../browser/shared.ts";
-import { useInterval } from "../browser/use-now.ts";
+import { useInterval } from "../browser/timers.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";

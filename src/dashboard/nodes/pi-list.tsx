@@ -6,7 +6,7 @@ import type { NodeDocument } from "#office/nodes/schemas";
 import { useQuery } from "../browser/address.ts";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
-import { currentAge, useTimedText } from "../browser/use-now.ts";
+import { currentAge, useTimedText } from "../browser/timers.ts";
 import { isOfficeLost, type LiveOffice, type Received } from "../connection/office.ts";
 import { BreakableMesh } from "../demo/breakable-mesh.tsx";
 import { hasDemoData } from "../demo/demo-data.ts";

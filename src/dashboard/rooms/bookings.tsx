@@ -2,7 +2,7 @@
 
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
-import { useTimedText } from "../browser/use-now.ts";
+import { useTimedText } from "../browser/timers.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { bookedUntil, isOutdated } from "./presence.ts";
 

@@ -8,7 +8,7 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { memo } from "../browser/memo.ts";
 import { addDeviceHref, roomHref } from "../browser/route.ts";
-import { currentAge, useTimedText } from "../browser/use-now.ts";
+import { currentAge, useTimedText } from "../browser/timers.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardActuators, nextChangeText } from "../control/actuators.tsx";
 import { Sparkline } from "../history/sparkline.tsx";

@@ -7,7 +7,7 @@ import type { BookingsDocument } from "#office/calendars/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 import { floorKey } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
-import { useTimedText } from "../browser/use-now.ts";
+import { useTimedText } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { floorTitle } from "../floors/floors.tsx";

@@ -3,7 +3,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import { syncNodeClock } from "../browser/node-clock.ts";
 import { loadChoices } from "../browser/preferences.ts";
-import { useInterval } from "../browser/use-now.ts";
+import { useInterval } from "../browser/timers.ts";
 import { credential } from "../connection/credential.ts";
 import type { LiveConnection } from "../connection/live.ts";
 import type { LiveOffice } from "../connection/office.ts";

@@ -10,7 +10,7 @@ import { lastingUrl } from "#office/status/shared/lasting-url";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { applySettings } from "../browser/preferences.ts";
 import { roomHref } from "../browser/route.ts";
-import { useTimedText } from "../browser/use-now.ts";
+import { useTimedText } from "../browser/timers.ts";
 import type { LiveOffice, Received } from "../connection/office.ts";
 import { isAllSimulated } from "../demo/demo-data.ts";
 import { type Floor, floorsOf } from "../floors/floors.tsx";

@@ -2,7 +2,7 @@
 // field. The search runs entirely in the browser.
 
 import type { TFunction } from "i18next";
-import { editDistance } from "#base/text/edits";
+import { editDistance } from "#base/text/edit-distance";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { HostDocument } from "#office/network/schemas";

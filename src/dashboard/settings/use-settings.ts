@@ -5,7 +5,7 @@ import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/
 import type { SettingsDocument } from "#office/settings/schemas";
 import { isIntegrationSetting, pagesOf } from "#office/settings/shared/settings-pages";
 import { useShared } from "../browser/shared.ts";
-import { useInterval } from "../browser/use-now.ts";
+import { useInterval } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, fetchDocument, send, type WriteResult } from "../connection/requests.ts";
 import { RETRY_MS, useUser } from "../connection/user.ts";

@@ -8,7 +8,7 @@ import { isIpAddress } from "#office/network/shared/visitor-address";
 import type { AnyTargetDocument, RoomDocument } from "#office/rooms/schemas";
 import { VISITOR_TARGETS } from "#office/settings/shared/visitor-targets";
 import { nodeNowMs } from "../browser/node-clock.ts";
-import { useTimedText } from "../browser/use-now.ts";
+import { useTimedText } from "../browser/timers.ts";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { CardError, SecondaryButton, SmallButton } from "../parts/controls.tsx";

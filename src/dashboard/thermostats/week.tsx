@@ -8,7 +8,7 @@ import { covers, hoursOf, localTime, WEEKDAYS, type WrittenHours } from "#base/t
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
-import { useTimedText } from "../browser/use-now.ts";
+import { useTimedText } from "../browser/timers.ts";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { may, useUser } from "../connection/user.ts";

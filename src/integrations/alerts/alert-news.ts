@@ -22,7 +22,7 @@ import type { IntegrationContext } from "../context.ts";
 import { Conditions, isAmong } from "../news.ts";
 import type { Content, Notifier } from "../notifier.ts";
 import { AlertText, type EndedProblem } from "./alert-text.ts";
-import { Episodes, type TimedProblem, UNSTEADY_MS } from "./episodes.ts";
+import { Episodes, type TimedProblem, UNSTEADY_MS } from "./problem-durations.ts";
 
 /**
  * The longest time that a due message waits for other alerts to join it. Even with this delay, an

@@ -7,7 +7,7 @@ import { isBooleanKind, isRoomKind, isSlowKind, type Kind } from "#base/readings
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { ActuatorView } from "#office/control/actuator-views";
 import { channelOf, deviceOfSensor } from "#office/devices/shared/device-id";
-import type { NodeView } from "#office/nodes/nodes";
+import type { NodeView } from "#office/nodes/node-views";
 import type { PersonDocument } from "#office/people/schemas";
 import { labelOf } from "#office/rooms/identity/namesakes";
 import { ROOM_STATES, roomState } from "#office/rooms/room-state";

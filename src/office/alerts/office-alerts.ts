@@ -16,7 +16,7 @@ import { instant } from "#feature/fields";
 import { devicesFeature } from "../devices/feature.ts";
 import { brokerUsers } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { nodeName } from "../nodes/nodes.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";

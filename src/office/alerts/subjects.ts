@@ -13,7 +13,7 @@ import { deviceDocuments, deviceSubject } from "../devices/status.ts";
 import { networkFeature } from "../network/feature.ts";
 import { hostSubject } from "../network/problems.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { findNodeView } from "../nodes/nodes.ts";
+import { findNodeView } from "../nodes/node-views.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 
 export interface SubjectState {

@@ -5,23 +5,23 @@
 import { seconds } from "#feature/fields";
 import { answerActuator, answerSwitch } from "./answers/actuators.ts";
 import { answerAdvice } from "./answers/advice.ts";
+import { answerEnergy } from "./answers/energy.ts";
 import {
   answerDevice,
   answerDevices,
   answerNewHosts,
   answerSubnets,
   answerUnknownHosts,
-} from "./answers/devices.ts";
-import { answerEnergy } from "./answers/energy.ts";
+} from "./answers/hosts.ts";
 import { answerNodes } from "./answers/nodes.ts";
 import { answerPast, answerSince } from "./answers/past.ts";
+import { answerVisits } from "./answers/past-occupancy.ts";
 import { answerAway, answerIam, answerWhere } from "./answers/people.ts";
 import type { Answering, Lines, SentenceName } from "./answers/phrasing.ts";
 import { Phrasing } from "./answers/phrasing.ts";
 import { answerBookings, answerFind, answerOccupancy, answerWho } from "./answers/presence.ts";
 import { answerCompare, answerExtreme, answerReading, answerRoom } from "./answers/readings.ts";
 import { answerSetTarget, answerTarget } from "./answers/targets.ts";
-import { answerVisits } from "./answers/visits.ts";
 import type { Intent, IntentOfType } from "./intent.ts";
 import { type Parsed, Parser } from "./reading/parse.ts";
 import { placesOf, restrictToScope } from "./reading/scope.ts";

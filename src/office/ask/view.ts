@@ -13,7 +13,7 @@ import type { ChartPoint, HistoryQuery, Span } from "../history/charts.ts";
 import type { History } from "../history/history.ts";
 import { hostFor } from "../network/privacy.ts";
 import type { HostDocument, SubnetDocument } from "../network/schemas.ts";
-import type { NodeView } from "../nodes/nodes.ts";
+import type { NodeView } from "../nodes/node-views.ts";
 import type { People } from "../people/people.ts";
 import { personFor } from "../people/privacy.ts";
 import type { PersonDocument } from "../people/schemas.ts";

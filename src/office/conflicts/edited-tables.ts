@@ -16,7 +16,7 @@ import {
   successorTable,
 } from "../devices/tables.ts";
 import { labelTable, phoneTable } from "../network/tables.ts";
-import { nodeName } from "../nodes/nodes.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import { piTable } from "../nodes/tables.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { pictureTable, placeTable, roomTable, targetTable } from "../rooms/tables.ts";

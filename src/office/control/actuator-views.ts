@@ -16,7 +16,7 @@ import type { Devices } from "../devices/served-devices.ts";
 import { deviceSubject } from "../devices/status.ts";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { nodeName, nodeRoom } from "../nodes/nodes.ts";
+import { nodeName, nodeRoom } from "../nodes/node-views.ts";
 import { offlineProblemId } from "../nodes/problems.ts";
 import type { RoomView } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";

@@ -19,7 +19,7 @@ import { permission } from "#feature/permission";
 import { isDeletedDevice, officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
 import { deviceTable } from "../devices/tables.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
+import { nodeRoom } from "../nodes/node-views.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { mayUseRoom } from "../rooms/permissions.ts";
 import { switchedDevice } from "../settings/device-generations.ts";

@@ -10,9 +10,9 @@
 
 import type { Feature } from "#feature/feature";
 import { endedDevices } from "./changes.ts";
-import { checkDeviceChanges } from "./conflicts.ts";
 import { officeDevices } from "./devices.ts";
 import { deviceOperations } from "./operations.ts";
+import { checkDeviceChanges } from "./resource-conflicts.ts";
 import * as schemas from "./schemas.ts";
 import { Devices } from "./served-devices.ts";
 import { confirmationProblems, deviceProblems } from "./status.ts";

@@ -8,8 +8,8 @@ import { type Caller, meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import { NO_SUCH_PI, pinsOf } from "./conflicts.ts";
 import { type Device, officeDevices } from "./devices.ts";
+import { NO_SUCH_PI, pinsOf } from "./resource-conflicts.ts";
 import {
   allDeviceSettingsSchema,
   type DeviceDetailsDocument,

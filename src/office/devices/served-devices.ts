@@ -13,8 +13,7 @@ import { ofTables } from "#mesh/tables/cached";
 import { absentNodes, nextAbsenceInMs, offlineNodes } from "../nodes/contact.ts";
 import { isNews, recordOfFault } from "../nodes/fault-record.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
-import { blockedDevices } from "./conflicts.ts";
+import { nodeRoom } from "../nodes/node-views.ts";
 import {
   DEVICE_SOURCES,
   type Device,
@@ -24,6 +23,7 @@ import {
   reachOf,
   reportingPis,
 } from "./devices.ts";
+import { blockedDevices } from "./resource-conflicts.ts";
 import {
   deviceProblemTable,
   deviceTable,

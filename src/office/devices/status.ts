@@ -14,7 +14,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
+import { nodeRoom } from "../nodes/node-views.ts";
 import { offlineProblemId, problemAt } from "../nodes/problems.ts";
 import {
   type Device,

@@ -10,7 +10,7 @@ import type { Kind } from "#base/readings/kind";
 import { freshMs } from "#base/readings/validity";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
-import type { RoomRules } from "../rooms/office-rules.ts";
+import type { RoomRules } from "../rooms/combining-rules.ts";
 import type { RoomRule } from "../rooms/room-rule.ts";
 import { type BucketRun, ChartSteps, type SensorLine } from "./chart-steps.ts";
 import type { ExcludedSpans } from "./exclusions/excluded-spans.ts";

@@ -11,7 +11,7 @@ import type { NodeContext } from "#mesh/node-context";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { ofTables } from "#mesh/tables/cached";
 import { SILENT_MS, unreachedMs } from "../nodes/contact.ts";
-import { nodeName } from "../nodes/nodes.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import { addressCount, isSweptWhole } from "./scan/arp-sweep.ts";
 import type { SubnetDocument, UnknownReason } from "./schemas.ts";
 import { type SubnetRecord, subnetTable } from "./tables.ts";

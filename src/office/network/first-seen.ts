@@ -5,7 +5,7 @@ import { DAY_MS, type Millis } from "#base/time/time";
 import { instant } from "#feature/fields";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
-import type { HostView } from "./host-views.ts";
+import type { HostView } from "./mac-to-ip-map.ts";
 import type { HostDocument } from "./schemas.ts";
 import { type FirstSeenRecord, firstSeenTable } from "./tables.ts";
 

@@ -21,7 +21,7 @@ import { compareDots, type Dot, NO_DOT } from "#mesh/protocol/replica/entry";
 import { ofTables } from "#mesh/tables/cached";
 import { ONLY } from "#mesh/tables/keys";
 import { contactWith } from "./contact.ts";
-import { type NodeView, nodeName } from "./nodes.ts";
+import { type NodeView, nodeName } from "./node-views.ts";
 import type { MeshDocument } from "./schemas.ts";
 import { ALIVE_MS, connectionsTable, nodeTable, SETTINGS_HASH_BYTES } from "./tables.ts";
 

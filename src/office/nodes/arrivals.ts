@@ -4,7 +4,7 @@
 import { groupBy } from "#base/group-by";
 import type { BareNode } from "#feature/feature";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
-import type { Arrivals } from "./nodes.ts";
+import type { Arrivals } from "./node-views.ts";
 import { piTable } from "./tables.ts";
 
 /**

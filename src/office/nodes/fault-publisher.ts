@@ -11,7 +11,7 @@ import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import { ONLY } from "#mesh/tables/keys";
 import { offlineNodes } from "./contact.ts";
 import { isNews, recordOfFault } from "./fault-record.ts";
-import { nodeName } from "./nodes.ts";
+import { nodeName } from "./node-views.ts";
 import { FAULTS_MAX, faultsTable } from "./tables.ts";
 
 /** How often faults are collected. Shorter-lived faults aren't worth a message to all Pis. */

@@ -9,8 +9,8 @@ import { counter, gauge, samplesBy } from "#base/service";
 import type { Millis } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Agreement } from "./agreement.ts";
-import type { Arrivals } from "./nodes.ts";
-import { nodeName, nodeViews } from "./nodes.ts";
+import type { Arrivals } from "./node-views.ts";
+import { nodeName, nodeViews } from "./node-views.ts";
 import { clockFaults } from "./office-clock.ts";
 import type { MeshDocument } from "./schemas.ts";
 

@@ -12,7 +12,7 @@ import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
 import { ONLY } from "#mesh/tables/keys";
 import { unreachedNodes } from "./contact.ts";
-import { type Arrivals, nodeName } from "./nodes.ts";
+import { type Arrivals, nodeName } from "./node-views.ts";
 import { distinctName } from "./shared/distinct-name.ts";
 import { nodeTable, piTable } from "./tables.ts";
 

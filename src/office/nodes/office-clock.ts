@@ -10,7 +10,7 @@ import { compareDots } from "#mesh/protocol/replica/entry";
 import type { HeldEntry } from "#mesh/protocol/replica/origin-state";
 import { ONLY } from "#mesh/tables/keys";
 import { silentNodes } from "./contact.ts";
-import { nodeName } from "./nodes.ts";
+import { nodeName } from "./node-views.ts";
 import { faultsTable } from "./tables.ts";
 
 /** A larger difference between clocks is a fault. It exceeds the error of `estimateOffsets`. */

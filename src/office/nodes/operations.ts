@@ -5,7 +5,7 @@ import * as v from "valibot";
 import { described, list, textParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
-import type { NodeView } from "./nodes.ts";
+import type { NodeView } from "./node-views.ts";
 import type { Nodes } from "./office-nodes.ts";
 import type { ScrapeTargetDocument } from "./schemas.ts";
 import { meshSchema, nodeDocument, nodeSchema, scrapeTargetSchema } from "./schemas.ts";

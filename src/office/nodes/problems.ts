@@ -10,7 +10,7 @@ import type { FeatureContext } from "#feature/feature";
 import { ONLY } from "#mesh/tables/keys";
 import { detectIsolation } from "./contact.ts";
 import { faultOfRecord } from "./fault-record.ts";
-import type { NodeView } from "./nodes.ts";
+import type { NodeView } from "./node-views.ts";
 import { faultsTable } from "./tables.ts";
 
 type ProblemContext = Pick<FeatureContext, "replica" | "self" | "clock">;

@@ -12,7 +12,7 @@ import {
   wholeNumber,
   word,
 } from "#feature/fields";
-import type { NodeView } from "./nodes.ts";
+import type { NodeView } from "./node-views.ts";
 
 /** A node of the mesh, as seen by the node that answers the request. */
 export const nodeSchema = v.object({

@@ -9,7 +9,7 @@ import { officeDevices } from "../devices/devices.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { goneRooms } from "../rooms/room-life.ts";
+import { goneRooms } from "../rooms/room-lifecycle.ts";
 import { roomTable } from "../rooms/tables.ts";
 import { thermostatTable } from "../rooms/targets/tables.ts";
 import { settingsDocument } from "../settings/view.ts";

@@ -6,7 +6,7 @@ import { mappingOf, valueAt } from "#base/settings/values";
 import type { FeatureContext } from "#feature/feature";
 import { changedFields } from "#mesh/protocol/crdt/remove-wins-map";
 import { findDefaults } from "../access/changes.ts";
-import { nodeName } from "../nodes/nodes.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import { withoutSecret } from "../settings/secrets.ts";
 import { settingsTable } from "../settings/tables.ts";
 import type { ImportedChange } from "./schemas.ts";

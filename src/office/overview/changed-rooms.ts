@@ -7,7 +7,7 @@ import { officeDevices } from "../devices/devices.ts";
 import { roomOfReading } from "../devices/sample-index.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { readingsIn } from "../devices/stored-readings.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
+import { nodeRoom } from "../nodes/node-views.ts";
 
 /**
  * Returns the keys of the rooms with an urgent change, such as motion or a switched lamp. Slowly

@@ -27,7 +27,7 @@ import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { findNode } from "../nodes/operations.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { findOrAddRoom } from "../rooms/room-life.ts";
+import { findOrAddRoom } from "../rooms/room-lifecycle.ts";
 
 const tag = "Devices";
 const params = v.object({

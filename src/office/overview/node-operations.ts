@@ -8,7 +8,7 @@ import { knownNode, NO_SUCH_NODE, nodeParams, nodeVersion } from "../nodes/opera
 import { nodeBody, nodeDocument, nodeSchema } from "../nodes/schemas.ts";
 import { piTable } from "../nodes/tables.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { findOrAddRoom } from "../rooms/room-life.ts";
+import { findOrAddRoom } from "../rooms/room-lifecycle.ts";
 
 export const nodeWriteOperations: readonly Operation[] = [
   operation({

@@ -9,7 +9,7 @@ import { type Operation, operation } from "#feature/operation";
 import { type RoomFields, roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
-import { planRoomAddition, planRoomDeletion } from "../rooms/room-life.ts";
+import { planRoomAddition, planRoomDeletion } from "../rooms/room-lifecycle.ts";
 import { knownView } from "../rooms/room-of-request.ts";
 import { newRoomBody, roomDocument, roomSchema, roomSettingsBody } from "../rooms/schemas.ts";
 import type { RoomOverview } from "./rooms.ts";

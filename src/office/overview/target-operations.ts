@@ -9,7 +9,7 @@ import type { Operation } from "#feature/operation";
 import { operation, orRefuse, Refused } from "#feature/operation";
 import { targetChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
-import { findOrAddRoom } from "../rooms/room-life.ts";
+import { findOrAddRoom } from "../rooms/room-lifecycle.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { isFollowed } from "../rooms/room-state.ts";
 import type { RoomTargetDocument } from "../rooms/schemas.ts";

@@ -8,8 +8,8 @@ import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { membersBySubnet } from "../network/coverage.ts";
-import type { HostView } from "../network/host-views.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
+import type { HostView } from "../network/mac-to-ip-map.ts";
+import { nodeRoom } from "../nodes/node-views.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import type { PersonDocument } from "./schemas.ts";
 

@@ -7,11 +7,11 @@ import { groupBy } from "#base/group-by";
 import { type NodeId, splitAddress } from "#base/id";
 import { firstAddress, isInSubnet, isLinkLocal } from "#base/ip";
 import type { NodeContext } from "#mesh/node-context";
-import type { HostView } from "../network/host-views.ts";
+import type { HostView } from "../network/mac-to-ip-map.ts";
 import { subnetTable } from "../network/tables.ts";
 import { SILENT_MS } from "../nodes/contact.ts";
-import type { NodeView } from "../nodes/nodes.ts";
-import { nodeViews } from "../nodes/nodes.ts";
+import type { NodeView } from "../nodes/node-views.ts";
+import { nodeViews } from "../nodes/node-views.ts";
 import type { PersonDocument } from "./schemas.ts";
 
 /** A Pi that sees one of the person's hosts, with the addresses of that host. */

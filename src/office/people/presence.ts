@@ -4,7 +4,7 @@
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
 import { instant } from "#feature/fields";
-import type { HostView } from "../network/host-views.ts";
+import type { HostView } from "../network/mac-to-ip-map.ts";
 import type { PersonDocument } from "./schemas.ts";
 
 /** Returns everyone with a registered host, sorted by name. `owners` is keyed by MAC address. */

@@ -19,8 +19,8 @@ import {
   WAS,
 } from "./room-day.ts";
 import type { ActivityDocument } from "./schemas.ts";
+import { OFFICE, type Terms } from "./setting-history.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
-import { OFFICE, type Terms } from "./terms.ts";
 
 /** By default, minutes are stored for this long. Older days come from the report's summaries. */
 const MINUTES_KEPT_MS = 30 * DAY_MS;

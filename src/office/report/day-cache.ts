@@ -30,8 +30,8 @@ import {
 } from "./excluded-day.ts";
 import { fillWithImports } from "./imported-day.ts";
 import { BEFORE_MS, type RoomDay, roomDay, termsOfDay } from "./room-day.ts";
+import { OFFICE, type Terms } from "./setting-history.ts";
 import { temperaturePartSchema } from "./temperatures.ts";
-import { OFFICE, type Terms } from "./terms.ts";
 
 const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
 const DAY_MINUTES = 1_440;

@@ -14,11 +14,11 @@ import { exclusionTable, importTable } from "../history/tables.ts";
 import { settingsFeature } from "../settings/feature.ts";
 import { activityOf } from "./activity.ts";
 import { DayCache } from "./day-cache.ts";
-import { ReportJob, type ReportQuery } from "./report.ts";
+import { ReportJob, type ReportQuery } from "./report-job.ts";
 import type * as schemas from "./schemas.ts";
+import { Terms } from "./setting-history.ts";
 import { reportSummary, temperatureLines } from "./shared/findings.ts";
 import { ACTIVITY_DAYS_MAX } from "./shared/period.ts";
-import { Terms } from "./terms.ts";
 
 /** How long a caller waits for a report before they get its progress instead. */
 const WAIT_MS = 2 * SECOND_MS;

@@ -13,8 +13,8 @@ import type { Charts, Span } from "../history/charts.ts";
 import type { SeriesName } from "../history/storage/segment.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
 import { sideOf } from "../thermostats/comfort.ts";
+import { OFFICE, ruleFrom, type Terms } from "./setting-history.ts";
 import { type TemperaturePart, temperatureParts } from "./temperatures.ts";
-import { OFFICE, ruleFrom, type Terms } from "./terms.ts";
 
 /** The flags that say which kinds of data were available in a minute. */
 export const KNOWN = {

@@ -1,5 +1,6 @@
 // Stores the history of the settings that reports depend on, so that each day can be evaluated with
-// the settings that applied on that day. Such a setting is called a term (see `terms.ts`).
+// the settings that applied on that day. Such a setting is called a term (see
+// `setting-history.ts`).
 
 import { many, nested, record, text, uint } from "#base/bytes/tlv";
 import { groupBy } from "#base/group-by";
@@ -14,7 +15,10 @@ import { textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import type { ToWrite } from "#mesh/tables/table";
 
-/** The value that a setting has had since `fromMs`, as JSON. It is validated in `terms.ts`. */
+/**
+ * The value that a setting has had since `fromMs`, as JSON. It is validated in
+ * `setting-history.ts`.
+ */
 export interface TermChange {
   readonly fromMs: Millis;
   readonly json: string;

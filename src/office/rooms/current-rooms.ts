@@ -22,14 +22,9 @@ import {
   type SampleLayout,
 } from "../devices/sample-index.ts";
 import { deviceProblemTable, heardTable, pushedTable, unreachedTable } from "../devices/tables.ts";
-import { chosenRoomOfNode, type NamedNode, namedNodes, roomOfNode } from "../nodes/nodes.ts";
+import { chosenRoomOfNode, type NamedNode, namedNodes, roomOfNode } from "../nodes/node-views.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { bookingsTable } from "./bookings.ts";
-import { type DoorFold, doorFolds } from "./doors.ts";
-import { namesakeLabels } from "./identity/namesakes.ts";
-import { likelihoodOf, lostNodes, occupancyIn, stateOf } from "./occupancy.ts";
-import type { RoomRules } from "./office-rules.ts";
-import { goneRooms, recordedRooms } from "./room-life.ts";
 import {
   newestFirst,
   type ReadingsContext,
@@ -38,7 +33,12 @@ import {
   sampleView,
   startOfClock,
   withRoomCount,
-} from "./rooms.ts";
+} from "./build-views.ts";
+import type { RoomRules } from "./combining-rules.ts";
+import { type DoorFold, doorFolds } from "./doors.ts";
+import { namesakeLabels } from "./identity/namesakes.ts";
+import { likelihoodOf, lostNodes, occupancyIn, stateOf } from "./occupancy.ts";
+import { goneRooms, recordedRooms } from "./room-lifecycle.ts";
 import type { AnyTargetView, KnownRoom, ReadingView, RoomDetails, RoomView } from "./views.ts";
 
 /** Everything besides the replica that rooms are computed from. */

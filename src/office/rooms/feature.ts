@@ -15,7 +15,7 @@ import { Rooms } from "./office-rooms.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { roomPermissions } from "./permissions.ts";
 import { planOperations } from "./plan/operations.ts";
-import { leftRoomChanges } from "./room-life.ts";
+import { leftRoomChanges } from "./room-lifecycle.ts";
 import * as schemas from "./schemas.ts";
 import { ROOM_TABLES, roomTable } from "./tables.ts";
 import { thermostatTable } from "./targets/tables.ts";

@@ -4,7 +4,7 @@
 
 import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
-import { editDistance } from "#base/text/edits";
+import { editDistance } from "#base/text/edit-distance";
 import { roomKey } from "#base/text/room-name";
 import { type Words, wordsOf } from "#base/text/words";
 import { namesakeLabels, plainName } from "./identity/namesakes.ts";

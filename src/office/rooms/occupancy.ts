@@ -8,11 +8,11 @@ import type { NodeId } from "#base/id";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { silentNodes } from "../nodes/contact.ts";
-import { nodeName } from "../nodes/nodes.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import { isImageName } from "../nodes/shared/distinct-name.ts";
+import { roomReading } from "./build-views.ts";
+import type { RoomRules } from "./combining-rules.ts";
 import type { DoorFold } from "./doors.ts";
-import type { RoomRules } from "./office-rules.ts";
-import { roomReading } from "./rooms.ts";
 import type { OccupancyView, ReadingView } from "./views.ts";
 
 /** Half-life of the count while nobody moves, passes a door, or is counted again. */

@@ -12,7 +12,7 @@ import { nodesFeature } from "../nodes/feature.ts";
 import { PLACE_FIELDS, plainName } from "./identity/namesakes.ts";
 import { roomsAfter } from "./identity/stored-names.ts";
 import type { Rooms } from "./office-rooms.ts";
-import { checkEmpty, checkNameIsFree } from "./room-life.ts";
+import { checkEmpty, checkNameIsFree } from "./room-lifecycle.ts";
 import { knownRoom } from "./room-of-request.ts";
 import { readingSchema, readingsJson } from "./schemas.ts";
 import { roomTable, targetTable } from "./tables.ts";

@@ -9,7 +9,7 @@ import { checkNameIsUnambiguous } from "./identity/ambiguity.ts";
 import { labelOf, plainName } from "./identity/namesakes.ts";
 import { parseNameAndPlace } from "./identity/new-room.ts";
 import type { Rooms } from "./office-rooms.ts";
-import { checkNameIsFree, checkNotDeleted, goneRooms, newRoomKey } from "./room-life.ts";
+import { checkNameIsFree, checkNotDeleted, goneRooms, newRoomKey } from "./room-lifecycle.ts";
 import type { KnownRoom, RoomView } from "./views.ts";
 
 /** How many rooms an error lists. */

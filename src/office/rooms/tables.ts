@@ -63,7 +63,7 @@ export const roomTable = lwwMap({
     building: v.optional(floorOrBuilding),
     bookable: v.optional(v.boolean("Use true or false.")),
     comfort_range: v.optional(v.object(OWN_COMFORT_LIMITS)),
-    /** See `room-life.ts`. */
+    /** See `room-lifecycle.ts`. */
     deleted: v.optional(v.literal(true)),
   }),
   log: "with value",

@@ -6,7 +6,7 @@ import type { Rule } from "#config/shared/rule";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { DEVICE_SOURCES, officeDevices } from "../devices/devices.ts";
-import { nodeRoom } from "../nodes/nodes.ts";
+import { nodeRoom } from "../nodes/node-views.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";

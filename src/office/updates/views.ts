@@ -6,7 +6,7 @@ import { compareVersions } from "#base/text/version";
 import { instant } from "#feature/fields";
 import { ONLY } from "#mesh/tables/keys";
 import { nodesFeature } from "../nodes/feature.ts";
-import type { NodeView } from "../nodes/nodes.ts";
+import type { NodeView } from "../nodes/node-views.ts";
 import { problemAt } from "../nodes/problems.ts";
 import { hasRestartRequest, type UpdaterReport } from "../nodes/restarts.ts";
 import { ripeWallMs } from "./own-updater.ts";

@@ -24,7 +24,7 @@ import {
 } from "#office/access/tables";
 import { currentTokens } from "#office/access/tokens";
 import { nodesFeature } from "#office/nodes/feature";
-import { nodeName } from "#office/nodes/nodes";
+import { nodeName } from "#office/nodes/node-views";
 import { listOpenCodes } from "./join-codes.ts";
 import { membersOf } from "./members.ts";
 import { type FullAccessDocument, fullAccessSchema } from "./schemas.ts";

@@ -14,7 +14,7 @@ import { ONLY } from "#mesh/tables/keys";
 import { officeDevices } from "#office/devices/devices";
 import { deviceTable, successorTable } from "#office/devices/tables";
 import { lastHistoryChange } from "#office/history/exchange/publisher";
-import { nodeName, nodeRoom } from "#office/nodes/nodes";
+import { nodeName, nodeRoom } from "#office/nodes/node-views";
 import { nodeTable, piTable } from "#office/nodes/tables";
 import { listOpenCodes } from "./join-codes.ts";
 import { type MemberDocument, memberSchema } from "./schemas.ts";

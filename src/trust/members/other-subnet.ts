@@ -9,7 +9,7 @@ import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { DAY_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { subnetTable } from "#office/network/tables";
-import { nodeName } from "#office/nodes/nodes";
+import { nodeName } from "#office/nodes/node-views";
 import { officeWallMs } from "#office/nodes/office-clock";
 import { settingsFeature } from "#office/settings/feature";
 import { admittedTable } from "./tables.ts";

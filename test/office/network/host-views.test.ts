@@ -5,7 +5,7 @@ import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { ONLY } from "#mesh/tables/keys";
 import { Coverage } from "#office/network/coverage";
-import { hostViews } from "#office/network/host-views";
+import { hostViews } from "#office/network/mac-to-ip-map";
 import { type HostRecord, hostTable, type SubnetRecord, subnetTable } from "#office/network/tables";
 import { connectionsTable } from "#office/nodes/tables";
 import { meet, Site } from "../../support/office-site.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import type { NodeView } from "#office/nodes/nodes";
+import type { NodeView } from "#office/nodes/node-views";
 import { roomOfPerson } from "#office/people/person-room";
 import { idOf, node } from "../../support/example-views.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { MINUTE_MS } from "#base/time/time";
 import { instant } from "#feature/fields";
-import type { HostView } from "#office/network/host-views";
+import type { HostView } from "#office/network/mac-to-ip-map";
 import { personDocuments } from "#office/people/presence";
 
 const minute = (number: number) => instant(number * MINUTE_MS);

@@ -1,8 +1,8 @@
 import { deviceTable, sampleTable } from "#office/devices/tables";
 import { newReadings } from "#office/history/readings";
 import { SeriesIndex } from "#office/history/storage/series-index";
+import { roomRules } from "#office/rooms/combining-rules";
 import { CurrentRooms } from "#office/rooms/current-rooms";
-import { roomRules } from "#office/rooms/office-rules";
 import { connect, Site } from "../../support/office-site.ts";
 import { allRooms } from "../../support/reading-views.ts";
 

@@ -6,7 +6,7 @@ import { ok } from "#base/result";
 import { sampleTable } from "#office/devices/tables";
 import { arrivalsOf } from "#office/nodes/arrivals";
 import { Naming } from "#office/nodes/naming";
-import { roomRules } from "#office/rooms/office-rules";
+import { roomRules } from "#office/rooms/combining-rules";
 import { type RoomRule, roomValue } from "#office/rooms/room-rule";
 import { targetTable } from "#office/rooms/tables";
 import { idOf } from "../../support/example-views.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import "#firmware-bridge/mqtt/sensor";
 import type { Problem } from "#base/problems/problem";
-import { readValue } from "#base/readings/written";
+import { readValue } from "#base/readings/parse-value";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { SENSOR_PLATFORMS } from "#firmware-bridge/sensors/drivers/catalogue";
 import type { Platform } from "#firmware-bridge/sensors/platform";

@@ -3,7 +3,7 @@
 
 import type { Millis } from "../../time/time.ts";
 import { isBooleanKind, type Kind } from "../kind.ts";
-import { isNoValue, isYesOrNo, readValue } from "../written.ts";
+import { isNoValue, isYesOrNo, readValue } from "../parse-value.ts";
 import type { Meaning } from "./meanings.ts";
 import { Notation } from "./notation.ts";
 import { NumberList, PointList, type TimedValues } from "./points.ts";

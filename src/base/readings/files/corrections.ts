@@ -4,7 +4,7 @@
 import { unknownName } from "../../text/nearest.ts";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "../../text/room-name.ts";
 import { KIND_NAMES, type Kind } from "../kind.ts";
-import { kindOfName } from "../written.ts";
+import { kindOfName } from "../parse-value.ts";
 import type { DateOrder } from "./times.ts";
 
 const CORRECTION = /^(.+?):\s*(ignore|(?:room|kind|unit)=.+)$/;

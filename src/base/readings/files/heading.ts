@@ -7,7 +7,7 @@
 import { isRoomName, nameOfRoomKey, ROOM_NAME_LENGTH_MAX } from "../../text/room-name.ts";
 import { conversionOf } from "../convert-unit.ts";
 import { isRoomKind, type Kind } from "../kind.ts";
-import { kindOfName } from "../written.ts";
+import { kindOfName } from "../parse-value.ts";
 import type { FileReasonCode } from "./reasons.ts";
 import { hasUnit } from "./units.ts";
 

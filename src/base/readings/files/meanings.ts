@@ -2,7 +2,7 @@
 
 import { nearest } from "../../text/nearest.ts";
 import { KIND_NAMES, type Kind } from "../kind.ts";
-import { kindOfName } from "../written.ts";
+import { kindOfName } from "../parse-value.ts";
 import type { ColumnFields } from "./corrections.ts";
 import { type Heading, isChip, isUnitOf, readHeading, roomNamed, roomOfFile } from "./heading.ts";
 import type { FileReason } from "./reasons.ts";

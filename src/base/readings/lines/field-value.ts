@@ -6,7 +6,7 @@ import { isUnitOf } from "../files/heading.ts";
 import { likelyUnit } from "../files/units.ts";
 import { isBooleanKind, isPlausible, type Kind, UNITS, unitOf } from "../kind.ts";
 import type { SentMeasurement } from "../measurement.ts";
-import { isYesOrNo, kindOfName, readValue } from "../written.ts";
+import { isYesOrNo, kindOfName, readValue } from "../parse-value.ts";
 import { isSupportedUnit, type LineField } from "./fields.ts";
 import type { Label } from "./label.ts";
 import { type LineError, refuse } from "./line-error.ts";

@@ -3,7 +3,7 @@
 import { mappingOf, type Values } from "../../settings/values.ts";
 import { isUnitOf } from "../files/heading.ts";
 import { KIND_NAMES } from "../kind.ts";
-import { isNoValue, kindOfName } from "../written.ts";
+import { isNoValue, kindOfName } from "../parse-value.ts";
 
 export interface LineField {
   /** The field's label, after those of the objects around it. A value on its own has none. */

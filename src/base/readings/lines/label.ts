@@ -3,7 +3,7 @@
 
 import { readHeading } from "../files/heading.ts";
 import type { Kind } from "../kind.ts";
-import { kindOfName } from "../written.ts";
+import { kindOfName } from "../parse-value.ts";
 
 /** The names of sensor chips, such as "BME280" or "DS18B20-1", say nothing about the place. */
 const CHIP = new RegExp(

@@ -12,7 +12,7 @@ import type { Millis } from "../../time/time.ts";
 import { convertUnit } from "../convert-unit.ts";
 import type { Kind } from "../kind.ts";
 import { measurementSchema, type SentMeasurement } from "../measurement.ts";
-import { isNoValue, kindOfName, readValue } from "../written.ts";
+import { isNoValue, kindOfName, readValue } from "../parse-value.ts";
 import { pickUnits, readField, readMeasurement } from "./field-value.ts";
 import { type LineField, splitLabelled, splitList, splitObject } from "./fields.ts";
 import { isOftenRaw, type Label, readLabel } from "./label.ts";

@@ -3,7 +3,7 @@
 import { ok, type Result } from "../../result.ts";
 import type { Values } from "../../settings/values.ts";
 import type { Millis } from "../../time/time.ts";
-import { isNoValue } from "../written.ts";
+import { isNoValue } from "../parse-value.ts";
 import type { LineField } from "./fields.ts";
 import { type LineError, refuse } from "./line-error.ts";
 import { readTimes, TIME_LABEL } from "./line-time.ts";

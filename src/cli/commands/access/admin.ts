@@ -7,7 +7,7 @@ import type { Cli } from "../../cli.ts";
 import { localTime, section } from "../../format.ts";
 import { apiAction, type CommandFile } from "../../options.ts";
 import { confirm } from "../../prompt.ts";
-import { findByNameOrId } from "../devices/named.ts";
+import { findByNameOrId } from "../devices/lookup.ts";
 import { describeItem, fetchFullAccess, formatFullAccess, reviewAfter } from "./full-access.ts";
 import { PASSWORD_STDIN, type PasswordOptions, readNewPassword, readPassword } from "./password.ts";
 import {

@@ -8,7 +8,7 @@ import type { Cli } from "../../cli.ts";
 import { localTime, quantity, terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
-import { fetchDevices, fetchPis } from "../devices/named.ts";
+import { fetchDevices, fetchPis } from "../devices/lookup.ts";
 
 export const commands = {
   "audit-log"(command, run) {

@@ -12,7 +12,7 @@ import { apiAction, type CommandFile, expiryAfter } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
-import { findByNameOrId } from "../devices/named.ts";
+import { findByNameOrId } from "../devices/lookup.ts";
 
 const ROLE_HELP =
   "what the token can do: view (read only), use (also set targets and switch actuators), push " +

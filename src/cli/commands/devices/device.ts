@@ -15,7 +15,7 @@ import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { exclude, listExclusions, restore } from "./exclusions.ts";
-import { deviceOf, fetchDeviceSettings, fetchPis, findByNameOrId, roomsInUse } from "./named.ts";
+import { deviceOf, fetchDeviceSettings, fetchPis, findByNameOrId, roomsInUse } from "./lookup.ts";
 import { calibrate, chooseChannel, discover, scanForDevices, show } from "./readings.ts";
 
 export const commands = {

@@ -19,7 +19,7 @@ import type { Cli } from "../../cli.ts";
 import { formatReading, quantity, terminalFormats } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 import { stateText } from "../office/actuators.ts";
-import { deviceOf, fetchDeviceSettings, fetchDevices, fetchPis, findByNameOrId } from "./named.ts";
+import { deviceOf, fetchDeviceSettings, fetchDevices, fetchPis, findByNameOrId } from "./lookup.ts";
 
 /** How often calibration fetches the readings. By default, sensors measure every 10 seconds. */
 const PAUSE_MS = 2 * SECOND_MS;

@@ -23,7 +23,7 @@ import { localTime } from "../../format.ts";
 import { apiAction, type CommandFile, expiryAfter, wholeNumber } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
 import { reviewAfter } from "../access/full-access.ts";
-import { fetchDevices, findByNameOrId } from "../devices/named.ts";
+import { fetchDevices, findByNameOrId } from "../devices/lookup.ts";
 import { defineUpdateActions } from "./update.ts";
 
 const LOST_OPTION = ["--lost", "for a lost or stolen Pi, also revoke all open join codes"] as const;

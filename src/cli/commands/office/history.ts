@@ -17,7 +17,7 @@ import type { Cli } from "../../cli.ts";
 import { localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
-import { recordedDeviceId } from "../devices/named.ts";
+import { recordedDeviceId } from "../devices/lookup.ts";
 import { addImportCommands } from "./history-import.ts";
 
 export const commands = {

@@ -24,7 +24,7 @@ import { type SettingsDocument, settingsSchema } from "#office/settings/schemas"
 import { itemNoun } from "#office/settings/shared/item-id";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
-import { findByNameOrId } from "../devices/named.ts";
+import { findByNameOrId } from "../devices/lookup.ts";
 import { reviewConflicts } from "./conflicts.ts";
 import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./office-file.ts";
 

@@ -3,7 +3,7 @@
 
 import * as v from "valibot";
 import { type LineResult, readLine, readRecord } from "#base/readings/lines/read-line";
-import { isNoValue, kindOfName, readValue } from "#base/readings/written";
+import { isNoValue, kindOfName, readValue } from "#base/readings/parse-value";
 import { err, ok, type Result } from "#base/result";
 import { explainIssue } from "#feature/schema-issue";
 import { sensorOfRoom } from "#office/devices/shared/script-sensor";

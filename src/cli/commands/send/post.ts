@@ -10,7 +10,7 @@ import { pushedSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
 import { displayRoomName, resolveTypedRoom, visibleRoom } from "../../room-names.ts";
-import { fetchDevices, roomsInUse } from "../devices/named.ts";
+import { fetchDevices, roomsInUse } from "../devices/lookup.ts";
 import type { SentReading } from "./line.ts";
 
 /**

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { EXIT, ExitError } from "#base/exit";
 import { KIND_NAMES, UNITS, unitOf } from "#base/readings/kind";
-import { kindOfName } from "#base/readings/written";
+import { kindOfName } from "#base/readings/parse-value";
 import { unknownName } from "#base/text/nearest";
 import type { Cli } from "../../cli.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";

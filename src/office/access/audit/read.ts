@@ -8,7 +8,7 @@ import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ownersByMac } from "../../network/owners.ts";
 import { isIpAddress } from "../../network/shared/visitor-address.ts";
-import { nodeName } from "../../nodes/nodes.ts";
+import { nodeName } from "../../nodes/node-views.ts";
 import type { AuditEventDocument } from "../schemas.ts";
 import { categorise, NO_VALUE, serialiseValue } from "./change-events.ts";
 import { type RecordedEvent, selectNewest, selectRetained } from "./retention.ts";

@@ -14,7 +14,7 @@ import { attributionRecord } from "#mesh/tables/lww-map-write";
 import { nodeIdField, singleWriterTable } from "#mesh/tables/single-writer-table";
 import type { ToWrite } from "#mesh/tables/table";
 import { silentNodes } from "../../nodes/contact.ts";
-import { nodeName } from "../../nodes/nodes.ts";
+import { nodeName } from "../../nodes/node-views.ts";
 import {
   AUDIT_LIMITS,
   type AuditCategory,

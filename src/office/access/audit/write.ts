@@ -9,7 +9,7 @@ import type { ActionDetails, AuditedAction } from "#feature/caller";
 import type { NodeContext } from "#mesh/node-context";
 import { ofTables } from "#mesh/tables/cached";
 import { isIpAddress } from "../../network/shared/visitor-address.ts";
-import { nodeName } from "../../nodes/nodes.ts";
+import { nodeName } from "../../nodes/node-views.ts";
 import { officeWallMs } from "../../nodes/office-clock.ts";
 import { type AuditCategory, type AuditEvent, selectRetained } from "./retention.ts";
 import {

@@ -11,8 +11,8 @@ import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { Rule } from "#config/shared/rule";
 import { boundsOf, type RoomFacts, updateStanding } from "../../control/rules.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
+import { roomReading } from "../../rooms/build-views.ts";
 import type { RoomRule } from "../../rooms/room-rule.ts";
-import { roomReading } from "../../rooms/rooms.ts";
 import type { ReadingView } from "../../rooms/views.ts";
 
 /** A rule that raises alerts. The other rules only switch actuators. */

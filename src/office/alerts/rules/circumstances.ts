@@ -5,8 +5,8 @@ import { isInTime, isWanted, needsTime, type RoomFacts, ruleTime } from "../../c
 import { officeDevices } from "../../devices/devices.ts";
 import { countsForRoom } from "../../devices/shared/counting.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
+import { mountingOf } from "../../rooms/build-views.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
-import { mountingOf } from "../../rooms/rooms.ts";
 import { needsCooling } from "../../thermostats/comfort.ts";
 import { thermostatsFeature } from "../../thermostats/feature.ts";
 import { type AlertingRule, type Circumstances, watches } from "./breach.ts";

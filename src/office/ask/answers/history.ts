@@ -1,5 +1,5 @@
-// Reads the history of rooms for `past.ts` and `visits.ts`. It limits the resolution and the number
-// of rooms, so that answers stay fast on a small Pi.
+// Reads the history of rooms for `past.ts` and `past-occupancy.ts`. It limits the resolution and
+// the number of rooms, so that answers stay fast on a small Pi.
 
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";

@@ -5,7 +5,7 @@
 import { messageIn } from "#base/problems/rule-message";
 import { KINDS, type Kind, ROOM_KINDS } from "#base/readings/kind";
 import { findRuleAlerts } from "../../alerts/shared/room-alerts.ts";
-import type { NodeView } from "../../nodes/nodes.ts";
+import type { NodeView } from "../../nodes/node-views.ts";
 import type { ReadingView, RoomReadingView } from "../../rooms/views.ts";
 import type { IntentOfType, Side, Where } from "../intent.ts";
 import type { AskView } from "../view.ts";

@@ -1,7 +1,7 @@
 // Finds the office's own names in a question: those of rooms, floors, people, Pis, actuators and
 // hosts. The lexicon recognises all other words.
 
-import { editDistance } from "#base/text/edits";
+import { editDistance } from "#base/text/edit-distance";
 import { type Words, wordsOf } from "#base/text/words";
 import { RoomFinder } from "../../rooms/find-room.ts";
 import type { KnownRoom } from "../../rooms/views.ts";

@@ -1,7 +1,7 @@
 // Corrects typos in the words of a question. The checks are strict, because replacing a correct but
 // unknown word with a known one would change the question.
 
-import { editDistance } from "#base/text/edits";
+import { editDistance } from "#base/text/edit-distance";
 
 /** A word needs this many letters before any kind of typo in it is corrected. */
 const TYPO_LENGTH_MIN = 5;

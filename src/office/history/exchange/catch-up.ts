@@ -15,7 +15,7 @@ import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import type { Peer } from "#mesh/protocol/overlay/messages";
 import type { Entry } from "#mesh/protocol/replica/entry";
-import { nodeViews } from "../../nodes/nodes.ts";
+import { nodeViews } from "../../nodes/node-views.ts";
 import type { Recorder } from "../recorder.ts";
 import type { SegmentRow } from "../storage/file-port.ts";
 import type { Retention } from "../storage/retention.ts";

@@ -11,7 +11,7 @@ import type { FeatureContext } from "#feature/feature";
 import type { Peer } from "#mesh/protocol/overlay/messages";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import { unreachedMs } from "../../nodes/contact.ts";
-import { nodeViews } from "../../nodes/nodes.ts";
+import { nodeViews } from "../../nodes/node-views.ts";
 import type { Recorder } from "../recorder.ts";
 import { decodeSegment } from "../storage/segment.ts";
 import { PLANS } from "../storage/tiers.ts";

@@ -8,7 +8,7 @@ import { TokenBucket } from "#base/token-bucket";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { orRefuse, Refused } from "#feature/operation";
-import { nodeName } from "../../nodes/nodes.ts";
+import { nodeName } from "../../nodes/node-views.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
 import type { PastReadings } from "./blocks.ts";

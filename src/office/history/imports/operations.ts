@@ -10,7 +10,7 @@ import { type Operation, operation, Refused } from "#feature/operation";
 import { EXAMPLE_ID } from "../../access/schemas.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { labelOf } from "../../rooms/identity/namesakes.ts";
-import { findOrAddRoom } from "../../rooms/room-life.ts";
+import { findOrAddRoom } from "../../rooms/room-lifecycle.ts";
 import { officeWeek } from "../../settings/week.ts";
 import type { History } from "../history.ts";
 import {

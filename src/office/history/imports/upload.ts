@@ -10,7 +10,7 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import { sha256Of } from "../../access/credentials.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
-import { findOrAddRoom } from "../../rooms/room-life.ts";
+import { findOrAddRoom } from "../../rooms/room-lifecycle.ts";
 import type { ImportResultDocument, UploadedReadings } from "../schemas.ts";
 import { importTable } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";

@@ -3,7 +3,7 @@
 // `known-host.ts` explains the terms.
 
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
-import type { PresenceSpans } from "../host-views.ts";
+import type { PresenceSpans } from "../mac-to-ip-map.ts";
 import type { HostReport } from "../reports.ts";
 import type { Proof } from "./arp-probes.ts";
 import { KnownHost } from "./known-host.ts";

@@ -5,7 +5,7 @@ import { groupBy } from "#base/group-by";
 import { isInSubnet, isIpv4 } from "#base/ip";
 import { HOUR_MS } from "#base/time/time";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
-import type { HostView } from "../host-views.ts";
+import type { HostView } from "../mac-to-ip-map.ts";
 import { SHARED_MAC_IPS_MIN } from "../scan/known-host.ts";
 import type { Reporter } from "./reporters.ts";
 import type { ReportedHost } from "./tables.ts";

@@ -7,7 +7,7 @@ import { SECOND_MS } from "#base/time/time";
 import type { Caller } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
-import { nodeName } from "../../nodes/nodes.ts";
+import { nodeName } from "../../nodes/node-views.ts";
 import { reachesPlace } from "../../settings/shared/token-place.ts";
 import type { Network } from "../network.ts";
 import { checkSeesPeople } from "../privacy.ts";

@@ -18,11 +18,11 @@ import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import { officeWallMs } from "../../nodes/office-clock.ts";
 import { settingsFeature } from "../../settings/feature.ts";
-import type { HostView } from "../host-views.ts";
+import type { HostView } from "../mac-to-ip-map.ts";
 import { registeredMacs } from "../reports.ts";
 import { MAKER_LENGTH_MAX, VERSION_MAX } from "../tables.ts";
+import { nextHosts } from "./apply-report.ts";
 import type { ListedHost } from "./lines.ts";
-import { nextHosts } from "./next-hosts.ts";
 import {
   currentGroups,
   currentReporters,

@@ -14,7 +14,7 @@ import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { ONLY } from "#mesh/tables/keys";
 import { deviceTable } from "../../devices/tables.ts";
 import { nodesFeature } from "../../nodes/feature.ts";
-import { nodeRoom } from "../../nodes/nodes.ts";
+import { nodeRoom } from "../../nodes/node-views.ts";
 import { nodeTable } from "../../nodes/tables.ts";
 import {
   CONFIGURED_ROOMS_MAX,

@@ -6,7 +6,7 @@ import type { Device } from "../../devices/devices.ts";
 import { sensorOfRoom } from "../../devices/shared/script-sensor.ts";
 import { findRoom } from "../find-room.ts";
 import type { Rooms } from "../office-rooms.ts";
-import { checkNotDeleted } from "../room-life.ts";
+import { checkNotDeleted } from "../room-lifecycle.ts";
 import { checkNameIsUnambiguous } from "./ambiguity.ts";
 import { plainName } from "./namesakes.ts";
 

@@ -6,7 +6,7 @@ import { localDate } from "#base/time/week";
 import { isAuthenticated } from "#feature/author";
 import { instant } from "#feature/fields";
 import { writerOf } from "../../network/owners.ts";
-import { nodeName } from "../../nodes/nodes.ts";
+import { nodeName } from "../../nodes/node-views.ts";
 import { settingsFeature } from "../../settings/feature.ts";
 import { officeWeek } from "../../settings/week.ts";
 import type { AnyTargetView, TargetView } from "../views.ts";

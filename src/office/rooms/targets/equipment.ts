@@ -13,7 +13,7 @@ import {
   type Device,
   officeDevices,
 } from "../../devices/devices.ts";
-import { nodeRoom } from "../../nodes/nodes.ts";
+import { nodeRoom } from "../../nodes/node-views.ts";
 import { nodeTable } from "../../nodes/tables.ts";
 import { thermostatTable } from "./tables.ts";
 

@@ -8,7 +8,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { writerOf } from "../../network/owners.ts";
 import { phoneTable } from "../../network/tables.ts";
-import { nodeName } from "../../nodes/nodes.ts";
+import { nodeName } from "../../nodes/node-views.ts";
 import { nodeTable } from "../../nodes/tables.ts";
 import { targetTable } from "../tables.ts";
 import type { AnyTargetView } from "../views.ts";

@@ -5,7 +5,7 @@ import type { Kind } from "#base/readings/kind";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { isPushed, isWirelessSensor, officeDevices, sensorCounts } from "../devices/devices.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
-import type { Arrivals } from "../nodes/nodes.ts";
+import type { Arrivals } from "../nodes/node-views.ts";
 import type { RoomRule } from "./room-rule.ts";
 
 /** Finds the rule for one kind of reading in a room. */

@@ -38,9 +38,9 @@ import {
   writtenAt,
 } from "../devices/stored-readings.ts";
 import { deviceProblemTable } from "../devices/tables.ts";
-import { type Arrivals, type NamedNode, namedNodes } from "../nodes/nodes.ts";
+import { type Arrivals, type NamedNode, namedNodes } from "../nodes/node-views.ts";
+import type { RoomRules } from "./combining-rules.ts";
 import type { DoorFold } from "./doors.ts";
-import type { RoomRules } from "./office-rules.ts";
 import { type RoomRule, roomValue } from "./room-rule.ts";
 import { passagesTable } from "./tables.ts";
 import type {

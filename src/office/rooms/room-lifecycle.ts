@@ -14,7 +14,7 @@ import { ofTables } from "#mesh/tables/cached";
 import { type Device, officeDevices } from "../devices/devices.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { unreachedNodes } from "../nodes/contact.ts";
-import { nodeName, roomOfNode } from "../nodes/nodes.ts";
+import { nodeName, roomOfNode } from "../nodes/node-views.ts";
 import { piTable } from "../nodes/tables.ts";
 import { settingRemoval } from "../settings/changes.ts";
 import { settingsTable } from "../settings/tables.ts";

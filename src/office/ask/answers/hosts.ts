@@ -10,7 +10,7 @@ import {
   type SubnetDocument,
 } from "../../network/schemas.ts";
 import { isUnknownHost } from "../../network/shared/unknown-host.ts";
-import type { NodeView } from "../../nodes/nodes.ts";
+import type { NodeView } from "../../nodes/node-views.ts";
 import { isWithin } from "../intent.ts";
 import { type AskView, hostAgeMs } from "../view.ts";
 import type { Answering, Lines, SentenceName } from "./phrasing.ts";

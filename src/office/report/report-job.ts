@@ -23,9 +23,9 @@ import type { DayCache } from "./day-cache.ts";
 import { selectFindings, type TalliedRow } from "./findings.ts";
 import { KNOWN, type RoomDay } from "./room-day.ts";
 import type { ReportDocument, ReportLimits } from "./schemas.ts";
+import { OFFICE, type Terms } from "./setting-history.ts";
 import { parsePeriod } from "./shared/period.ts";
 import { type DaySlice, shareOf, sliceDay, Tally } from "./tally.ts";
-import { OFFICE, type Terms } from "./terms.ts";
 
 export interface ReportQuery {
   /** An exact span of whole minutes to report on, instead of the whole `period`. */
