@@ -9,43 +9,50 @@ const JSON_TYPE = { "content-type": "application/json" };
 const PUSH = { sensor: "desk", kind: "temperature", value: 20 };
 const PROXIED = { "x-forwarded-for": "198.51.100.7" };
 
-async function office(context: TestContext) {
+async function startOffice(context: TestContext) {
   const { pi, port } = await serve(context);
   await pi.call("POST /v1/rooms", { name: "lab" });
 
   const createToken = (wanted: Partial<TokenRequest>) =>
     pi.createToken({ name: "Script", role: "push", ...wanted });
-  /** A GET request, or with a body a POST request. */
-  const send = (bearer: string | undefined, path: string, body?: object, more = {}) =>
+  /** Sends a GET request, or a POST request if there is a body. */
+  const send = (bearer: string | undefined, path: string, body?: object, extraHeaders = {}) =>
     ask(port, path, {
       as: "visitor",
-      headers: { ...JSON_TYPE, ...more, ...(bearer && { authorization: `Bearer ${bearer}` }) },
+      headers: {
+        ...JSON_TYPE,
+        ...extraHeaders,
+        ...(bearer && { authorization: `Bearer ${bearer}` }),
+      },
       ...(body && { method: "POST", body: JSON.stringify(body) }),
     });
   return { pi, port, createToken, send };
 }
 
-test("a token for a room sends readings only for that room", async (context) => {
-  const { pi, createToken, send } = await office(context);
+test("a token that is limited to a room can only send readings for that room", async (context) => {
+  const { pi, createToken, send } = await startOffice(context);
   await pi.call("POST /v1/rooms", { name: "Attic", floor: "2" });
-  const pushes = async (wanted: Partial<TokenRequest>, reading: object) =>
+  const pushStatus = async (wanted: Partial<TokenRequest>, reading: object) =>
     (await send((await createToken(wanted)).bearer, "/v1/readings", { ...PUSH, ...reading }))
       .status;
-  assert.equal(await pushes({ room: "kitchen" }, {}), 202);
-  assert.equal(await pushes({ room: "kitchen" }, { room: "lab" }), 403);
-  assert.equal(await pushes({ room: "lab" }, {}), 403);
-  assert.equal(await pushes({ floor: "2" }, {}), 403);
+
+  assert.equal(await pushStatus({ room: "kitchen" }, {}), 202);
+  assert.equal(await pushStatus({ room: "kitchen" }, { room: "lab" }), 403);
+  assert.equal(await pushStatus({ room: "lab" }, {}), 403);
+  assert.equal(await pushStatus({ floor: "2" }, {}), 403);
 });
 
-test("one request with a token switches an actuator of its room", async (context) => {
-  const { pi, port, createToken } = await office(context);
+test("a token can switch an actuator in its room with a single request", async (context) => {
+  const { pi, port, createToken } = await startOffice(context);
   const fan = { name: "fan", kind: "ventilation", platform: "relay", pin: 17 };
   await pi.addDevices({ actuators: [{ ...fan, min_run_time: "0s", min_off_time: "0s" }] });
   await pi.office.run(5_000);
+
   const put = async (wanted: Partial<TokenRequest> | undefined, body: object, actuator = "fan") => {
     const token = wanted && (await createToken(wanted));
     const headers = { ...JSON_TYPE, ...(token && { authorization: `Bearer ${token.bearer}` }) };
     const request = { as: "visitor", method: "PUT", headers, body: JSON.stringify(body) } as const;
+
     let isAnswered = false;
     const reply = ask(port, `/v1/actuators/kitchen/${actuator}`, request);
     void reply.finally(() => (isAnswered = true));
@@ -70,7 +77,7 @@ test("one request with a token switches an actuator of its room", async (context
 });
 
 test("a live socket closes when its token is revoked or its session ends", async (context) => {
-  const { pi, port, createToken } = await office(context);
+  const { pi, port, createToken } = await startOffice(context);
   const wall = await createToken({ role: "view" });
   const olivia = await pi.addAdministrator();
   const endings = [
@@ -89,7 +96,7 @@ test("a live socket closes when its token is revoked or its session ends", async
 });
 
 test("another website gets the rights of its API token, and no others", async (context) => {
-  const { pi, createToken, send } = await office(context);
+  const { pi, createToken, send } = await startOffice(context);
   const site = { origin: "http://localhost:5173", cookie: "watercooler_phone=x" };
   const push = await createToken({});
   const view = await createToken({ role: "view" });
@@ -108,6 +115,7 @@ test("another website gets the rights of its API token, and no others", async (c
   for (const bearer of [unknown, "junk", view.id]) {
     assertProblem(await send(bearer, "/v1/rooms", undefined, site), 403, /other websites/i);
   }
+
   const plain = await send(undefined, "/v1/rooms", undefined, site);
   assert.equal(plain.headers["access-control-allow-origin"], undefined);
 });

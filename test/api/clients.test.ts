@@ -13,10 +13,10 @@ const READING = JSON.stringify({ sensor: "desk", kind: "temperature", value: 21 
 for (const version of ["--http1.0", "--http1.1", "--http2"]) {
   test(`curl ${version} sets a target, reads it and sends a reading`, { skip }, async (context) => {
     const { port, pushed } = await serve(context);
-    const curl = async (path: string, ...more: string[]) => {
+    const curl = async (path: string, ...extraArgs: string[]) => {
       const token = `Authorization: ${AS_ADMINISTRATOR.authorization}`;
       const headers = ["-H", token, "-H", "Content-Type: application/json"];
-      const args = [version, "--fail", "--noproxy", "*", ...headers, ...more];
+      const args = [version, "--fail", "--noproxy", "*", ...headers, ...extraArgs];
       return (await promisify(execFile)("curl", [...args, `127.0.0.1:${port}${path}`])).stdout;
     };
 
@@ -27,7 +27,7 @@ for (const version of ["--http1.0", "--http1.1", "--http2"]) {
   });
 }
 
-test("HTTP/1.0 needs no Host, but may not name a foreign one", async (context) => {
+test("an HTTP/1.0 request may omit the Host header, but may not name an unknown host", async (context) => {
   const { port } = await serve(context);
   assert.match(await raw(port, "GET /v1/rooms HTTP/1.0\r\n\r\n"), /^HTTP\/1\.1 200 /);
   const foreign = await raw(port, "GET /v1/rooms HTTP/1.0\r\nHost: evil.example\r\n\r\n");
@@ -45,7 +45,7 @@ test("a browser may send 15 kB of other sites' cookies", async (context) => {
   assert.equal((await ask(port, "/v1/rooms", { headers })).status, 200);
 });
 
-test("a published port works, but not for websites at other addresses", async (context) => {
+test("a forwarded port accepts writes from its own origin, but not from other origins", async (context) => {
   const { port } = await serve(context);
   const host = "192.0.2.7:9000";
   const sendFrom = async (origin: string) => {
@@ -58,27 +58,29 @@ test("a published port works, but not for websites at other addresses", async (c
   assert.equal(await sendFrom("http://192.0.2.7:3000"), 403);
 });
 
-test("a client may send some requests ahead, but not hundreds", async (context) => {
+test("a client may pipeline a few requests, but not hundreds", async (context) => {
   const { port } = await serve(context);
   const head = "GET /v1/rooms HTTP/1.1\r\nHost: localhost\r\n";
-  const answersTo = async (count: number) => {
-    const got = await raw(
+  const countResponses = async (count: number) => {
+    const received = await raw(
       port,
       `${`${head}\r\n`.repeat(count - 1)}${head}Connection: close\r\n\r\n`,
     );
-    return got.split("HTTP/1.1 200 ").length - 1;
+    return received.split("HTTP/1.1 200 ").length - 1;
   };
-  assert.equal(await answersTo(20), 20);
-  assert.ok((await answersTo(500)) < 500);
+
+  assert.equal(await countResponses(20), 20);
+  assert.ok((await countResponses(500)) < 500);
 });
 
-test("large answers are compressed, except those for administrators", async (context) => {
+test("large responses are compressed, except those for administrators", async (context) => {
   const { port, pi } = await serve(context);
   const headers = { "accept-encoding": "gzip" };
-  const packed = await ask(port, "/openapi.json", { headers });
-  assert.equal(String(gunzipSync(packed.bytes)), (await ask(port, "/openapi.json")).text);
+  const compressed = await ask(port, "/openapi.json", { headers });
+  assert.equal(String(gunzipSync(compressed.bytes)), (await ask(port, "/openapi.json")).text);
 
-  for (let at = 0; at < 30; at++) await pi.createToken({ name: `Screen ${at}`, role: "view" });
+  for (let index = 0; index < 30; index++)
+    await pi.createToken({ name: `Screen ${index}`, role: "view" });
   const tokens = await ask(port, "/v1/tokens", { headers, as: "administrator" });
   assert.equal(tokens.headers["content-encoding"], undefined);
   assert.ok(tokens.bytes.length > 4096);

@@ -1,3 +1,6 @@
+// Checks that callers without permission to read learn nothing about the office. An office is
+// "closed" when its settings give visitors no access.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { apiOperations } from "#api/operations";
@@ -25,7 +28,7 @@ const OPERATIONS = [...FEATURES, demoFeature(), { operations: apiOperations }].f
 const PROXIED = { "x-forwarded-for": "198.51.100.7" };
 const JSON_TYPE = { "content-type": "application/json" };
 
-async function office(context: TestContext) {
+async function startOffice(context: TestContext) {
   const pi = await kitchenPi(context);
   await pi.addAdministrator();
   const token = async (role: Role, more = {}) =>
@@ -34,8 +37,9 @@ async function office(context: TestContext) {
   return { ...(await serve(context, { pi })), token, close };
 }
 
-type Office = Awaited<ReturnType<typeof office>>;
+type Office = Awaited<ReturnType<typeof startOffice>>;
 
+/** The callers who may not read. Each function prepares the office and returns their headers. */
 const OUTSIDERS: Record<string, (office: Office) => Promise<Record<string, string>>> = {
   "a visitor of a closed office": ({ close }) => close().then(() => ({})),
   "a caller behind a proxy": async () => PROXIED,
@@ -44,22 +48,27 @@ const OUTSIDERS: Record<string, (office: Office) => Promise<Record<string, strin
 
 for (const [who, headersFor] of Object.entries(OUTSIDERS)) {
   test(`${who} reads nothing through any operation or the live socket`, async (context) => {
-    const served = await office(context);
+    const served = await startOffice(context);
     const { pi, port } = served;
     const headers = await headersFor(served);
     const status = headers.authorization === undefined ? 401 : 403;
-    const { paths } = (await ask(port, "/openapi.json", { as: "administrator" })).json();
-    const closed = OPERATIONS.filter(
-      (one) => one.path in Object(paths) && one.needs !== "push" && one.needs !== "nothing",
-    );
-    assert.ok(closed.length > 60, `${closed.length} operations`);
 
-    for (const { method, path } of closed) {
+    const { paths } = (await ask(port, "/openapi.json", { as: "administrator" })).json();
+    const restricted = OPERATIONS.filter(
+      (operation) =>
+        operation.path in Object(paths) &&
+        operation.needs !== "push" &&
+        operation.needs !== "nothing",
+    );
+    assert.ok(restricted.length > 60, `${restricted.length} operations`);
+
+    for (const { method, path } of restricted) {
       const target = path.replaceAll(/\{\w+\}/g, "cellar");
       const reply = await ask(port, target, { method, as: "visitor", headers });
       assert.equal(reply.status, status, `${method} ${path}`);
       assert.doesNotMatch(reply.text, /kitchen|cellar|Olivia/i);
     }
+
     const reader = new LiveReader(port, headers);
     await until("the socket is refused", () => reader.refusedWith === status);
 
@@ -76,8 +85,8 @@ for (const [who, headersFor] of Object.entries(OUTSIDERS)) {
   });
 }
 
-test("the mistakes of a token that sends readings name no sensor and no room", async (context) => {
-  const { pi, port, token } = await office(context);
+test("error responses to a push token don't reveal the names of sensors or rooms", async (context) => {
+  const { pi, port, token } = await startOffice(context);
   await pi.call("POST /v1/rooms", { name: "lab" });
   const headers = { ...JSON_TYPE, ...(await token("push", { room: "lab" })) };
   const refusalOf = async (sensor: string) => {
@@ -86,11 +95,12 @@ test("the mistakes of a token that sends readings name no sensor and no room", a
     assert.doesNotMatch(text, /kitchen|door/);
     return status;
   };
+
   assert.deepEqual([await refusalOf("window"), await refusalOf("desk")], [404, 403]);
 });
 
-test("closing the office ends a visitor's live socket, but not that of a token", async (context) => {
-  const { pi, port, token, close } = await office(context);
+test("closing the office disconnects a visitor's live socket, but not a token holder's", async (context) => {
+  const { pi, port, token, close } = await startOffice(context);
   const view = await token("view");
   const visitor = new LiveReader(port);
   const wall = new LiveReader(port, view);
@@ -103,17 +113,19 @@ test("closing the office ends a visitor's live socket, but not that of a token",
   await until("the wall has the news", () => JSON.stringify(wall.messages).includes("vault"));
   await until("the socket closes", () => visitor.socket.readyState === visitor.socket.CLOSED);
   assert.doesNotMatch(JSON.stringify(visitor.messages), /vault/);
+
   for (const path of ["/metrics", "/v1/prometheus/targets", "/v1/rooms"]) {
     assert.equal((await ask(port, path, { headers: view })).status, 200, path);
   }
   await pi.call("GET /v1/rooms", undefined, { from: "socket" });
 });
 
-test("only administrators and root read chores", async (context) => {
-  const { pi, port, token } = await office(context);
+test("only administrators and root see maintenance alerts, such as a failing integration", async (context) => {
+  const { pi, port, token } = await startOffice(context);
   const failing = fault("influx-failing", { host: "influx.example", reason: "HTTP 500" });
   const chore = problemOf(failing, { subject: THE_OFFICE, room: "" });
   context.mock.method(pi.use(alertsFeature), "list", () => [chore]);
+
   const readsChore = async (headers: Record<string, string>) => {
     const reader = new LiveReader(port, headers);
     context.after(() => reader.socket.terminate());

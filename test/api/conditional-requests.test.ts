@@ -16,7 +16,7 @@ const RESOURCES = [
   },
 ];
 
-async function office(context: TestContext) {
+async function startOffice(context: TestContext) {
   const { port, pi } = await serve(context);
   await pi.call("PUT /v1/devices/shelf", { platform: "push", name: "Shelf" });
   await pi.call("POST /v1/rooms", { name: "Library" });
@@ -34,8 +34,8 @@ async function office(context: TestContext) {
 }
 
 for (const { path, method, bodies } of RESOURCES) {
-  test(`of two changes of ${path} with the same ETag, only one is stored`, async (context) => {
-    const { send, tagOf } = await office(context);
+  test(`only one of two changes to ${path} with the same ETag is stored`, async (context) => {
+    const { send, tagOf } = await startOffice(context);
     const first = await tagOf(path);
 
     const replies = await Promise.all(bodies.map((body) => send(method, path, body, first)));
@@ -44,7 +44,7 @@ for (const { path, method, bodies } of RESOURCES) {
     assert.notEqual(second, first);
     assert.equal(replies.find(({ status }) => status === 200)?.headers.etag, second);
 
-    // A proxy that compresses makes the tag weak, and a script may send none at all.
+    // A compressing proxy turns the ETag into a weak one, and a script may omit If-Match.
     for (const tag of [`"other", W/${second}`, "*", undefined]) {
       assert.equal((await send(method, path, bodies[1], tag)).status, 200, tag);
     }
@@ -55,8 +55,8 @@ for (const { path, method, bodies } of RESOURCES) {
   });
 }
 
-test("a new reading changes no ETag", async (context) => {
-  const { pi, tagOf } = await office(context);
+test("a new reading doesn't change the ETag of its device or room", async (context) => {
+  const { pi, tagOf } = await startOffice(context);
   const tags = () => Promise.all(["/v1/devices/shelf", "/v1/rooms/kitchen"].map(tagOf));
   const before = await tags();
 
@@ -66,7 +66,7 @@ test("a new reading changes no ETag", async (context) => {
 });
 
 test("PUT creates a missing resource with 201, unless it has If-Match", async (context) => {
-  const { send } = await office(context);
+  const { send } = await startOffice(context);
   const missing = { "/v1/rules/new": RULE, "/v1/devices/sill": { platform: "push", name: "Sill" } };
 
   for (const [path, body] of Object.entries(missing)) {

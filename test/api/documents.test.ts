@@ -7,14 +7,14 @@ import type { SelfDocument } from "#office/status/schemas";
 import { idOf, reading, WALL_MS } from "../support/example-views.ts";
 import { MemoryOffice } from "../support/memory-office.ts";
 
-test("a duration is in seconds with one decimal", () => {
+test("a duration is given in seconds, rounded to one decimal", () => {
   assert.equal(seconds(61_234), 61.2);
   assert.equal(seconds(0), 0);
   assert.equal(seconds(49), 0);
   assert.equal(seconds(50), 0.1);
 });
 
-test("a time is RFC 3339 in UTC, whatever year the clock shows", () => {
+test("a time is formatted as RFC 3339 in UTC, even if the clock shows an impossible year", () => {
   assert.equal(instant(WALL_MS), "2026-11-21T09:30:00.000Z");
   assert.equal(instant(0), "1970-01-01T00:00:00.000Z");
   for (const impossible of [-1, Number.NaN, 9e15, Number.POSITIVE_INFINITY, Date.UTC(12_000, 1)]) {
@@ -41,13 +41,13 @@ test("a reading has the documented fields, and marks simulated values", () => {
   });
 });
 
-test("motion and contact are booleans", () => {
+test("motion and contact readings have boolean values", () => {
   assert.equal(readingDocument(reading({ kind: "motion", value: 1 })).value, true);
   assert.equal(readingDocument(reading({ kind: "contact", value: false })).value, false);
   assert.equal(readingDocument(reading({ kind: "count", value: 1 })).value, 1);
 });
 
-test("a room lists its readings by kind; unknown values are null", () => {
+test("a room lists its readings by kind, and uses null for unknown values", () => {
   const room = {
     room: "kitchen",
     readings: [reading({ kind: "temperature" }), reading({ kind: "humidity", value: 40 })],
@@ -58,6 +58,7 @@ test("a room lists its readings by kind; unknown values are null", () => {
     outOfRange: [],
     followedTargets: [],
   };
+
   const document = roomDocument(room);
   assert.deepEqual(Object.keys(document.readings), ["temperature", "humidity"]);
   assert.equal(document.readings.humidity?.unit, "percent");
@@ -66,15 +67,17 @@ test("a room lists its readings by kind; unknown values are null", () => {
   assert.deepEqual(document.targets, {});
 });
 
-test("the documents of this node and of the mesh have their fields", async (context) => {
+test("the node document reports the uptime, and the mesh document the connections", async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab", "sensors: [{ platform: push, name: desk }]");
   const hall = await office.add("hall-pi", "hall");
   await office.run(61_234);
   await lab.call("POST /v1/readings", { sensor: "desk", kind: "motion", value: true });
+
   const self = await lab.call<SelfDocument>("GET /v1/node");
   assert.equal(self.uptime_s, 61.2);
   assert.equal(self.started, instant(lab.context.clock.wallMs() - 61_234));
+
   const mesh = await lab.call<MeshDocument>("GET /v1/mesh");
   assert.deepEqual(mesh.broadcast, { eager: [hall.context.self], lazy: [] });
   assert.equal(mesh.connections[0]?.name, "hall-pi");

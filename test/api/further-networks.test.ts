@@ -6,28 +6,39 @@ import { checkSetting, problemsText } from "#office/settings/resolve";
 import { ask, assertProblem, serve } from "../support/api-harness.ts";
 import { folder } from "../support/cli-harness.ts";
 
-const mistakeIn = (key: string, item: string) => problemsText(checkSetting(key, [item]).problems);
+const validationError = (key: string, item: string) =>
+  problemsText(checkSetting(key, [item]).problems);
 
-test("the office can name its own networks, but not the Internet", () => {
+test("access.networks accepts an office's networks, but not the whole Internet", () => {
   const good = ["10.0.0.0/8", "10.8.0.21/24", "100.64.0.0/10", "130.83.0.0/16", "2001:db8::/48"];
-  for (const one of [...good, "fd00::/8"]) assert.equal(mistakeIn("access.networks", one), "", one);
+  for (const network of [...good, "fd00::/8"])
+    assert.equal(validationError("access.networks", network), "", network);
 
   const wide = ["0.0.0.0/0", "128.0.0.0/1", "10.0.0.0/7", "8.0.0.0/8", "::/0", "2000::/3"];
-  for (const one of [...wide, "0.0.0.0/24", "127.0.0.0/24", "224.0.0.0/24", "::ffff:0:0/96"]) {
-    assert.match(mistakeIn("access.networks", one), /everyone on it gets visitor access/, one);
+  for (const network of [...wide, "0.0.0.0/24", "127.0.0.0/24", "224.0.0.0/24", "::ffff:0:0/96"]) {
+    assert.match(
+      validationError("access.networks", network),
+      /everyone on it gets visitor access/,
+      network,
+    );
   }
-  for (const one of ["", "wifi", "10.8.0.0", "10.8.0.0/33", "10.8.0/24", "10.8.0.0/24/1"]) {
-    assert.match(mistakeIn("access.networks", one), /must be a network such as [^;]*$/, one);
+
+  for (const network of ["", "wifi", "10.8.0.0", "10.8.0.0/33", "10.8.0/24", "10.8.0.0/24/1"]) {
+    assert.match(
+      validationError("access.networks", network),
+      /must be a network such as [^;]*$/,
+      network,
+    );
   }
 });
 
-test("a further host name is one name, and nothing else", () => {
-  for (const one of ["http://a.example", "a.example:80", "*.example", "*", "a..b", ""]) {
-    assert.match(mistakeIn("access.host_names", one), /a host name such as/, one);
+test("access.host_names rejects URLs, ports, wildcards and malformed names", () => {
+  for (const hostName of ["http://a.example", "a.example:80", "*.example", "*", "a..b", ""]) {
+    assert.match(validationError("access.host_names", hostName), /a host name such as/, hostName);
   }
 });
 
-test("a host name of the office works at once, and the refusal names the setting", async (context) => {
+test("an unknown host name is refused until it is added to access.host_names", async (context) => {
   const { port, pi } = await serve(context);
   const open = (host: string) => ask(port, "/v1/node", { headers: { host } });
   assertProblem(await open("watercooler.example.com"), 421, /IP address.*access\.host_names/);
@@ -37,26 +48,31 @@ test("a host name of the office works at once, and the refusal names the setting
   assert.equal((await open("www.watercooler.example.com")).status, 421);
 });
 
-test("the named websites may frame the wall and door signs, and nothing else", async (context) => {
-  for (const one of ["*", "https://*.example", "a.example", "https://a.example; script-src *"]) {
-    assert.match(mistakeIn("access.frame_origins", one), /the address of a website/, one);
+test("websites in access.frame_origins may only embed the wall screen and door signs", async (context) => {
+  for (const origin of ["*", "https://*.example", "a.example", "https://a.example; script-src *"]) {
+    assert.match(
+      validationError("access.frame_origins", origin),
+      /the address of a website/,
+      origin,
+    );
   }
 
   const staticDir = folder(context);
   writeFileSync(join(staticDir, "index.html"), "<!doctype html>");
   const { port, pi } = await serve(context, { staticDir });
-  const framing = async (path: string) => {
+  const framingHeaders = async (path: string) => {
     const { headers } = await ask(port, path);
     const policy = /frame-ancestors ([^;]*)/.exec(String(headers["content-security-policy"]));
     return [policy?.[1], headers["x-frame-options"]];
   };
-  assert.deepEqual(await framing("/wall"), ["'none'", "DENY"]);
+
+  assert.deepEqual(await framingHeaders("/wall"), ["'none'", "DENY"]);
 
   await pi.setOffice({ access: { frame_origins: ["https://intranet.example"] } });
   for (const path of ["/wall", "/sign?room=lab"]) {
-    assert.deepEqual(await framing(path), ["https://intranet.example", undefined], path);
+    assert.deepEqual(await framingHeaders(path), ["https://intranet.example", undefined], path);
   }
   for (const path of ["/", "/index.html", "/v1/rooms"]) {
-    assert.deepEqual(await framing(path), ["'none'", "DENY"], path);
+    assert.deepEqual(await framingHeaders(path), ["'none'", "DENY"], path);
   }
 });

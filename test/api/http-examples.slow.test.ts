@@ -11,7 +11,7 @@ import { CALENDAR_SERVER, documentedNode } from "./documented-node.ts";
 
 const page = readFileSync(join(ROOT, "docs/http.md"), "utf8");
 const METHODS = ["POST", "PUT", "PATCH", "GET", "DELETE"];
-/** The examples that can't succeed here, with their status. */
+/** The examples that can't succeed on the test's node, with the status to expect instead. */
 const REFUSALS: Readonly<Record<string, number>> = {
   "GET /v1/live": 426,
   "POST /v1/setup": 403,
@@ -29,14 +29,16 @@ interface Description {
   readonly paths: Readonly<Record<string, Readonly<Record<string, object>>>>;
 }
 
-test("the page of the HTTP API has every request that a node answers, with an example", async (context) => {
+test("the HTTP API reference has a working example for every operation", async (context) => {
   const { node, url, socket } = await documentedNode(context);
   const { token } = await node.createToken({ name: "Script", role: "use" });
   await node.addAdministrator({ name: "Nora", password: OLIVIA.password });
+
   const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as Description;
   const described = Object.entries(paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
   );
+
   const sections = page.split(/^### /m).filter((text) => /^[A-Z]+ \//.test(text));
   const examples = sections.map((text) => {
     const [, command = ""] = /^ {4}(?:sudo )?(curl .*)$/m.exec(text) ?? [];
@@ -55,18 +57,20 @@ test("the page of the HTTP API has every request that a node answers, with an ex
 
   for (const path of Object.keys(paths)) {
     const { headers } = await fetch(url + path.replaceAll(/\{\w+\}/g, "x"), { method: "OPTIONS" });
-    const allowed = (headers.get("allow") ?? "").split(", ").filter((one) => one !== "HEAD");
-    // For example, /v1/calendars/check is also the calendar of a room that is called "check".
+    const allowed = (headers.get("allow") ?? "").split(", ").filter((method) => method !== "HEAD");
+    // A path can match several routes. For example, /v1/calendars/check is also the calendar of a
+    // room that is called "check".
     const known = Object.entries(paths)
       .filter(([other]) => new RegExp(`^${other.replaceAll(/\{\w+\}/g, "[^/]+")}$`).test(path))
       .flatMap(([, methods]) => Object.keys(methods).map((method) => method.toUpperCase()));
     assert.deepEqual(allowed.sort(), [...new Set(known)].sort(), path);
   }
 
+  // Run the examples that create things first, and those that delete things last.
   const rank = ({ request }: { readonly request: string }) =>
     METHODS.indexOf(request.split(" ")[0] ?? "");
   const surprises: string[] = [];
-  for (const { request, command } of examples.sort((one, other) => rank(one) - rank(other))) {
+  for (const { request, command } of examples.sort((first, second) => rank(first) - rank(second))) {
     if (command === "") continue;
     const reply = await run(command);
     if (!isExpected(request, reply)) surprises.push(`${request}: ${reply.status} ${reply.body}`);
@@ -78,7 +82,7 @@ function isExpected(request: string, { status, body }: Reply): boolean {
   if (/This path doesn't exist/.test(body)) return false;
   if (Object.hasOwn(REFUSALS, request)) return status === REFUSALS[request];
   if (request === "POST /v1/calendars/check") return /can't read the calendar/.test(body);
-  // Only a phone can send these for itself.
+  // These requests only succeed when they come from the person's own phone.
   if (request.includes("{person}")) {
     return /^$|phone or laptop|on your network|own personal|No one is registered/.test(body);
   }

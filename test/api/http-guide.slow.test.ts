@@ -19,7 +19,7 @@ const guide = readFileSync(inRepository("docs/http.md"), "utf8").replaceAll(
 );
 const NORA = { name: "Nora", password: OLIVIA.password };
 
-/** The code block of each section of the guide by its heading, for the Pi at `api`. */
+/** Returns each section's first code block by its heading, rewritten to use the Pi at `api`. */
 function blocksFor(api: string): Map<string, string> {
   const sections = guide.replaceAll("watercooler.local", new URL(api).host).split(/^#+ /m);
   return new Map(
@@ -31,7 +31,7 @@ function blocksFor(api: string): Map<string, string> {
   );
 }
 
-test("the guide sets up an office with curl alone", async (context) => {
+test("the HTTP guide's curl commands are enough to set up an office", async (context) => {
   const [node] = await RealOffice.empty(context).add({
     name: "lab",
     office: undefined,
@@ -57,6 +57,7 @@ test("the guide sets up an office with curl alone", async (context) => {
   env.SESSION = (await follow("Sign in", 201)).token;
   const { token, id } = await follow("Create an API token", 201);
   Object.assign(env, { TOKEN: token, TOKEN_ID: id });
+
   const joinCode = await follow("Create a join code", 201);
   assert.deepEqual([joinCode.state, joinCode.uses, typeof joinCode.code], ["open", 2, "string"]);
   await follow("Add a room", 201);
@@ -80,7 +81,7 @@ test("the guide sets up an office with curl alone", async (context) => {
   assert.equal(events.find(({ key }) => key.startsWith("device/desk-"))?.who, "Setup script");
 });
 
-test("the guide's page shows a reading live", { skip }, async (context) => {
+test("the HTTP guide's example page shows live readings", { skip }, async (context) => {
   const office = RealOffice.empty(context);
   const [node] = await office.add({ name: "lab" });
   await node.up();
@@ -90,10 +91,12 @@ test("the guide's page shows a reading live", { skip }, async (context) => {
   const file = join(office.folder, "office.html");
   const html = blocksFor(node.api ?? "").get("Your own live page") ?? "";
   writeFileSync(file, html.replace("TOKEN", screen.token));
+
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage();
   await page.goto(`file://${file}`);
+
   await page.getByText(": 21.5 °C").waitFor();
   await node.push("box", 22);
   await page.getByText(": 22 °C").waitFor();

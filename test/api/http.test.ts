@@ -28,16 +28,18 @@ test("a request with an unknown host name is refused on every path", async (cont
     const headers = { host: `evil.example:${port}` };
     assertProblem(await ask(port, path, { headers }), 421, /access\.host_names/);
   }
+
   for (const host of ["localhost", `127.0.0.1:${port}`, "office.example:443", `[::1]:${port}`]) {
     assert.equal((await ask(port, "/v1/rooms", { headers: { host } })).status, 200, host);
   }
+
   const headers = { host: "evil.example", "content-type": "application/json" };
   const write = await ask(port, "/v1/readings", { method: "POST", headers, body: PUSH });
   assertProblem(write, 421, /./);
   assert.equal(pushed().length, 0);
 });
 
-test("writes from other websites are refused, those from the node's page are not", async (context) => {
+test("writes are accepted from the node's own dashboard, but not from other websites", async (context) => {
   const { port, pushed } = await serve(context);
   const write = (headers: Record<string, string>) =>
     ask(port, "/v1/readings", {
@@ -45,18 +47,21 @@ test("writes from other websites are refused, those from the node's page are not
       headers: { "content-type": "application/json", ...headers },
       body: PUSH,
     });
+
   assertProblem(await write({ origin: "http://evil.example" }), 403, /other websites/i);
   assertProblem(await write({ origin: "null" }), 403, /other websites/i);
   assertProblem(await write({ "sec-fetch-site": "cross-site" }), 403, /other websites/i);
   assertProblem(await write({ origin: "http://127.0.0.1:1" }), 403, /other websites/i);
   assert.equal(pushed().length, 0);
+
   assert.equal((await write({ origin: `http://127.0.0.1:${port}` })).status, 202);
   assert.equal((await write({})).status, 202);
 });
 
-test("a report that takes longer than the limit for idle connections arrives", async (context) => {
+test("a report is delivered even if it takes longer than the idle timeout", async (context) => {
   const { port, pi } = await serve(context);
   const requests = channel("http.server.request.start");
+  // Shorten the next request's idle timeout, and hold the report back until it has expired.
   const idle = new Promise((resolve) => {
     const shorten = (message: unknown) => {
       requests.unsubscribe(shorten);
@@ -64,6 +69,7 @@ test("a report that takes longer than the limit for idle connections arrives", a
     };
     requests.subscribe(shorten);
   });
+
   const reports = pi.use(reportFeature);
   const report = await pi.office.wait(reports.complete({}));
   context.mock.method(reports, "complete", () => idle.then(() => report));
@@ -71,30 +77,31 @@ test("a report that takes longer than the limit for idle connections arrives", a
   assert.equal((await ask(port, "/v1/report.csv")).status, 200);
 });
 
-/** A Pi, and those who listen to its changes from now on. */
-async function listenedTo(context: TestContext) {
+/** Returns a Pi, and a set that tracks the listeners that subscribe to its changes from now on. */
+async function piWithTrackedListeners(context: TestContext) {
   const pi = await kitchenPi(context);
   const listening = new Set<unknown>();
   const { subscribe } = pi.context;
   pi.context.subscribe = (listener) => {
-    const end = subscribe(listener);
+    const unsubscribe = subscribe(listener);
     listening.add(listener);
     return () => {
       listening.delete(listener);
-      end();
+      unsubscribe();
     };
   };
   return { pi, listening };
 }
 
-test("the live socket checks the host name and the origin too", async (context) => {
-  const { pi, listening } = await listenedTo(context);
+test("the live socket refuses unknown host names and other websites", async (context) => {
+  const { pi, listening } = await piWithTrackedListeners(context);
   const { port } = await serve(context, { pi });
   const refused = async (headers: Record<string, string>, path = "/v1/live") => {
     const reader = new LiveReader(port, headers, path);
     await until("the refusal", () => reader.refusedWith !== undefined);
     return reader.refusedWith;
   };
+
   assert.equal(await refused({ host: "evil.example" }), 421);
   assert.equal(await refused({ origin: "http://evil.example" }), 403);
   assert.equal(await refused({ "sec-fetch-site": "cross-site" }), 403);
@@ -102,7 +109,7 @@ test("the live socket checks the host name and the origin too", async (context) 
   assert.equal(listening.size, 1);
 });
 
-const junk: readonly (readonly [string, string, RegExp])[] = [
+const invalidRequests: readonly (readonly [string, string, RegExp])[] = [
   ["noise", "\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", /^HTTP\/1\.1 400 /],
   ["words", "hello there\r\n\r\n", /^HTTP\/1\.1 400 /],
   ["HTTP/2", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", /^HTTP\/1\.1 \d{3} /],
@@ -142,25 +149,25 @@ const junk: readonly (readonly [string, string, RegExp])[] = [
     /^HTTP\/1\.1 431 /,
   ],
 ];
-for (const [name, bytes, answer] of junk) {
-  test(`invalid HTTP: ${name} gets at most one answer, and the connection is closed`, async (context) => {
+for (const [name, bytes, answer] of invalidRequests) {
+  test(`invalid HTTP (${name}) gets at most one response before the connection is closed`, async (context) => {
     const { port, pushed, logged } = await serve(context);
-    const got = await raw(port, Buffer.from(bytes, "latin1"));
-    assert.match(got, answer);
-    assert.equal(got.match(/^HTTP\/1\.1 /gm)?.length ?? 0, got === "" ? 0 : 1, got);
+    const received = await raw(port, Buffer.from(bytes, "latin1"));
+    assert.match(received, answer);
+    assert.equal(received.match(/^HTTP\/1\.1 /gm)?.length ?? 0, received === "" ? 0 : 1, received);
     assert.equal(pushed().length, 0);
     assert.deepEqual(logged, []);
     assert.equal((await ask(port, "/v1/rooms")).status, 200);
   });
 }
 
-test("200 requests at once are all answered", async (context) => {
+test("200 simultaneous requests are all answered", async (context) => {
   const { port } = await serve(context);
   const replies = await Promise.all(Array.from({ length: 200 }, () => ask(port, "/v1/rooms")));
   assert.deepEqual([...new Set(replies.map(({ status }) => status))], [200]);
 });
 
-test("the page's files are served compressed, and no other files", async (context) => {
+test("the dashboard's files are served compressed, and files outside its folder are not served", async (context) => {
   const base = await mkdtemp(join(tmpdir(), "watercooler-static-"));
   context.after(() => rm(base, { recursive: true }));
   const folder = join(base, "page");
@@ -171,21 +178,27 @@ test("the page's files are served compressed, and no other files", async (contex
   await writeFile(join(folder, "index.html.gz"), gzipSync(page));
   await writeFile(join(folder, "assets", "index-abc.js"), "1");
   const { port } = await serve(context, { staticDir: folder });
+
   const plain = await ask(port, "/");
   assert.equal(plain.text, page);
   assert.equal(plain.headers["content-type"], "text/html; charset=utf-8");
   assert.equal(plain.headers["cache-control"], "no-cache");
   assert.match(plain.headers.vary ?? "", /Accept-Encoding/i);
-  const packed = await ask(port, "/", { headers: { "accept-encoding": "br, gzip" } });
-  assert.equal(packed.headers["content-encoding"], "gzip");
-  assert.equal(gunzipSync(packed.bytes).toString(), page);
+
+  const compressed = await ask(port, "/", { headers: { "accept-encoding": "br, gzip" } });
+  assert.equal(compressed.headers["content-encoding"], "gzip");
+  assert.equal(gunzipSync(compressed.bytes).toString(), page);
   const refusing = await ask(port, "/", { headers: { "accept-encoding": "gzip;q=0" } });
   assert.equal(refusing.headers["content-encoding"], undefined);
-  // Two packages can give their pages the same size and time.
+
+  // Both headers would be based on the file's size or time, which can be the same in two different
+  // packages.
   assert.deepEqual([plain.headers.etag, plain.headers["last-modified"]], [undefined, undefined]);
+
   const script = await ask(port, "/assets/index-abc.js");
   assert.match(script.headers["cache-control"] ?? "", /immutable/);
   assert.equal(script.headers.vary, "accept-encoding");
+
   assertProblem(await ask(port, "/", { method: "POST" }), 405, /GET/);
   for (const path of [
     "/../secret.txt",
@@ -204,23 +217,24 @@ test("the page's files are served compressed, and no other files", async (contex
   }
 });
 
-test("if the page is not built, the error says how to build it", async (context) => {
+test("if the dashboard is not built, the error says how to build it", async (context) => {
   const { port } = await serve(context, { staticDir: "/nowhere/at/all" });
   assertProblem(await ask(port, "/"), 404, /npm run build/);
 });
 
-/** Creates APIs that are not started yet. */
-async function apisFor(context: TestContext) {
+/** Returns a function that creates an API server for an address, without starting it. */
+async function apiFactory(context: TestContext) {
   const options = optionsOf((await kitchenPi(context)).context);
   return (listen: string) => new ApiServer({ ...options, listen });
 }
 
-test("a used port and another machine's address are errors of one line", async (context) => {
-  const apiAt = await apisFor(context);
+test("listening on a busy port or on another machine's address fails with a one-line error", async (context) => {
+  const apiAt = await apiFactory(context);
   const other = createServer().listen(0, "127.0.0.1");
   await once(other, "listening");
   context.after(() => other.close());
   const { port } = other.address() as AddressInfo;
+
   await assert.rejects(apiAt(`127.0.0.1:${port}`).start(), {
     message: `Port ${port} is in use by another program. Stop that program, or change api.listen.`,
   });
@@ -231,37 +245,43 @@ test("a used port and another machine's address are errors of one line", async (
 });
 
 test("the API listens on IPv6, and reports the addresses that others can reach", async (context) => {
-  const apiAt = await apisFor(context);
-  const six = apiAt("[::1]:0");
-  context.after(() => six.stop());
-  await six.start();
-  assert.match(six.addresses()[0] ?? "", /^\[::1\]:\d+$/);
-  const all = apiAt("[::]:0");
-  context.after(() => all.stop());
-  await all.start();
-  const addresses = all.addresses();
+  const apiAt = await apiFactory(context);
+  const loopbackApi = apiAt("[::1]:0");
+  context.after(() => loopbackApi.stop());
+  await loopbackApi.start();
+  assert.match(loopbackApi.addresses()[0] ?? "", /^\[::1\]:\d+$/);
+
+  const wildcardApi = apiAt("[::]:0");
+  context.after(() => wildcardApi.stop());
+  await wildcardApi.start();
+  const addresses = wildcardApi.addresses();
   assert.ok(addresses.length > 0);
   assert.ok(addresses.every((address) => !address.startsWith("[::]") && !address.startsWith("0.")));
+
   const port = Number(/(\d+)$/.exec(addresses[0] ?? "")?.[1]);
   assert.equal((await ask(port, "/v1/node", { host: "127.0.0.1" })).status, 200);
   assert.equal((await ask(port, "/v1/node", { host: "::1" })).status, 200);
 });
 
 test("the API stops within a second, and closes the live sockets", async (context) => {
-  const { pi, listening } = await listenedTo(context);
+  const { pi, listening } = await piWithTrackedListeners(context);
   const { port, stop } = await serve(context, { pi });
   const reader = new LiveReader(port);
   await reader.message(0);
-  const goodbye = once(reader.socket, "close");
-  const half = connect(port, "127.0.0.1", () => half.write("GET /v1/rooms HTTP/1.1\r\nHost: loc"));
-  const mute = connect(port, "127.0.0.1");
-  half.on("error", () => {});
-  mute.on("error", () => {});
-  await Promise.all([once(half, "connect"), once(mute, "connect")]);
+  const closeEvent = once(reader.socket, "close");
+
+  const unfinished = connect(port, "127.0.0.1", () =>
+    unfinished.write("GET /v1/rooms HTTP/1.1\r\nHost: loc"),
+  );
+  const silent = connect(port, "127.0.0.1");
+  unfinished.on("error", () => {});
+  silent.on("error", () => {});
+  await Promise.all([once(unfinished, "connect"), once(silent, "connect")]);
+
   const startMs = performance.now();
   await stop();
   assert.ok(performance.now() - startMs < 1_000, `${performance.now() - startMs} ms`);
-  assert.equal((await goodbye)[0], 1001);
+  assert.equal((await closeEvent)[0], 1001);
   assert.equal(listening.size, 0);
   await assert.rejects(ask(port, "/v1/rooms"), /ECONNREFUSED/);
 });

@@ -10,7 +10,7 @@ import { opensslCertificate } from "../support/openssl-certificate.ts";
 import { faultsOf } from "../support/problems.ts";
 import { until } from "../support/until.ts";
 
-function configIn(dir: string, https: object): string {
+function writeHttpsConfig(dir: string, https: object): string {
   return writeConfig(join(dir, "watercooler.yaml"), {
     data: join(dir, "data"),
     mesh: { listen: "127.0.0.1:0", discovery: "off" },
@@ -19,11 +19,11 @@ function configIn(dir: string, https: object): string {
   });
 }
 
-/** Asks with a client that checks the certificate against `ca`. */
+/** Sends a GET request with a client that verifies the server's certificate against `ca`. */
 function ask(port: number, ca: string, path: string, headers: Record<string, string> = {}) {
   return new Promise<{ readonly status: number; readonly body: string }>((resolve, reject) => {
-    const at = { host: "127.0.0.1", servername: "pi.office.example", port, path };
-    const call = request({ ...at, ca, headers, agent: false }, async (response) => {
+    const target = { host: "127.0.0.1", servername: "pi.office.example", port, path };
+    const call = request({ ...target, ca, headers, agent: false }, async (response) => {
       const body = Buffer.concat(await response.toArray()).toString();
       resolve({ status: response.statusCode ?? 0, body });
     });
@@ -35,11 +35,12 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   const dir = folder(context);
   const [port = 0] = await freePorts(1);
   const files = opensslCertificate(dir, "old", 3);
-  const config = configIn(dir, { listen: `127.0.0.1:${port}`, ...files });
+  const config = writeHttpsConfig(dir, { listen: `127.0.0.1:${port}`, ...files });
   const node = start(context, ["up", "--config", config]);
   await until("the node", () => node.stdout.includes("https://"));
   const old = readFileSync(files.certificate_file, "utf8");
-  // These problems are only for administrators.
+
+  // Only administrators can see the alerts about the certificate and the configuration.
   const admin = await new Root(join(dir, "data")).createToken(`http://127.0.0.1:${port}`);
   const alerts = async (ca: string) =>
     JSON.parse((await ask(port, ca, "/v1/alerts", { ...admin.headers })).body);
@@ -51,6 +52,7 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   assert.equal(await statusAt("any.lab.example"), 200);
   assert.equal(await statusAt("too.deep.lab.example"), 421);
   assert.equal(await statusAt("bank.example"), 421);
+
   const plainPage = {
     origin: `http://127.0.0.1:${port}`,
     connection: "Upgrade",
@@ -58,10 +60,10 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   };
   assert.equal((await ask(port, old, "/v1/live", plainPage)).status, 403);
 
-  const words = ["rooms", "--node", `https://127.0.0.1:${port}`];
-  const trusted = await run(words, { NODE_EXTRA_CA_CERTS: files.certificate_file });
+  const args = ["rooms", "--node", `https://127.0.0.1:${port}`];
+  const trusted = await run(args, { NODE_EXTRA_CA_CERTS: files.certificate_file });
   assert.equal(trusted.code, 0, trusted.stderr);
-  assertFailed(await run(words), 69, /Can't verify the certificate.*NODE_EXTRA_CA_CERTS/);
+  assertFailed(await run(args), 69, /Can't verify the certificate.*NODE_EXTRA_CA_CERTS/);
   assertFailed(
     await run(["rooms", "--node", `http://127.0.0.1:${port}`]),
     1,
@@ -81,11 +83,12 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   assert.deepEqual(await expiry(readFileSync(renewed.certificate_file, "utf8")), []);
 });
 
-test("missing, unreadable and mismatched files are mistakes in the configuration", async (context) => {
+test("a missing, unreadable or mismatched certificate or key is a configuration error", async (context) => {
   const dir = folder(context);
   const files = opensslCertificate(dir, "pi", 90);
   const text = join(dir, "text");
   writeFileSync(text, "hello");
+
   for (const [command, wrong, expected] of [
     ["up", { certificate_file: join(dir, "none") }, /certificate_file: .*none does not exist/],
     ["doctor config", { key_file: dir }, /key_file: can't read .* \(EISDIR\)/],
@@ -97,7 +100,7 @@ test("missing, unreadable and mismatched files are mistakes in the configuration
       /doesn't match the certificate in/,
     ],
   ] as const) {
-    const config = configIn(dir, { ...files, ...wrong });
+    const config = writeHttpsConfig(dir, { ...files, ...wrong });
     assertFailed(await run([...command.split(" "), "--config", config]), 78, expected);
   }
 });

@@ -24,7 +24,10 @@ const DEVICE_PASSWORD = "password-of-the-plug";
 const INFLUX_TOKEN = "token-of-the-database";
 const SCRYPT_HASH = /\$scrypt\$[^$]+\$[\w+/]+\$([\w+/]{43})/g;
 
-/** The bytes of all databases, and each entry in one piece, because SQLite splits long rows. */
+/**
+ * Returns everything that the node has stored, as text to search. Each entry is appended to the raw
+ * bytes of the databases, because SQLite splits long rows across pages.
+ */
 function storedText({ plan }: NodeProcess): string {
   // The node has locked its database, so this reads a copy.
   const folder = mkdtempSync(`${plan.data}-copy-`);
@@ -42,8 +45,8 @@ test("no response, export or log contains a password, a token or a hash", async 
   const { node, url, operations } = await documentedNode(context, { log: { level: "debug" } });
   const seen = new Map<string, string>();
   const record = async (method: Method, path: string, body?: string, headers = {}) => {
-    const all = { "content-type": "application/json", ...headers };
-    const reply = await node.ask(path, { method, headers: all, ...(body && { body }) });
+    const allHeaders = { "content-type": "application/json", ...headers };
+    const reply = await node.ask(path, { method, headers: allHeaders, ...(body && { body }) });
     const text = (await reply?.text()) ?? assert.fail(`no answer to ${path}`);
     seen.set(`${seen.size} ${method} ${path}`, `${text} ${[...(reply?.headers ?? [])]}`);
     return { status: reply?.status ?? 0, text };
@@ -134,7 +137,8 @@ test("no response, export or log contains a password, a token or a hash", async 
   const tokens = [nora, admin, revoked].map(({ token }) => token);
   const tokenHashes = tokens.map((token) => createHash("sha256").update(token).digest("hex"));
   hashes.push(...[...stored.matchAll(SCRYPT_HASH)].map(([, hash = ""]) => hash));
-  // The test would prove nothing if it looked for other texts than those that the Pi stores.
+  // Make sure that these are really the hashes that the Pi stores. Otherwise, not finding them in
+  // the responses would prove nothing.
   assert.equal(new Set(hashes).size, 3);
   for (const hash of tokenHashes) assert.ok(stored.includes(hash));
 
@@ -142,11 +146,13 @@ test("no response, export or log contains a password, a token or a hash", async 
   const neverStored = [...Object.values(PASSWORDS), ...tokenSecrets, joinCode.code];
   const secrets = [...neverStored, ...hashes, ...tokenHashes, DEVICE_PASSWORD, INFLUX_TOKEN];
   const leaks = [...seen].flatMap(([place, text]) =>
-    [...secrets, "$scrypt$"].filter((one) => text.includes(one)).map((one) => `${place}: ${one}`),
+    [...secrets, "$scrypt$"]
+      .filter((secret) => text.includes(secret))
+      .map((secret) => `${place}: ${secret}`),
   );
   assert.deepEqual(leaks, []);
   assert.deepEqual(
-    [...neverStored, setupCode].filter((one) => stored.includes(one)),
+    [...neverStored, setupCode].filter((secret) => stored.includes(secret)),
     [],
   );
 });

@@ -9,13 +9,13 @@ import { LIVE_SOCKETS_MAX } from "#api/live/live";
 import { AS_ADMINISTRATOR, ask, assertProblem, serve } from "../support/api-harness.ts";
 import { until } from "../support/until.ts";
 
-const outside = Object.values(networkInterfaces())
+const externalAddress = Object.values(networkInterfaces())
   .flatMap((list) => list ?? [])
   .find(({ internal, family }) => !internal && family === "IPv4")?.address;
-const skip = outside === undefined ? "this machine only has loopback addresses" : false;
-const host = outside ?? "";
+const skip = externalAddress === undefined ? "this machine only has loopback addresses" : false;
+const host = externalAddress ?? "";
 
-test("when an address has all connections, its next one is refused with a reason", {
+test("an address that holds all connections has its next one refused with a reason", {
   skip,
 }, async (context) => {
   const { port } = await serve(context, { listen: "0.0.0.0:0" });
@@ -28,25 +28,28 @@ test("when an address has all connections, its next one is refused with a reason
   context.after(() => {
     for (const socket of sockets) socket.destroy();
   });
+
   while (sockets.length < CONNECTIONS_MAX) await once(open(), "connect");
-  let got = "";
+  let received = "";
   open().on("data", (chunk) => {
-    got += chunk;
+    received += chunk;
   });
-  await until("the refusal", () => got.endsWith("}\n"));
-  assert.match(got, /^HTTP\/1\.1 429 /);
-  assert.match(got, /too many connections from this address/);
+  await until("the refusal", () => received.endsWith("}\n"));
+  assert.match(received, /^HTTP\/1\.1 429 /);
+  assert.match(received, /too many connections from this address/);
   assert.equal((await ask(port, "/v1/rooms")).status, 200);
+
   sockets[0]?.destroy();
   let status = 0;
-  const again = async () => {
+  const retry = async () => {
     status = await ask(port, "/v1/health", { host }).then(
       (reply) => reply.status,
       () => 0,
     );
   };
-  for (let tries = 0; status !== 200 && tries < 100; tries++) await again();
+  for (let tries = 0; status !== 200 && tries < 100; tries++) await retry();
   assert.equal(status, 200);
+
   assert.match(
     (await ask(port, "/metrics")).text,
     /^watercooler_api_refused_total\{what="connections"\} [1-9]/m,
@@ -55,14 +58,14 @@ test("when an address has all connections, its next one is refused with a reason
 
 test("one address can't take all live sockets from others", { skip }, async (context) => {
   const { port } = await serve(context, { listen: "0.0.0.0:0" });
-  const open = (at: string) => {
-    const socket = new WebSocket(`ws://${at}:${port}/v1/live`, { headers: AS_ADMINISTRATOR }).on(
-      "error",
-      () => {},
-    );
+  const open = (address: string) => {
+    const socket = new WebSocket(`ws://${address}:${port}/v1/live`, {
+      headers: AS_ADMINISTRATOR,
+    }).on("error", () => {});
     context.after(() => socket.terminate());
     return once(socket, "message");
   };
+
   await Promise.all(Array.from({ length: LIVE_SOCKETS_MAX }, () => open(host)));
   await open("127.0.0.1");
 });
@@ -72,12 +75,13 @@ test("an address with too many requests gets an error with Retry-After", {
 }, async (context) => {
   const { port } = await serve(context, { listen: "0.0.0.0:0" });
   let refused = await ask(port, "/v1/health", { host });
-  for (let at = 0; refused.status === 200 && at < REQUESTS_BURST_MAX * 20; at += 20) {
+  for (let sent = 0; refused.status === 200 && sent < REQUESTS_BURST_MAX * 20; sent += 20) {
     const replies = await Promise.all(
       Array.from({ length: 20 }, () => ask(port, "/v1/health", { host })),
     );
     refused = replies.find(({ status }) => status !== 200) ?? refused;
   }
+
   assertProblem(refused, 429, /at a slower rate/);
   assert.equal(refused.headers["retry-after"], "1");
   assert.equal((await ask(port, "/v1/node")).status, 200);

@@ -12,7 +12,7 @@ import { until } from "../support/until.ts";
 
 const digestOf = (pi: MemoryPi) => pi.use(nodesFeature).status.view().digest;
 
-/** A room whose key is far longer than a real Pi accepts, to make large messages. */
+/** Builds a room whose key may be far longer than a real Pi accepts, to produce large messages. */
 function oversizedRoom(room: string, value: number) {
   const readings = [reading({ kind: "count", room, value })];
   const facts = { calendar: undefined, outOfRange: [], followedTargets: [] };
@@ -24,6 +24,7 @@ test("a reader receives a snapshot, then only changes", async (context) => {
   const hall = await pi.office.add("hall-pi", "hall");
   hall.measure(40, { kind: "humidity" });
   await pi.office.run(15_000);
+
   const reader = new LiveReader(port);
   const snapshot = await reader.message(0);
   const topics = [
@@ -45,11 +46,13 @@ test("a reader receives a snapshot, then only changes", async (context) => {
   for (const topic of ["rooms", "nodes", "network"]) {
     assert.deepEqual(snapshot[topic], (await ask(port, `/v1/${topic}`)).json());
   }
+
   pi.measure(23);
   const change = await reader.message(1);
   assert.deepEqual(Object.keys(change), ["type", "rooms"]);
   assert.match(JSON.stringify(change), /"room":"kitchen".*"value":23/);
   assert.doesNotMatch(JSON.stringify(change), /"room":"hall"/);
+
   await pi.change([
     removedPiTable.change({ node: hall.host.id, remover: pi.host.id }, { staying: [] }),
   ]);
@@ -59,10 +62,11 @@ test("a reader receives a snapshot, then only changes", async (context) => {
   reader.socket.close();
 });
 
-test("a change without effect is not sent; many changes at once are sent as one", async (context) => {
+test("changes without effect are not sent, and a burst of changes is merged", async (context) => {
   const { port, pi, refresh } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
+
   refresh("rooms", "nodes", "network", "mesh");
   for (let value = 0; value < 100; value++) pi.measure(value, { kind: "count" });
   await until("the newest", () => JSON.stringify(reader.messages.at(-1)).includes('"value":99'));
@@ -74,61 +78,69 @@ test("changes are sent at a limited rate", async (context) => {
   const { port, pi } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
+
   const startMs = performance.now();
   let value = 0;
   const timer = setInterval(() => pi.measure(value++, { kind: "count" }), 2);
   await until("six changes", () => reader.messages.length > 6);
   clearInterval(timer);
+
   // Six changes take at least five intervals. Timers may fire early, by half an interval.
   assert.ok(performance.now() - startMs >= 4.5 * COALESCE_MS);
   reader.socket.close();
 });
 
-test("in a large office, slow values are collected for longer, and motion is not", async (context) => {
+test("a large office batches routine readings for longer, but sends motion quickly", async (context) => {
   const { port, pi } = await serve(context);
-  for (let at = 0; at < 200; at++)
-    pi.measure(500, { kind: "co2", room: `r${at}`, sensor: `s${at}` });
+  for (let index = 0; index < 200; index++)
+    pi.measure(500, { kind: "co2", room: `r${index}`, sensor: `s${index}` });
   const reader = new LiveReader(port);
   await reader.message(0);
-  const delayMs = async (value: number, report: () => void) => {
+
+  const measureDelayMs = async (value: number, report: () => void) => {
     const startMs = performance.now();
     pi.measure(value, { kind: "co2" });
     report();
     await until("the value", () => JSON.stringify(reader.messages.at(-1)).includes(`:${value},`));
     return performance.now() - startMs;
   };
-  await delayMs(701, () => {});
-  const routineMs = await delayMs(702, () => {});
-  const urgentMs = await delayMs(703, () => pi.measure(1, { kind: "motion", sensor: "motion" }));
+
+  await measureDelayMs(701, () => {});
+  const routineMs = await measureDelayMs(702, () => {});
+  const urgentMs = await measureDelayMs(703, () =>
+    pi.measure(1, { kind: "motion", sensor: "motion" }),
+  );
   assert.ok(routineMs > urgentMs + COALESCE_MS, `${routineMs} and ${urgentMs} ms`);
   reader.socket.close();
 });
 
-test("a slow machine has time for other work while a page is open", async (context) => {
+test("a slow machine has time for other work while a dashboard is open", async (context) => {
   const { port, pi, refresh } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
-  const restsMs: number[] = [];
+
+  const pausesMs: number[] = [];
   const { rooms } = pi.use(overviewFeature);
   const list = rooms.list.bind(rooms);
   let endedMs = performance.now();
   context.mock.method(rooms, "list", () => {
     const startedMs = performance.now();
     while (performance.now() - startedMs < COALESCE_MS);
-    restsMs.push(startedMs - endedMs);
+    pausesMs.push(startedMs - endedMs);
     endedMs = performance.now();
     return list();
   });
+
   const timer = setInterval(() => refresh("rooms"), 2);
-  await until("three updates", () => restsMs.length >= 3);
+  await until("three updates", () => pausesMs.length >= 3);
   clearInterval(timer);
-  for (const ms of restsMs.slice(1)) assert.ok(ms > 2 * COALESCE_MS, `only ${ms} ms`);
+  for (const ms of pausesMs.slice(1)) assert.ok(ms > 2 * COALESCE_MS, `only ${ms} ms`);
   reader.socket.close();
 });
 
 /**
- * Whether one of the last messages contains a text. On a slow machine, a message with new ages may
- * follow it.
+ * Whether one of the last three messages contains the text. Checking only the last message isn't
+ * enough, because on a slow machine an update of the ages may already have followed.
  */
 function contains({ messages }: LiveReader, text: string): boolean {
   return messages.slice(-3).some((message) => JSON.stringify(message).includes(text));
@@ -140,14 +152,15 @@ test("a slow reader skips changes, and receives the newest state", async (contex
   const quick = new LiveReader(port);
   await Promise.all([slow.message(0), quick.message(0)]);
   slow.socket.pause();
-  // More than the kernel stores for a reader.
+
+  // Send more data than the kernel buffers for a socket.
   const rooms = 100;
   const long = "x".repeat(10_000);
   const changes = 10;
   const list = context.mock.method(pi.use(overviewFeature).rooms, "list");
   for (let value = 1; value <= changes; value++) {
-    const views = Array.from({ length: rooms }, (_, at) =>
-      oversizedRoom(`room-${at}-${long}`, value),
+    const views = Array.from({ length: rooms }, (_, index) =>
+      oversizedRoom(`room-${index}-${long}`, value),
     );
     list.mock.mockImplementation(() => views);
     refresh("rooms");
@@ -155,6 +168,7 @@ test("a slow reader skips changes, and receives the newest state", async (contex
     await until(`change ${value}`, () => contains(quick, expected));
   }
   assert.ok(quick.messages.length > changes);
+
   slow.socket.resume();
   const newest = `"value":${changes},`;
   await until("the newest", () => contains(slow, newest));
@@ -164,13 +178,15 @@ test("a slow reader skips changes, and receives the newest state", async (contex
   quick.socket.close();
 });
 
-test("the number of readers is limited; one that leaves makes room for another", async (context) => {
+test("a reader beyond the limit is refused until another reader leaves", async (context) => {
   const { port } = await serve(context);
   const readers = Array.from({ length: LIVE_SOCKETS_MAX }, () => new LiveReader(port));
   await Promise.all(readers.map((reader) => reader.message(0)));
+
   const extra = new LiveReader(port);
   await until("the refusal", () => extra.refusedWith !== undefined);
   assert.equal(extra.refusedWith, 503);
+
   const [first] = readers;
   first?.socket.close();
   await until("room", () => first?.socket.readyState === first?.socket.CLOSED);
@@ -183,9 +199,11 @@ test("a ping is answered, and a reader that sends too much is disconnected", asy
   const { port } = await serve(context);
   const reader = new LiveReader(port);
   await reader.message(0);
+
   const pong = once(reader.socket, "pong");
   reader.socket.ping("here?");
   assert.equal(String((await pong)[0]), "here?");
+
   const closed = once(reader.socket, "close");
   reader.socket.send("x".repeat(5_000));
   assert.equal((await closed)[0], 1009);
@@ -201,15 +219,18 @@ test("a reader that does not read is disconnected after ten seconds", async (con
   const healthy = new LiveReader(port);
   await Promise.all([stuck.message(0), healthy.message(0)]);
   stuck.socket.pause();
+
   const check = async () => {
     const pinged = once(healthy.socket, "ping");
     context.mock.timers.tick(5_000);
     await pinged;
     aheadMs += 5_000;
-    // The answer to the ping arrives before this one.
+    // By the time this request is answered, the server has received the pong.
     return (await ask(port, "/metrics")).text;
   };
-  for (let at = 0; at < 2; at++) assert.match(await check(), /^watercooler_api_live_sockets 2$/m);
+
+  for (let round = 0; round < 2; round++)
+    assert.match(await check(), /^watercooler_api_live_sockets 2$/m);
   await check();
   assert.match(await check(), /^watercooler_api_live_sockets 1$/m);
   assert.equal(healthy.socket.readyState, healthy.socket.OPEN);
@@ -225,32 +246,36 @@ test("a reader that needs ten seconds for a long message stays connected", async
   const quick = new LiveReader(port);
   await Promise.all([slow.message(0), quick.message(0)]);
   slow.socket.pause();
-  // More than the kernel stores for a reader.
+
+  // Send more data than the kernel buffers for a socket.
   const huge = oversizedRoom("x".repeat(16 * 1024 * 1024), 1);
   const list = context.mock.method(pi.use(overviewFeature).rooms, "list", () => [huge]);
   refresh("rooms");
   await quick.message(1);
   list.mock.restore();
+
   const check = () => {
     context.mock.timers.tick(5_000);
     aheadMs += 5_000;
   };
   check();
   check();
+
   let pings = 0;
   slow.socket.on("ping", () => {
     pings += 1;
   });
   slow.socket.resume();
   await until("the ping behind the message", () => pings > 0);
-  // The answer to the ping arrives before this one.
+
+  // By the time this request is answered, the server has received the pong.
   await ask(port, "/metrics");
   check();
   assert.match((await ask(port, "/metrics")).text, /^watercooler_api_live_sockets 2$/m);
   for (const { socket } of [slow, quick]) socket.terminate();
 });
 
-test("slow values of a room that a reader does not show wait, but are not lost", async (context) => {
+test("routine readings of rooms that a reader doesn't show are delayed, but not lost", async (context) => {
   let aheadMs = 0;
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
   const { port, pi, refresh } = await serve(context, { clock });
@@ -260,41 +285,50 @@ test("slow values of a room that a reader does not show wait, but are not lost",
       pi.measure(Number(room === moving), { kind: "motion", room, sensor: `${room}-motion` });
     }
   };
-  const roomsIn = async (from: LiveReader, at: number) =>
-    ((await from.message(at)).rooms as { room: string }[]).map(({ room }) => room).sort();
+  const roomsIn = async (reader: LiveReader, index: number) =>
+    ((await reader.message(index)).rooms as { room: string }[]).map(({ room }) => room).sort();
+
   measure(500);
   const page = new LiveReader(port);
   const script = new LiveReader(port);
   await Promise.all([page.message(0), script.message(0)]);
+
   script.socket.send("{no message");
   page.socket.send(JSON.stringify({ type: "show", rooms: ["lab"] }));
   page.socket.ping();
   await once(page.socket, "pong");
+
   measure(600, "hall");
   assert.deepEqual(await roomsIn(page, 1), ["hall", "lab"]);
   assert.equal((await roomsIn(script, 1)).length, 4);
+
   page.socket.send(JSON.stringify({ type: "show", rooms: ["lab", "attic"] }));
   assert.deepEqual(await roomsIn(page, 2), ["attic"]);
+
   aheadMs += 60_000;
   refresh("rooms");
   assert.deepEqual(await roomsIn(page, 3), ["kitchen"]);
   for (const { socket } of [page, script]) socket.close();
 });
 
-test("a change of the mesh waits until a reader shows more than rooms", async (context) => {
+test("changes to the mesh are held back while a reader only shows rooms", async (context) => {
   const { port, pi, refresh } = await serve(context);
   const page = new LiveReader(port);
   await page.message(0);
+
   // Every entry changes the digest of the mesh.
   pi.measure(22);
   refresh("mesh");
   await page.message(1);
+
   page.socket.send(JSON.stringify({ type: "show", rooms: ["lab"] }));
   page.socket.ping();
   await once(page.socket, "pong");
+
   pi.measure(777, { kind: "co2", room: "lab", sensor: "lab" });
   refresh("mesh");
   assert.equal((await page.message(2)).mesh, undefined);
+
   page.socket.send(JSON.stringify({ type: "show" }));
   assert.equal(Object((await page.message(3)).mesh).digest, digestOf(pi));
   page.socket.close();

@@ -15,6 +15,7 @@ test("a reading has the documented labels", async () => {
       reading({ kind: "temperature", simulated: true }),
     ]),
   );
+
   const labels = (kind: string) =>
     `{room="kitchen",kind="${kind}",device="climate",channel="${kind}"}`;
   assert.ok(text.includes(`\nwatercooler_reading${labels("motion")} 1\n`), text);
@@ -37,7 +38,7 @@ test("two metrics with the same name are written once", async () => {
   assert.equal((await metricsText([twice, twice])).match(/^x 1$/gm)?.length, 1);
 });
 
-test("the memory and CPU of the process have the usual names", async () => {
+test("the process's memory and CPU metrics have the standard Prometheus names", async () => {
   const text = await metricsText([]);
   assert.match(text, /^process_resident_memory_bytes [1-9]\d+$/m);
   assert.match(text, /^# TYPE process_cpu_seconds_total counter$/m);
@@ -49,7 +50,7 @@ test("a label can't send control characters to a terminal", async () => {
   assert.match(text, /^x\{a="[^\p{Cc}\\]*"\} 1$/mu);
 });
 
-test("the metrics have the targets, and count people and hosts without names", async (context) => {
+test("the metrics include targets, and count people and hosts without naming them", async (context) => {
   const { pi, port } = await serve(context);
   await pi.call("PUT /v1/targets/kitchen/temperature", { value: 22 });
   const people = pi.use(peopleFeature);

@@ -22,7 +22,7 @@ interface Description {
 const routes = [...FEATURES, demoFeature()].flatMap(({ operations = [] }) => operations);
 const description = openApi([...FEATURES, demoFeature()]) as Description;
 
-test("every operation is in one named group", () => {
+test("every operation has exactly one specific tag", () => {
   for (const methods of Object.values(description.paths)) {
     for (const { tags, operationId } of Object.values(methods)) {
       assert.ok(
@@ -33,7 +33,7 @@ test("every operation is in one named group", () => {
   }
 });
 
-test("every route is described, with its answers", () => {
+test("every route is described with its responses and path parameters", () => {
   assert.match(description.openapi, /^3\.1\.\d+$/);
   const ids = new Map<string, Operation>();
   for (const { method, path, answers = {} } of routes) {
@@ -41,11 +41,13 @@ test("every route is described, with its answers", () => {
     assert.ok(operation, `${method} ${path}`);
     assert.equal(ids.get(operation.operationId) ?? operation, operation, operation.operationId);
     ids.set(operation.operationId, operation);
+
     for (const status of [...Object.keys(answers), "421", "500"]) {
       assert.ok(operation.responses[status]?.description, `${path} ${status}`);
     }
+
     const named = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name);
-    const parameters = (operation.parameters ?? []).filter((one) => one.in === "path");
+    const parameters = (operation.parameters ?? []).filter((parameter) => parameter.in === "path");
     assert.deepEqual(
       parameters.map(({ name }) => name),
       named,
@@ -61,7 +63,7 @@ test("every reference can be resolved", () => {
   for (const [, name = ""] of refs) assert.ok(name in description.components.schemas, name);
 });
 
-test("only documents have names, and the rule of a single field has none", () => {
+test("no named schema is just a number, a string or a boolean", () => {
   for (const [name, schema] of Object.entries(description.components.schemas)) {
     assert.doesNotMatch(
       JSON.stringify(schema),
@@ -71,7 +73,7 @@ test("only documents have names, and the rule of a single field has none", () =>
   }
 });
 
-test("the headers for creating and for conditional changes are described", () => {
+test("the Location, ETag and If-Match headers are described wherever they apply", () => {
   for (const { method, path, status, location, versionOf } of routes) {
     const { responses, parameters = [] } = description.paths[path]?.[method.toLowerCase()] ?? {};
     const headers = Object.keys(responses?.[status]?.headers ?? {});
@@ -82,7 +84,7 @@ test("the headers for creating and for conditional changes are described", () =>
 
     const isConditional = versionOf !== undefined && method !== "GET";
     assert.equal(
-      parameters.some((one) => one.name === "If-Match"),
+      parameters.some((parameter) => parameter.name === "If-Match"),
       isConditional,
       name,
     );
@@ -90,7 +92,7 @@ test("the headers for creating and for conditional changes are described", () =>
   }
 });
 
-test("a write says who may do it", () => {
+test("a write operation describes its errors for missing permissions and invalid bodies", () => {
   const write = description.paths["/v1/readings"]?.post;
   for (const status of ["202", "400", "401", "403", "413", "415"]) {
     assert.ok(write?.responses[status], status);
@@ -105,7 +107,7 @@ const SUMMARY_VERBS = `
   .trim()
   .split(/\s+/);
 
-test("every summary is one imperative phrase, and every answer is punctuated as a sentence", () => {
+test("summaries are imperative phrases, and response descriptions are punctuated as sentences", () => {
   for (const methods of Object.values(description.paths)) {
     for (const { operationId, summary, responses } of Object.values(methods)) {
       const [verb = ""] = summary.split(" ");

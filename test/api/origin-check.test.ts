@@ -6,7 +6,7 @@ import { OwnNamesReader, searchDomains } from "#api/http/own-names";
 import { canonicalAddress } from "#base/ip";
 import { ManualClock } from "../support/manual-time.ts";
 
-const OWN = {
+const OWN_NAMES = {
   hostName: "kitchen-pi",
   addresses: [
     { address: "192.0.2.1", internal: false },
@@ -45,7 +45,7 @@ const accepted = [
 ];
 for (const host of accepted) {
   test(`Host ${host} is accepted`, () => {
-    assert.equal(isOwnHost(host, OWN, ["Office.example", "[2001:db8::2]"]), true);
+    assert.equal(isOwnHost(host, OWN_NAMES, ["Office.example", "[2001:db8::2]"]), true);
   });
 }
 
@@ -80,18 +80,18 @@ const refused = [
 ];
 for (const host of refused) {
   test(`Host "${host}" is refused`, () => {
-    assert.equal(isOwnHost(host, OWN, ["office.example"]), false);
+    assert.equal(isOwnHost(host, OWN_NAMES, ["office.example"]), false);
   });
 }
 
-test("no header makes the check throw, and no other name is accepted", () => {
+test("the host check never throws, and refuses malformed headers and arbitrary domains", () => {
   fc.assert(
     fc.property(fc.string(), (text) => {
       const host = parseHost(text);
-      assert.equal(isOwnHost(text, OWN, []) && host === undefined, false);
+      assert.equal(isOwnHost(text, OWN_NAMES, []) && host === undefined, false);
     }),
   );
-  fc.assert(fc.property(fc.domain(), (name) => !isOwnHost(name, OWN, [])));
+  fc.assert(fc.property(fc.domain(), (name) => !isOwnHost(name, OWN_NAMES, [])));
 });
 
 test("each IPv6 address has one canonical spelling", () => {
@@ -120,7 +120,7 @@ test("requests from other websites are recognized by the browser's headers", () 
   assert.equal(isCrossSite({ host, origin: `http://${host}` }, "https"), true);
 });
 
-test("only loopback addresses are this machine", () => {
+test("isLoopback accepts only IPv4 and IPv6 loopback addresses", () => {
   for (const address of ["127.0.0.1", "127.9.9.9", "::1", "::ffff:127.0.0.1"]) {
     assert.equal(isLoopback(address), true, address);
   }
@@ -129,7 +129,7 @@ test("only loopback addresses are this machine", () => {
   }
 });
 
-test("a new address of this machine is known after five seconds", () => {
+test("this machine's names and addresses are read again after five seconds", () => {
   const clock = new ManualClock();
   let reads = 0;
   const names = new OwnNamesReader(clock, {
@@ -140,6 +140,7 @@ test("a new address of this machine is known after five seconds", () => {
     reverse: async () => [],
     cancel: () => {},
   });
+
   assert.equal(names.current().hostName, "name-1");
   clock.advance(4_999);
   assert.equal(names.current().hostName, "name-1");
@@ -152,7 +153,11 @@ test("the router's name for this machine is looked up, and kept while the router
   const answers = [["Kuche.speedport.ip."], new Error("no answer")];
   const asked: string[] = [];
   const names = new OwnNamesReader(clock, {
-    read: () => ({ hostName: "kitchen-pi", addresses: OWN.addresses.slice(0, 1), domains: [] }),
+    read: () => ({
+      hostName: "kitchen-pi",
+      addresses: OWN_NAMES.addresses.slice(0, 1),
+      domains: [],
+    }),
     reverse: async (address) => {
       asked.push(address);
       const answer = answers.shift();
@@ -161,9 +166,11 @@ test("the router's name for this machine is looked up, and kept while the router
     },
     cancel: () => {},
   });
+
   names.current();
   await new Promise(setImmediate);
   assert.deepEqual(names.current().dnsNames, ["kuche.speedport.ip"]);
+
   clock.advance(5 * 60_000);
   names.current();
   await new Promise(setImmediate);
@@ -178,8 +185,8 @@ test("the search domains come from the last line of resolv.conf that has some", 
   assert.deepEqual(searchDomains("search .\n"), []);
 });
 
-test("the office's name works alone and under the router's domain, but under no website's", () => {
-  const accepts = (host: string) => isOwnHost(host, OWN, ["watercooler.local"]);
+test("the office's name is accepted alone or in a local domain, but not in a public domain", () => {
+  const accepts = (host: string) => isOwnHost(host, OWN_NAMES, ["watercooler.local"]);
   for (const domain of ["", ".local", ".lan", ".fritz.box", ".home.arpa", ".office.example"]) {
     assert.equal(accepts(`watercooler${domain}:8080`), true, domain);
   }

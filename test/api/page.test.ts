@@ -10,10 +10,11 @@ import { until } from "../support/until.ts";
 const json = { "content-type": "application/json" };
 const staticDir = inRepository("dist/dashboard");
 
-test("rooms can be placed and removed, and scripts in the plan's picture don't run", async (context) => {
+test("rooms can be placed on the floor plan, and scripts in its picture don't run", async (context) => {
   const { port, pi } = await serve(context);
   const plan = async () => (await ask(port, "/v1/plan")).json();
   assert.deepEqual(await plan(), { pictures: [], places: {} });
+
   const lab = { x: 0.5, y: 0.25 };
   await pi.change([placeTable.change("lab", lab), placeTable.change("hall", lab)]);
   assert.deepEqual((await plan()).places, { lab, hall: lab });
@@ -22,6 +23,7 @@ test("rooms can be placed and removed, and scripts in the plan's picture don't r
   for (const wrong of [placeTable.change("lab", { x: 2, y: 0 }), placeTable.change("?", lab)]) {
     await assert.rejects(pi.change([wrong]), { status: 422 });
   }
+
   assertProblem(await ask(port, "/v1/plan/pictures/a"), 404, /There is no picture with this ID/);
   const svg = "<svg xmlns='http://www.w3.org/2000/svg'><script>alert(1)</script></svg>";
   const picture = { slot: 0, id: "a", floor: "2", type: "image/svg+xml" } as const;
@@ -33,13 +35,14 @@ test("rooms can be placed and removed, and scripts in the plan's picture don't r
   ]) {
     await assert.rejects(pi.change(wrong), { status: 422 });
   }
+
   assert.deepEqual((await plan()).pictures, [picture]);
   const shown = await ask(port, "/v1/plan/pictures/a");
   assert.equal(shown.text, svg);
   assert.match(String(shown.headers["content-security-policy"]), /default-src 'none'.*sandbox/);
 });
 
-test("without a token, only the pages of the office's Pis may use the API from another address", async (context) => {
+test("cross-origin requests without a token are only allowed from the office's own Pis", async (context) => {
   const pi = await kitchenPi(context);
   const { office } = pi;
   const hall = await office.add("hall-pi", "hall");
@@ -50,7 +53,7 @@ test("without a token, only the pages of the office's Pis may use the API from a
   assert.equal(nodes.find(({ id }) => id === hall.host.id)?.state, "offline");
 
   const { port } = await serve(context, { pi, staticDir, hosts: ["watercooler.local"] });
-  const opens = async (origin: string) => {
+  const openLiveSocket = async (origin: string) => {
     const headers = { origin, "sec-fetch-site": "cross-site" };
     const reader = new LiveReader(port, headers);
     await until("an answer", () => reader.refusedWith !== undefined || reader.messages.length > 0);
@@ -61,15 +64,20 @@ test("without a token, only the pages of the office's Pis may use the API from a
     const body = JSON.stringify({ sensor: "climate", kind: "temperature", value: 1 });
     return ask(port, "/v1/readings", { method, headers: { origin, ...json }, body, as: "visitor" });
   };
-  const reader = async (origin: string, method?: string) =>
+  const allowedOrigin = async (origin: string, method?: string) =>
     (await write(origin, method)).headers["access-control-allow-origin"];
+
   for (const host of ["192.0.2.2", "hall-pi.local", "watercooler.local"]) {
     const origin = `http://${host}:8080`;
-    assert.equal(await opens(origin), "told");
+    assert.equal(await openLiveSocket(origin), "told");
     assert.equal((await write(origin, "OPTIONS")).status, 200);
     assert.notEqual((await write(origin)).status, 403);
-    assert.deepEqual([await reader(origin, "OPTIONS"), await reader(origin)], [origin, origin]);
+    assert.deepEqual(
+      [await allowedOrigin(origin, "OPTIONS"), await allowedOrigin(origin)],
+      [origin, origin],
+    );
   }
+
   for (const origin of [
     "http://192.0.2.3:8080",
     "http://192.0.2.2:8081",
@@ -80,10 +88,10 @@ test("without a token, only the pages of the office's Pis may use the API from a
     "http://192.0.2.2:8080.example",
     "null",
   ]) {
-    assert.equal(await opens(origin), 403, origin);
+    assert.equal(await openLiveSocket(origin), 403, origin);
     assertProblem(await write(origin), 403, /site/);
     assert.deepEqual(
-      [await reader(origin, "OPTIONS"), await reader(origin)],
+      [await allowedOrigin(origin, "OPTIONS"), await allowedOrigin(origin)],
       [undefined, undefined],
     );
   }

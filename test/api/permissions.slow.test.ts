@@ -1,5 +1,6 @@
 // Sends every operation as every kind of caller to a real node, and compares the results with a
-// table. The table is written by hand on purpose: it must not follow a mistake in an operation.
+// table. The table is deliberately written by hand. If it were derived from the operations, it
+// would repeat their mistakes.
 
 import assert from "node:assert/strict";
 import { type IncomingMessage, type RequestOptions, request } from "node:http";
@@ -230,8 +231,11 @@ const ANAS_PHONE = "/v1/people/Ana/devices/3c:22:fb:01:02:03";
 
 type Caller = Pick<RequestOptions, "socketPath"> & { readonly headers?: Record<string, string> };
 
-/** The callers by name, in the order of the columns of `RESULTS`. */
-async function callersOf(node: NodeProcess, socketPath: string): Promise<Record<string, Caller>> {
+/** Creates the callers, and returns them by name in the order of the columns of `RESULTS`. */
+async function createCallers(
+  node: NodeProcess,
+  socketPath: string,
+): Promise<Record<string, Caller>> {
   const token = (role: Role, more = {}) => node.createToken({ name: role, role, ...more });
   const expired = await token("admin", { expires_at: new Date(Date.now() + 5_000).toISOString() });
   const revoked = await token("admin");
@@ -245,7 +249,7 @@ async function callersOf(node: NodeProcess, socketPath: string): Promise<Record<
     return (await node.send<{ is_expired: boolean }>("GET", `/v1/tokens/${expired.id}`)).is_expired;
   });
 
-  // Tokens come from another network, so that they get nothing from being visitors too.
+  // Send the tokens from another network, so that their holders don't also get a visitor's rights.
   let addresses = 0;
   const fromOutside = (headers = {}) => ({
     headers: { "x-forwarded-for": `198.51.100.${++addresses}`, ...headers },
@@ -260,7 +264,7 @@ async function callersOf(node: NodeProcess, socketPath: string): Promise<Record<
     "use token": fromOutside(use.headers),
     "push token": fromOutside(push.headers),
     "admin token": fromOutside(admin.headers),
-    // These two are in the office, where a fallback to a visitor's rights would show.
+    // Send these two from the office network, to detect a fallback to a visitor's rights.
     "expired token": { headers: { ...expired.headers } },
     "revoked token": { headers: { ...revoked.headers } },
     "website without a token": fromWebsite(),
@@ -291,8 +295,9 @@ function send(url: string, operation: DocumentedOperation, caller: Caller) {
   });
 }
 
-function resultOf({ statusCode = 0, headers }: IncomingMessage, caller: Caller): string {
-  // An invalid example would not reach the checks inside an operation.
+function classifyResponse({ statusCode = 0, headers }: IncomingMessage, caller: Caller): string {
+  // A 400 doesn't count as "ok", because an invalid example never reaches the permission checks
+  // inside an operation.
   if ([400, 401, 403, 429].includes(statusCode) || statusCode >= 500) return String(statusCode);
 
   const isWebsite = caller.headers?.origin !== undefined;
@@ -309,11 +314,11 @@ test("every operation has a row in the table of permissions", () => {
 
 test("every kind of caller may do exactly what the table says", async (context) => {
   const { node, url, socket, operations } = await documentedNode(context);
-  const callers = Object.entries(await callersOf(node, socket));
+  const callers = Object.entries(await createCallers(node, socket));
 
   const differences: string[] = [];
   for (const [name, row] of Object.entries(ROWS)) {
-    const operation = operations.find((one) => one.name === name) ?? assert.fail(name);
+    const operation = operations.find((candidate) => candidate.name === name) ?? assert.fail(name);
     const expected = RESULTS[row].trim().split(/[ |]+/);
     assert.equal(expected.length, callers.length, row);
 
@@ -322,13 +327,13 @@ test("every kind of caller may do exactly what the table says", async (context) 
       if (name.startsWith("DELETE /v1/targets"))
         await node.send("PUT", operation.target, { value: 21 });
 
-      const result = resultOf(await send(url, operation, caller), caller);
+      const result = classifyResponse(await send(url, operation, caller), caller);
       if (result !== expected[column]) differences.push(`${name} as ${who}: ${result}`);
     }
   }
   assert.deepEqual(differences, []);
 
-  // The refused requests stored nothing, and the others really reached the stored values.
+  // The audit log shows that the permitted requests were stored, and the refused ones were not.
   const events = await node.send<AuditEventDocument[]>("GET", "/v1/audit-log");
   const byOthers = events
     .filter(({ kind, who }) => kind !== "root" && who !== "admin" && who !== NORA.name)

@@ -29,9 +29,7 @@ const LISTENERS = {
   },
 };
 
-/**
- * Sends all requests in one write. Returns the number of answers when the connection has closed.
- */
+/** Sends `count` requests in one write, and counts the responses until the connection closes. */
 async function pipeline(socket: Socket, count: number): Promise<number> {
   let received = "";
   socket.on("error", () => {});
@@ -45,7 +43,7 @@ async function pipeline(socket: Socket, count: number): Promise<number> {
 }
 
 for (const [protocol, listen] of Object.entries(LISTENERS)) {
-  test(`${protocol}: a flood of pipelined requests is dropped without being handled`, async (context) => {
+  test(`a flood of pipelined ${protocol} requests is dropped without being handled`, async (context) => {
     const open = await listen(context);
     // Each request that reaches the application is counted.
     const { mock } = context.mock.method(ClientLimits.prototype, "countRequest");

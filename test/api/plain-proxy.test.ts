@@ -1,4 +1,6 @@
-// nginx's plain `proxy_pass` speaks HTTP/1.0, and adds no header.
+// A "plain proxy" is nginx with nothing but `proxy_pass`. It adds no forwarding header, so the only
+// sign of it is that it speaks HTTP/1.0. Its clients must not inherit the rights or the identity of
+// the computer that it runs on.
 
 import assert from "node:assert/strict";
 import { IncomingMessage } from "node:http";
@@ -22,7 +24,7 @@ function requestFrom(place: string, httpVersion = "1.0", headers = {}): Incoming
   return Object.assign(new IncomingMessage(socket), { httpVersion, headers });
 }
 
-async function office(context: TestContext) {
+async function startOffice(context: TestContext) {
   const pi = await kitchenPi(context);
   const { office: networks, scan } = pi.use(networkFeature);
   context.mock.method(networks, "isNear", async (ip: string) => ip === LAPTOP);
@@ -36,7 +38,7 @@ async function office(context: TestContext) {
 
 for (const place of [SOCKET_FILE, "127.0.0.1", LAPTOP]) {
   test(`a plain proxy at ${place} gives only a visitor's rights`, async (context) => {
-    const { pi, admit } = await office(context);
+    const { pi, admit } = await startOffice(context);
     assert.equal((await admit("use", requestFrom(place))).kind, "visitor");
     for (const need of ["push", "admin", "root"] as const) {
       await assert.rejects(admit(need, requestFrom(place)), { status: 401 }, need);
@@ -48,12 +50,12 @@ for (const place of [SOCKET_FILE, "127.0.0.1", LAPTOP]) {
 }
 
 test("a plain proxy in another network reads nothing", async (context) => {
-  const { admit } = await office(context);
+  const { admit } = await startOffice(context);
   await assert.rejects(admit("view", requestFrom("10.9.9.9")), { status: 401 });
 });
 
 test("the clients of a plain proxy don't count as the owner of its computer", async (context) => {
-  const { admit } = await office(context);
+  const { admit } = await startOffice(context);
   const macIn = async (version: string) => {
     const caller = await admit("view", requestFrom(LAPTOP, version));
     return (await caller.host())?.mac;

@@ -3,7 +3,7 @@ import test from "node:test";
 import type { FastifyRequest } from "fastify";
 import { toClientError } from "#api/http/error-responses";
 
-test("an answer that breaks off is a fault of the Pi only while the client waits", () => {
+test("an interrupted response only counts as a server error if the client is still connected", () => {
   const error = { code: "ERR_STREAM_PREMATURE_CLOSE" };
   const gone = { socket: { destroyed: true } } as FastifyRequest;
   const waiting = { socket: { destroyed: false } } as FastifyRequest;

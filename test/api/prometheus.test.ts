@@ -11,7 +11,7 @@ const labels = (name: string, number: number) => ({
   __param_scope: "own",
 });
 
-test("every node with an API is one target, also if it is offline", () => {
+test("every node with an API is a scrape target, even while it is offline", () => {
   const nodes = [
     node(1, "hall-pi"),
     node(2, "lab-pi", { state: "offline", api: ["http://[fd00::2]:8080", "http://10.0.0.2:8080"] }),
@@ -40,16 +40,18 @@ test("an API on loopback is only a target on the node's own machine", () => {
   assert.deepEqual(target?.targets, ["127.0.0.1:8080"]);
 });
 
-test("the targets are JSON, and scope=own has only the node's own readings", async (context) => {
+test("scrape targets are served as JSON, and scope=own limits metrics to the node's readings", async (context) => {
   const { port, pi } = await serve(context);
   (await pi.office.add("hall-pi", "kitchen")).measure(20, { sensor: "hall" });
   await pi.office.run(15_000);
+
   const found = await ask(port, "/v1/prometheus/targets");
   assert.equal(found.headers["content-type"], "application/json");
+
   const sensors = async (query: string) => {
     const { text } = await ask(port, `/metrics${query}`);
     return [...text.matchAll(/^watercooler_reading\{.*device="([^"]+)"/gm)]
-      .map(([, one]) => one)
+      .map(([, device]) => device)
       .sort();
   };
   assert.deepEqual(await sensors("?scope=own"), ["climate"]);

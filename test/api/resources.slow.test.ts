@@ -3,7 +3,7 @@ import test from "node:test";
 import { OLIVIA } from "../support/administrator.ts";
 import { type DocumentedOperation, documentedNode } from "./documented-node.ts";
 
-/** The lists whose items have no address of their own, and why. */
+/** The lists whose items have no URL of their own, each with the reason. */
 const WITHOUT_ITEMS: Readonly<Record<string, string>> = {
   "/v1/readings": "A reading is a measurement. The list has filters instead.",
   "/v1/audit-log": "An event has no id, and newer events overwrite it.",
@@ -18,35 +18,38 @@ const WITHOUT_ITEMS: Readonly<Record<string, string>> = {
   "/v1/prometheus/targets": "Prometheus defines this format.",
 };
 
-test("everything in a list or in a Location header can be fetched alone", async (context) => {
+test("every item of a list and every new resource can be fetched individually", async (context) => {
   const { node, operations } = await documentedNode(context);
   const reads = operations.filter(({ method }) => method === "GET");
   const send = ({ method, target, body }: DocumentedOperation) =>
     node.ask(target, { method, headers: { "content-type": "application/json" }, body: body ?? "" });
 
-  await context.test("each new resource is at its Location", async () => {
-    await node.addAdministrator({ name: "Nora", password: OLIVIA.password });
-    await node.send("PUT", "/v1/people/Ana/devices/3c:22:fb:01:02:03");
-    const lists = [
-      "sessions",
-      "administrators",
-      "tokens",
-      "join-codes",
-      "rooms",
-      "rules",
-      "devices",
-    ];
+  await context.test(
+    "each new resource can be fetched from the URL in its Location header",
+    async () => {
+      await node.addAdministrator({ name: "Nora", password: OLIVIA.password });
+      await node.send("PUT", "/v1/people/Ana/devices/3c:22:fb:01:02:03");
+      const lists = [
+        "sessions",
+        "administrators",
+        "tokens",
+        "join-codes",
+        "rooms",
+        "rules",
+        "devices",
+      ];
 
-    for (const list of [...lists, "plan/pictures"]) {
-      const creation = operations.find(({ name }) => name === `POST /v1/${list}`);
-      const reply = await send(creation ?? assert.fail(list));
-      assert.equal(reply?.status, 201, `${list}: ${await reply?.text()}`);
+      for (const list of [...lists, "plan/pictures"]) {
+        const creation = operations.find(({ name }) => name === `POST /v1/${list}`);
+        const reply = await send(creation ?? assert.fail(list));
+        assert.equal(reply?.status, 201, `${list}: ${await reply?.text()}`);
 
-      const location = reply.headers.get("location") ?? "";
-      assert.ok(location.startsWith(`/v1/${list}/`), location);
-      assert.equal(await node.status(location), 200, location);
-    }
-  });
+        const location = reply.headers.get("location") ?? "";
+        assert.ok(location.startsWith(`/v1/${list}/`), location);
+        assert.equal(await node.status(location), 200, location);
+      }
+    },
+  );
 
   await context.test("each item of a list has its own path", async () => {
     const withoutItems: string[] = [];
@@ -54,19 +57,21 @@ test("everything in a list or in a Location header can be fetched alone", async 
 
     for (const { path, itemFields } of reads) {
       if (itemFields === undefined) continue;
-      const single = reads.find((one) => one.path !== path && withoutLastIds(one.path) === path);
-      if (single === undefined) {
+      const itemOperation = reads.find(
+        (read) => read.path !== path && withoutLastIds(read.path) === path,
+      );
+      if (itemOperation === undefined) {
         withoutItems.push(path);
         continue;
       }
 
-      const ids = [...single.path.matchAll(/\{(\w+)\}/g)].map(([, field = ""]) => field);
+      const ids = [...itemOperation.path.matchAll(/\{(\w+)\}/g)].map(([, field = ""]) => field);
       for (const id of ids) assert.ok(itemFields.includes(id), `${path} has no field ${id}`);
 
       for (const item of await node.send<Record<string, string>[]>("GET", path)) {
         const target = [path, ...ids.map((id) => encodeURIComponent(item[id] ?? ""))].join("/");
-        const alone = await node.send<Record<string, string>>("GET", target);
-        for (const id of ids) assert.equal(alone[id], item[id], target);
+        const fetchedItem = await node.send<Record<string, string>>("GET", target);
+        for (const id of ids) assert.equal(fetchedItem[id], item[id], target);
         fetched += 1;
       }
     }

@@ -9,8 +9,8 @@ import { ask, assertProblem, kitchenPi, serve } from "../support/api-harness.ts"
 const JSON_TYPE = { "content-type": "application/json" };
 const PUSH = { sensor: "desk", kind: "temperature", value: 21 };
 
-/** The kitchen's Pi in an office of two, with three readings and a device. */
-async function withHall(context: TestContext) {
+/** Returns the kitchen's Pi in an office that has two Pis, three readings and one host. */
+async function kitchenPiWithHall(context: TestContext) {
   const pi = await kitchenPi(context);
   const hall = await pi.office.add("hall-pi", "hall");
   hall.measure(900, { kind: "co2", sensor: "air" });
@@ -32,7 +32,7 @@ interface Schema {
   readonly anyOf?: readonly Schema[];
 }
 
-interface Described {
+interface OpenApiDocument {
   readonly paths: Record<
     string,
     Record<string, { responses: Record<string, { content?: Record<string, { schema: Schema }> }> }>
@@ -41,36 +41,54 @@ interface Described {
 }
 
 /**
- * Compares a document with its schema. Supports the part of JSON Schema that the description uses.
- * Returns the differences.
+ * Validates a value against its schema, and returns the violations. It only supports the part of
+ * JSON Schema that our OpenAPI document uses.
  */
-function differences(all: Described, schema: Schema, value: unknown, at = "$"): string[] {
+function findViolations(
+  description: OpenApiDocument,
+  schema: Schema,
+  value: unknown,
+  path = "$",
+): string[] {
   if (schema.$ref !== undefined) {
     const name = schema.$ref.split("/").at(-1) ?? "";
-    return differences(all, all.components.schemas[name] ?? {}, value, at);
+    return findViolations(description, description.components.schemas[name] ?? {}, value, path);
   }
   if (schema.anyOf !== undefined) {
-    const fits = schema.anyOf.some((one) => differences(all, one, value, at).length === 0);
-    return fits ? [] : [`${at}: none of anyOf`];
+    const fits = schema.anyOf.some(
+      (alternative) => findViolations(description, alternative, value, path).length === 0,
+    );
+    return fits ? [] : [`${path}: none of anyOf`];
   }
+
   const found: string[] = [];
   const types = schema.type === undefined ? [] : [schema.type].flat();
-  if (types.length > 0 && !types.some((type) => isOfType(type, value))) found.push(`${at}: type`);
-  if (schema.enum !== undefined && !schema.enum.includes(value)) found.push(`${at}: enum`);
-  if (schema.const !== undefined && schema.const !== value) found.push(`${at}: const`);
+  if (types.length > 0 && !types.some((type) => isOfType(type, value))) found.push(`${path}: type`);
+  if (schema.enum !== undefined && !schema.enum.includes(value)) found.push(`${path}: enum`);
+  if (schema.const !== undefined && schema.const !== value) found.push(`${path}: const`);
+
   if (Array.isArray(value)) {
     const { items = {} } = schema;
-    return [...found, ...value.flatMap((one, n) => differences(all, items, one, `${at}[${n}]`))];
+    return [
+      ...found,
+      ...value.flatMap((item, index) =>
+        findViolations(description, items, item, `${path}[${index}]`),
+      ),
+    ];
   }
   if (typeof value !== "object" || value === null) return found;
+
   const fields = new Map(Object.entries(value));
   for (const name of schema.required ?? [])
-    if (!fields.has(name)) found.push(`${at}.${name}: gone`);
+    if (!fields.has(name)) found.push(`${path}.${name}: gone`);
   for (const [name, field] of fields) {
-    const more = schema.additionalProperties;
-    const known = schema.properties?.[name] ?? (typeof more === "object" ? more : undefined);
-    if (known === undefined && schema.properties !== undefined) found.push(`${at}.${name}: unsaid`);
-    if (known !== undefined) found.push(...differences(all, known, field, `${at}.${name}`));
+    const additional = schema.additionalProperties;
+    const known =
+      schema.properties?.[name] ?? (typeof additional === "object" ? additional : undefined);
+    if (known === undefined && schema.properties !== undefined)
+      found.push(`${path}.${name}: unsaid`);
+    if (known !== undefined)
+      found.push(...findViolations(description, known, field, `${path}.${name}`));
   }
   return found;
 }
@@ -83,33 +101,36 @@ function isOfType(type: string, value: unknown): boolean {
   return typeof value === type;
 }
 
-test("every GET route answers as its description says", async (context) => {
-  const pi = await withHall(context);
+test("every GET route responds as the OpenAPI document describes", async (context) => {
+  const pi = await kitchenPiWithHall(context);
   const { port } = await serve(context, { pi });
-  const description = (await ask(port, "/openapi.json")).json() as unknown as Described;
-  const asked = Object.entries(description.paths).filter(([, methods]) => methods.get);
-  assert.ok(asked.length >= 11);
-  for (const [pattern, methods] of asked) {
+  const description = (await ask(port, "/openapi.json")).json() as unknown as OpenApiDocument;
+  const getRoutes = Object.entries(description.paths).filter(([, methods]) => methods.get);
+  assert.ok(getRoutes.length >= 11);
+
+  for (const [pattern, methods] of getRoutes) {
     const path = pattern.replace("{room}", "kitchen");
-    // A report pauses between its steps.
-    const answered = <T>(asking: Promise<T>) =>
+    // A report pauses between its steps, so the simulated clock must run while we wait.
+    const waitForReply = <T>(asking: Promise<T>) =>
       /^\/v1\/(report|history\/activity)/.test(path) ? pi.office.wait(asking) : asking;
-    const reply = await answered(ask(port, path, { as: "administrator" }));
+    const reply = await waitForReply(ask(port, path, { as: "administrator" }));
+
     const content = methods.get?.responses[String(reply.status)]?.content;
     assert.ok(content, `${path} ${reply.status} is not described`);
     const [type = ""] = Object.keys(content);
     const schema = content[type]?.schema ?? {};
     assert.ok(reply.headers["content-type"]?.startsWith(type), path);
     if (type.includes("json"))
-      assert.deepEqual(differences(description, schema, reply.json()), [], path);
-    const head = await answered(ask(port, path, { method: "HEAD" }));
+      assert.deepEqual(findViolations(description, schema, reply.json()), [], path);
+
+    const head = await waitForReply(ask(port, path, { method: "HEAD" }));
     assert.equal(head.status, reply.status, path);
     assert.equal(head.bytes.length, 0);
     assert.ok(Number(head.headers["content-length"]) > 0, path);
   }
 });
 
-test("every answer has the security headers, and none has a CORS header", async (context) => {
+test("every response has the security headers, and none has a CORS header", async (context) => {
   const { port } = await serve(context);
   const replies = [
     await ask(port, "/v1/rooms", { headers: { origin: "http://evil.example" } }),
@@ -128,7 +149,7 @@ test("every answer has the security headers, and none has a CORS header", async 
   }
 });
 
-test("a degraded node answers 503 and says what is wrong", async (context) => {
+test('the health check answers 503 with the status "degraded" once a write to disk has failed', async (context) => {
   const { port, pi } = await serve(context);
   pi.host.disk.fail("full");
   assert.equal((await ask(port, "/v1/health")).status, 200);
@@ -139,7 +160,7 @@ test("a degraded node answers 503 and says what is wrong", async (context) => {
 });
 
 test("the error for an unknown room suggests similar ones, or lists the known ones", async (context) => {
-  const { port } = await serve(context, { pi: await withHall(context) });
+  const { port } = await serve(context, { pi: await kitchenPiWithHall(context) });
   assertProblem(await ask(port, "/v1/rooms/kitchn"), 404, /Did you mean kitchen\?/);
   assertProblem(await ask(port, "/v1/rooms/cellar"), 404, /has these rooms: hall, kitchen/);
   assertProblem(await ask(port, "/v1/rooms/%ff"), 404, /This path doesn't exist/);
@@ -147,12 +168,13 @@ test("the error for an unknown room suggests similar ones, or lists the known on
 });
 
 test("readings are filtered by room, kind and node", async (context) => {
-  const { port, pi } = await serve(context, { pi: await withHall(context) });
+  const { port, pi } = await serve(context, { pi: await kitchenPiWithHall(context) });
   const kinds = async (query: string) => {
     const reply = await ask(port, `/v1/readings${query}`);
     const list = reply.json() as unknown as readonly { readonly kind: string }[];
     return list.map(({ kind }) => kind).sort();
   };
+
   assert.deepEqual(await kinds(""), ["co2", "motion", "temperature"]);
   assert.deepEqual(await kinds("?room=&kind=&node="), ["co2", "motion", "temperature"]);
   assert.deepEqual(await kinds("?room=hall"), ["co2"]);
@@ -163,19 +185,22 @@ test("readings are filtered by room, kind and node", async (context) => {
     "temperature",
   ]);
   assert.deepEqual(await kinds("?room=HALL"), ["co2"]);
+
   assertProblem(await ask(port, "/v1/readings?room=halll"), 404, /Did you mean hall\?/);
   assertProblem(await ask(port, "/v1/readings?kind=smell"), 400, /these kinds: temperature/);
   assertProblem(await ask(port, "/v1/readings?rom=hall"), 400, /unknown query parameter/);
   assertProblem(await ask(port, "/v1/readings?room=a&room=b"), 400, /once/);
 });
 
-test("pushed readings reach the node, one or many", async (context) => {
+test("readings can be pushed one at a time or as a list", async (context) => {
   const { port, pushed } = await serve(context);
   const post = (body: unknown) =>
     ask(port, "/v1/readings", { method: "POST", headers: JSON_TYPE, body: JSON.stringify(body) });
-  const one = await post({ ...PUSH, room: "hall" });
-  assert.equal(one.status, 202);
+
+  const single = await post({ ...PUSH, room: "hall" });
+  assert.equal(single.status, 202);
   assert.equal((await post([PUSH, { sensor: "door", kind: "contact", value: true }])).status, 202);
+
   assert.deepEqual(pushed(), [
     { ...PUSH, sensor: "kitchen-pi-desk", room: "hall" },
     { ...PUSH, sensor: "kitchen-pi-desk" },
@@ -199,25 +224,28 @@ test("an invalid push is refused with a reason, and none of its readings is used
     ["text", /./],
     [null, /./],
   ];
+
   for (const [body, expected] of wrong)
     assertProblem(await post(JSON.stringify(body)), 400, expected);
   assertProblem(await post(`{"sensor":"desk","kind":"count","value":1e999}`), 400, /value/);
   assertProblem(await post("{"), 400, /invalid JSON/);
   assertProblem(await post(""), 400, /invalid JSON/);
   assertProblem(await post(JSON.stringify(PUSH), "text/plain"), 415, /Content-Type/);
+
   const unknown = [PUSH, { ...PUSH, sensor: "shelf" }];
   assertProblem(await post(JSON.stringify(unknown)), 404, /no push sensor/);
   assert.equal(pushed().length, 0);
 });
 
 test("a deeply nested body is refused at once by every operation", async (context) => {
-  const { port } = await serve(context, { pi: await withHall(context) });
+  const { port } = await serve(context, { pi: await kitchenPiWithHall(context) });
   const body = `${'{"a":'.repeat(8_000)}1${"}".repeat(8_000)}`;
   const served = Object.keys((await ask(port, "/openapi.json")).json().paths as object);
   const writes = [...FEATURES, demoFeature()]
     .flatMap(({ operations = [] }) => operations)
-    .filter((one) => one.body !== undefined && served.includes(one.path));
+    .filter((candidate) => candidate.body !== undefined && served.includes(candidate.path));
   assert.ok(writes.length > 5);
+
   for (const { method, path } of writes) {
     const valid = path.replace("{kind}", "co2").replace("{mac}", "3c:22:fb:01:02:03");
     const target = valid.replaceAll(/\{\w+\}/g, "kitchen");
@@ -225,7 +253,7 @@ test("a deeply nested body is refused at once by every operation", async (contex
   }
 });
 
-test("a write without a permission does not compile", () => {
+test("a write operation that declares no permission doesn't compile", () => {
   const write = { at: "PUT /v1/x", summary: "", run: () => {} } as const;
   type Declaration = Parameters<typeof operation>[0];
   const isAccepted: typeof write extends Declaration ? true : false = false;
@@ -235,19 +263,30 @@ test("a write without a permission does not compile", () => {
 
 test("a body over 64 KiB is refused, with and without Content-Length", async (context) => {
   const { port, pushed } = await serve(context);
-  const over = " ".repeat(64 * 1024) + JSON.stringify(PUSH);
-  const most = JSON.stringify(PUSH).padEnd(64 * 1024, " ");
+  const tooLarge = " ".repeat(64 * 1024) + JSON.stringify(PUSH);
+  const largestAllowed = JSON.stringify(PUSH).padEnd(64 * 1024, " ");
   const headers = JSON_TYPE;
+
   for (const framing of ["length", "chunked"] as const) {
-    const big = await ask(port, "/v1/readings", { method: "POST", headers, body: over, framing });
+    const big = await ask(port, "/v1/readings", {
+      method: "POST",
+      headers,
+      body: tooLarge,
+      framing,
+    });
     assertProblem(big, 413, /65536 bytes/);
-    const fits = await ask(port, "/v1/readings", { method: "POST", headers, body: most, framing });
+    const fits = await ask(port, "/v1/readings", {
+      method: "POST",
+      headers,
+      body: largestAllowed,
+      framing,
+    });
     assert.equal(fits.status, 202, framing);
   }
   assert.equal(pushed().length, 2);
 });
 
-test('a client that expects "100 Continue" gets it, or the error', async (context) => {
+test('a request with "Expect: 100-continue" succeeds, unless its body is too large', async (context) => {
   const { port } = await serve(context);
   const headers = { ...JSON_TYPE, expect: "100-continue" };
   const path = "/v1/readings";
@@ -257,14 +296,16 @@ test('a client that expects "100 Continue" gets it, or the error', async (contex
   assertProblem(over, 413, /bytes/);
 });
 
-test("the error for a wrong method lists the possible ones", async (context) => {
+test("the error for a wrong method lists the allowed methods", async (context) => {
   const { port } = await serve(context);
   const put = await ask(port, "/v1/rooms", { method: "PUT" });
   assertProblem(put, 405, /GET/);
   assert.equal(put.headers.allow, "GET, HEAD, POST");
+
   const gone = await ask(port, "/v1/readings", { method: "DELETE" });
   assertProblem(gone, 405, /POST/);
   assert.equal(gone.headers.allow, "GET, HEAD, POST");
+
   assertProblem(await ask(port, "/v1/live"), 426, /WebSocket/);
   assertProblem(await ask(port, "/v1"), 404, /openapi/);
 });
@@ -274,18 +315,20 @@ test("an exception in a handler gives status 500 and one line in the log", async
   context.mock.method(pi.use(roomsFeature), "list", () => {
     throw new Error("secret inside");
   });
+
   for (let count = 0; count < 5; count++) {
     const reply = await ask(port, "/v1/rooms");
     assertProblem(reply, 500, /Check the Pi's system log/);
     assert.doesNotMatch(reply.text, /secret/);
   }
+
   assert.equal(logged.length, 1);
   assert.match(logged[0] ?? "", /^error GET \/v1\/rooms failed.*secret inside/);
   assert.equal((await ask(port, "/v1/node")).status, 200);
 });
 
-test("the metrics contain readings, the node's counters and the API's", async (context) => {
-  const pi = await withHall(context);
+test("the metrics include readings, and the counters of the node and the API", async (context) => {
+  const pi = await kitchenPiWithHall(context);
   const samples = [{ labels: { way: "in" }, value: 7 }];
   pi.context.run({
     metrics: () => [
@@ -293,6 +336,7 @@ test("the metrics contain readings, the node's counters and the API's", async (c
     ],
   });
   const { port } = await serve(context, { pi });
+
   await ask(port, "/v1/rooms/kitchen");
   const { text, headers } = await ask(port, "/metrics");
   assert.equal(headers["content-type"], "text/plain; version=0.0.4; charset=utf-8");

@@ -5,7 +5,7 @@ import { inRepository } from "../support/repository.ts";
 import { documentedNode } from "./documented-node.ts";
 
 const CONFIG = inRepository("test/api/schemathesis.toml");
-/** Random requests for each operation: a minute in all. */
+/** The number of random requests per operation. With five, the test takes about a minute. */
 const EXAMPLES_MAX = 5;
 
 const isInstalled = spawnSync("schemathesis", ["--version"]).status === 0;
@@ -14,14 +14,17 @@ const skip = isInstalled ? false : "schemathesis is not installed: pip install s
 test("random requests get the answers that /openapi.json describes", { skip }, async (context) => {
   const { node, url, dir } = await documentedNode(context);
   const admin = await node.createToken();
+
   const checks = ["--checks", "all"];
-  // It doesn't see that /v1/rules/try also fits /v1/rules/{id}. http-examples.slow.test.ts does.
+  // Schemathesis doesn't see that /v1/rules/try also matches /v1/rules/{id}. The Allow header is
+  // checked in http-examples.slow.test.ts instead.
   checks.push("--exclude-checks", "allow_header_conformance");
   // A visitor's requests would be refused before they reach most operations.
   const bearer = ["--header", `Authorization: Bearer ${admin.token}`];
   const args = ["--config-file", CONFIG, "run", `${url}/openapi.json`, ...checks, ...bearer];
-  // The same requests in each run.
+  // A fixed seed makes every run send the same requests.
   const limits = ["--max-examples", String(EXAMPLES_MAX), "--seed", "1", "--no-color"];
+
   const { code, report } = await new Promise<{ code: unknown; report: string }>((resolve) => {
     execFile("schemathesis", [...args, ...limits], { cwd: dir }, (error, stdout, stderr) =>
       resolve({ code: error?.code ?? 0, report: stdout + stderr }),

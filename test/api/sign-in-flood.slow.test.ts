@@ -10,7 +10,7 @@ import { RealOffice } from "../support/real-office.ts";
 const ATTEMPTS = 100;
 /** Enough hashes for each of the four threads of libuv to compute several. */
 const HASHES_MIN = 20;
-/** One hash needs 16 MiB, and the requests need some too. A second hash would not fit. */
+/** One hash needs 16 MiB, and the requests need some too. Two hashes at once would exceed this. */
 const GROWTH_MIB_MAX = 30;
 
 const LAMP = {
@@ -21,16 +21,18 @@ const LAMP = {
   min_off_time: "0s",
 };
 
-/** The resident memory now and at its maximum, in MiB. */
+/** Returns a node's current and peak resident memory, in MiB. */
 function memoryOf({ pid }: NodeProcess) {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  const of = (field: string) => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]) / 1024;
-  return { now: Math.round(of("VmRSS")), peak: Math.round(of("VmHWM")) };
+  const readMib = (field: string) =>
+    Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]) / 1024;
+  return { now: Math.round(readMib("VmRSS")), peak: Math.round(readMib("VmHWM")) };
 }
 
 test("a flood of sign-in attempts takes little memory, and a lamp still switches", async (context) => {
   const office = RealOffice.empty(context);
-  // The budget is that of the installed service, whose unit sets how Node.js and glibc use memory.
+  // The memory budget applies to the installed service, so use the memory settings for Node.js and
+  // glibc from its systemd unit.
   const variables = Object.entries(SERVICE_ENV).filter(([name]) =>
     /^(MALLOC_|NODE_OPT)/.test(name),
   );
@@ -47,12 +49,16 @@ test("a flood of sign-in attempts takes little memory, and a lamp still switches
     await reply.text();
     return reply.status;
   };
+
   /** Sends all attempts at once. Returns the number of passwords that were checked. */
-  const flood = async (attempt: (at: number) => Promise<number>) => {
-    const statuses = await Promise.all(Array.from({ length: ATTEMPTS }, (_, at) => attempt(at)));
+  const flood = async (attempt: (index: number) => Promise<number>) => {
+    const statuses = await Promise.all(
+      Array.from({ length: ATTEMPTS }, (_, index) => attempt(index)),
+    );
     assert.deepEqual([...new Set(statuses)].sort(), [401, 429]);
     return statuses.filter((status) => status === 401).length;
   };
+
   let state = "off";
   const switchLamp = async () => {
     state = state === "on" ? "off" : "on";
@@ -72,7 +78,8 @@ test("a flood of sign-in attempts takes little memory, and a lamp still switches
 
   const busyMs: number[] = [];
   for (let hashes = 0, wave = 0; hashes < HASHES_MIN; wave++) {
-    const attempt = (at: number) => signIn(`10.0.${wave}.${at}`, { ...wrong, name: `User ${at}` });
+    const attempt = (index: number) =>
+      signIn(`10.0.${wave}.${index}`, { ...wrong, name: `User ${index}` });
     const [checked, delayMs] = await Promise.all([flood(attempt), switchLamp()]);
     hashes += checked;
     busyMs.push(delayMs, await switchLamp());

@@ -6,13 +6,14 @@ import { until } from "../support/until.ts";
 
 const skip = lanMissing();
 
-test("visitors come from the Pi's networks and the named ones, over IPv4 and IPv6", {
+test("only clients in the Pi's subnets or in access.networks are visitors, over IPv4 and IPv6", {
   skip,
 }, async (context) => {
   const lan = new Lan([undefined, undefined]);
   context.after(() => lan.remove());
   const [pi, router] = lan.hosts as [Host, Host];
-  const addSix = ({ name }: Host, prefix: string) =>
+
+  const addIpv6Address = ({ name }: Host, prefix: string) =>
     ip("-n", name, "addr", "add", prefix, "dev", "eth0", "nodad");
   for (const prefix of ["10.77.0.50/24", "10.8.0.21/32", "203.0.113.5/32"]) {
     router.addAddress(prefix);
@@ -23,11 +24,14 @@ test("visitors come from the Pi's networks and the named ones, over IPv4 and IPv
     "fd00:8::21/128",
     "2001:db8:66::1/128",
   ]) {
-    addSix(router, prefix);
+    addIpv6Address(router, prefix);
   }
   ip("-n", pi.name, "route", "add", "default", "via", router.address);
 
-  /** The status with which the Pi answers who is in. 403: the address is public. */
+  /**
+   * Returns the status of a request from the address `source`: 200 for a visitor, 401 for another
+   * private address, and 403 for another public address.
+   */
   const statusFor = (source: string) => {
     const host = source.includes(":") ? "[2001:db8:9::1]" : pi.address;
     const curl = ["curl", "-s", "--noproxy", "*", "--max-time", "20", "--interface", source];
@@ -35,10 +39,11 @@ test("visitors come from the Pi's networks and the named ones, over IPv4 and IPv
     return Number(spawnSync("ip", ["netns", "exec", router.name, ...curl, ...more]).stdout);
   };
   const routed = ["10.8.0.21", "fd00:8::21", "203.0.113.5", "2001:db8:66::1"];
+
   pi.start();
   await until("a neighbour is a visitor", () => statusFor("10.77.0.50") === 200);
 
-  addSix(pi, "2001:db8:9::1/64");
+  addIpv6Address(pi, "2001:db8:9::1/64");
   ip("-n", pi.name, "-6", "route", "add", "default", "via", "2001:db8:9::2");
   assert.equal(statusFor("2001:db8:9::50"), 200, "also at an address that is new");
   assert.notEqual(statusFor("2001:db8:9::2"), 200, "the IPv6 router may send for anybody");

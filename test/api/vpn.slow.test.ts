@@ -1,5 +1,5 @@
-// The steps of "Open the dashboard from home" in docs/networks.md, over a real WireGuard tunnel
-// that has the addresses of a tailnet too.
+// Follows the steps of "Open the dashboard from home" in docs/networks.md over a real WireGuard
+// tunnel. The tunnel also has Tailscale addresses, so that it can stand in for a tailnet.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -13,10 +13,11 @@ import { until } from "../support/until.ts";
 const skip = lanMissing() || programMissing("wg", "wireguard-go");
 
 const MAGIC_NAME = `${hostname().toLowerCase().split(".")[0]}.tail1234.ts.net`;
+/** Returns a host's addresses in the tunnel: Tailscale IPv4, Tailscale IPv6 and plain WireGuard. */
 const addressesOf = ({ number }: Host) =>
   [`100.101.1.${number + 1}`, `fd7a:115c:a1e0::${number + 1}`, `10.200.0.${number + 1}`] as const;
 
-/** Starts one end of the tunnel. The program works without the kernel's module. */
+/** Starts one end of the tunnel with wireguard-go, which doesn't need the kernel module. */
 async function startTunnel(context: TestContext, host: Host) {
   const device = `wg${process.pid}-${host.number}`;
   const program = spawn("ip", ["netns", "exec", host.name, "wireguard-go", "-f", device], {
@@ -31,7 +32,9 @@ async function startTunnel(context: TestContext, host: Host) {
   const lines = [
     `umask 077; wg genkey >${key}; wg set ${device} private-key ${key} listen-port 51820`,
     `ip link set ${device} up`,
-    ...[tailnet, tailnetSix, `${plain}/24`].map((one) => `ip address add ${one} dev ${device}`),
+    ...[tailnet, tailnetSix, `${plain}/24`].map(
+      (address) => `ip address add ${address} dev ${device}`,
+    ),
     ...["100.64.0.0/10", "fd7a:115c:a1e0::/48"].map(
       (subnet) => `ip route add ${subnet} dev ${device}`,
     ),
@@ -46,6 +49,7 @@ test("people and Pis reach the office through a VPN", { skip }, async (context) 
   const [pi, home] = lan.hosts as [Host, Host];
   home.readdress("198.51.100.2/24", "10.77.0.0/24");
   shellOn(pi, "ip route add 198.51.100.0/24 dev eth0");
+
   const piEnd = await startTunnel(context, pi);
   const homeEnd = await startTunnel(context, home);
   const everything = "allowed-ips 0.0.0.0/0,::/0";
@@ -61,6 +65,7 @@ test("people and Pis reach the office through a VPN", { skip }, async (context) 
       `curl -si --noproxy '*' -m 20 ${options} 'http://${address}:8080/v1/people'`,
     );
   };
+
   pi.start();
   const { token } = await pi.request<{ token: string }>("POST", "/v1/tokens", {
     name: "Home",
@@ -68,7 +73,7 @@ test("people and Pis reach the office through a VPN", { skip }, async (context) 
   });
   const bearer = `Authorization: Bearer ${token}`;
 
-  await context.test("they are no visitors, but can use a token", () => {
+  await context.test("VPN clients aren't visitors, but can use a token", () => {
     for (const address of [tailnet4, `[${tailnet6}]`, wireGuard]) {
       assert.match(ask(home, address), /^HTTP\S+ 401.*sign in.*(?:VPN|outside the office)/s);
       assert.match(ask(home, address, bearer), /^HTTP\S+ 200/);
@@ -109,15 +114,18 @@ test("people and Pis reach the office through a VPN", { skip }, async (context) 
     assert.match(join(pi.address).stderr, /came from a public IP address. Connect through a VPN/);
   });
 
-  await context.test("a Pi joins and connects, and the administrator is told", async () => {
-    const joined = join(tailnet6);
-    assert.equal(joined.status, 0, joined.stderr);
-    home.membership = "own";
-    home.start();
+  await context.test(
+    "a Pi joins through the VPN, and an alert reports that it is in another subnet",
+    async () => {
+      const joined = join(tailnet6);
+      assert.equal(joined.status, 0, joined.stderr);
+      home.membership = "own";
+      home.start();
 
-    const isNoticed = () => pi.text("/v1/alerts").includes("pi-in-other-subnet");
-    await until("a notice names access.networks", isNoticed);
-    await pi.setOffice({ access: { networks: ["10.77.0.0/24", "198.51.100.0/24"] } });
-    await until("the notice ends", () => !isNoticed());
-  });
+      const isNoticed = () => pi.text("/v1/alerts").includes("pi-in-other-subnet");
+      await until("a notice names access.networks", isNoticed);
+      await pi.setOffice({ access: { networks: ["10.77.0.0/24", "198.51.100.0/24"] } });
+      await until("the notice ends", () => !isNoticed());
+    },
+  );
 });

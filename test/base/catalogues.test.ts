@@ -8,7 +8,7 @@ import { problemSentence } from "#base/problems/sentence";
 import { catalogueFiles } from "#catalogue-files";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
 
-test("a name that looks like a placeholder or a key stays as it is", () => {
+test("an inserted value that looks like a placeholder or a key is not expanded", () => {
   const sentence = "{{sentence}} $t(mayBeOn) $& <b>";
 
   const text = textsIn("pt", "problems")("mayBeOn", { sentence });
@@ -16,7 +16,7 @@ test("a name that looks like a placeholder or a key stays as it is", () => {
   assert.equal(text, `${sentence}. É possível que o aparelho ainda esteja ligado.`);
 });
 
-test("a name from a Pi has no text if it is unknown", () => {
+test('optionalText returns undefined for unknown names, even for ones like "constructor"', () => {
   const t = textsIn("en", "settings");
 
   assert.equal(optionalText(t, "titles", "mqtt.url"), "MQTT broker");
@@ -28,19 +28,22 @@ test("a name from a Pi has no text if it is unknown", () => {
 const PATHS = Object.keys(catalogueFiles());
 const TRANSLATIONS = PATHS.filter((path) => !path.startsWith("en/"));
 const englishFor = (path: string) => catalogueTexts(path.replace(/^[^/]+/, "en"));
-/** Each language has its own plural forms, but all have "other". */
-const FORM = /_(zero|one|two|few|many|other)$/;
+/** Matches a key's plural suffix. Each language has its own forms, but all have "other". */
+const PLURAL_SUFFIX = /_(zero|one|two|few|many|other)$/;
 
-/** A translation may also have plural forms where English needs none. */
-function sourceOf(english: ReadonlyMap<string, string>, key: string): string | undefined {
+/**
+ * Returns the English text for a translation's key. A translation may have plural forms that
+ * English lacks, even where English has no plural at all.
+ */
+function findEnglishText(english: ReadonlyMap<string, string>, key: string): string | undefined {
   return (
     english.get(key) ??
-    english.get(key.replace(FORM, "_other")) ??
-    english.get(key.replace(FORM, ""))
+    english.get(key.replace(PLURAL_SUFFIX, "_other")) ??
+    english.get(key.replace(PLURAL_SUFFIX, ""))
   );
 }
 
-/** A text may say "one" or "no" in place of its count. */
+/** Returns a text's placeholders except `count`, which a text may replace with "one" or "no". */
 function placeholdersOf(text: string): string[] {
   const names = new Set(text.match(/(?<=\{\{)\w+/g));
   return [...names].filter((name) => name !== "count").sort();
@@ -50,7 +53,7 @@ test("each catalogue belongs to a language, and has no key that English lacks", 
   for (const path of TRANSLATIONS) {
     const english = englishFor(path);
     const keys = [...catalogueTexts(path).keys()];
-    const unknown = keys.filter((key) => sourceOf(english, key) === undefined);
+    const unknown = keys.filter((key) => findEnglishText(english, key) === undefined);
 
     assert.ok(
       Object.values(LANGUAGE_TAGS).some((tag) => path.startsWith(`${tag}/`)),
@@ -64,7 +67,7 @@ test("each translation has the placeholders of its English text", () => {
   const wrong = TRANSLATIONS.flatMap((path) => {
     const english = englishFor(path);
     return [...catalogueTexts(path)].flatMap(([key, text]) => {
-      const source = sourceOf(english, key);
+      const source = findEnglishText(english, key);
       const differs = source && text && `${placeholdersOf(text)}` !== `${placeholdersOf(source)}`;
       return differs ? `${path}: ${key}` : [];
     });
@@ -73,8 +76,8 @@ test("each translation has the placeholders of its English text", () => {
   assert.deepEqual(wrong, []);
 });
 
-test("Portuguese has every text", () => {
-  for (const path of PATHS.filter((one) => one.startsWith("en/"))) {
+test("the Portuguese translation is complete", () => {
+  for (const path of PATHS.filter((file) => file.startsWith("en/"))) {
     const portuguese = catalogueTexts(path.replace("en", LANGUAGE_TAGS.pt));
     const missing = [...catalogueTexts(path).keys()].filter((key) => !portuguese.get(key));
 
@@ -82,27 +85,27 @@ test("Portuguese has every text", () => {
   }
 });
 
-test("a translator sees an English text for each key", () => {
+test("no English text is empty", () => {
   const english = PATHS.filter((path) => path.startsWith("en/"));
   const empty = english.flatMap((path) => [...catalogueTexts(path)].filter(([, text]) => !text));
 
   assert.deepEqual(empty, []);
 });
 
-test("a browser gets its first language that exists, also from another region", () => {
+test("a browser gets the first of its languages that is supported, whatever the region", () => {
   assert.equal(closestLanguage(["tlh", "PT-ao", "en"]), "pt");
   assert.equal(closestLanguage(["en-US", "pt-PT"]), "en");
   assert.equal(closestLanguage(["__proto__", ""]), "en");
 });
 
-test("a problem has a singular, and a sentence even without its count", () => {
+test('a problem\'s sentence uses the singular for a count of 1, and "?" for a missing count', () => {
   const type = "too-many-problems";
 
   assert.match(problemSentence({ type, figures: { count: 1 } }, "en"), /1 more problem\./);
   assert.match(problemSentence({ type, figures: {} }, "en"), /\? more problems\./);
 });
 
-test("a Pi that is cut off from one other Pi does not count", () => {
+test("the sentence about an isolated Pi has no numbers if there is only one other Pi", () => {
   const sentence = (others: number) =>
     problemSentence({ type: "pi-isolated", figures: { reached: 0, others } }, "en");
 
@@ -113,7 +116,7 @@ test("a Pi that is cut off from one other Pi does not count", () => {
   );
 });
 
-test("the dates of a problem follow its reader, and stay ISO for the API", () => {
+test("dates in a problem use the reader's format, and stay in ISO format for the API", () => {
   const reader = { formats: new Formats("en", "en-US"), degrees: String };
   const figures = { time: "an impossible time", office_time: "2027-01-04 14:05 UTC" };
   const clock = problemSentence({ type: "clock-wrong", figures }, "en", reader);

@@ -6,7 +6,7 @@ import test from "node:test";
 import { connect } from "node:tls";
 import { explainFailure, failureCode, NOT_TLS } from "#base/network/connection-failure";
 
-/** A failure, the host that was asked for, advice that helps, and advice that would mislead. */
+/** Each case has an error code, a host, the expected advice, and advice that would mislead. */
 const CASES: readonly (readonly [string, string, RegExp, RegExp])[] = [
   ["ECONNREFUSED", "10.0.0.7", /port 7946 was refused.*doctor/, /Wi-Fi/],
   ["ETIMEDOUT", "10.0.0.7", /client isolation.*firewall is blocking port 7946/, /tailscale/],
@@ -23,7 +23,7 @@ const CASES: readonly (readonly [string, string, RegExp, RegExp])[] = [
   ["PUBLIC_ADDRESS", "203.0.113.5", /public IP address.*VPN/, /Wi-Fi/],
 ];
 
-test("each way in which a connection fails has advice that fits it", () => {
+test("each kind of connection failure gets advice that fits it", () => {
   for (const [code, host, helpful, misleading] of CASES) {
     const text = explainFailure(code, { host, port: 7946, service: "mesh" });
     assert.match(text, helpful);

@@ -11,7 +11,7 @@ function samples(formats: Formats): string {
   return [formats.fixed(1_350.5, 1), ...dates, ...times].join(" | ");
 }
 
-test("numbers, dates and times follow the locale, and words the language", () => {
+test("numbers, dates and times follow the locale, while words follow the language", () => {
   assert.equal(
     samples(new Formats("en", "en-US")),
     "1,350.5 | Dec 21 | 12/21/2026 | 2:05 PM | 8:30 AM-12 AM",
@@ -22,7 +22,7 @@ test("numbers, dates and times follow the locale, and words the language", () =>
   );
 });
 
-test("without a locale that fits, the language decides, with 24 hours", () => {
+test("without a suitable locale, formats follow the language and use the 24-hour clock", () => {
   for (const locale of [undefined, "C", "POSIX", "en-US@posix", "zz", "pt-PT"]) {
     assert.equal(
       samples(new Formats("en", locale)),
@@ -35,7 +35,7 @@ test("a value that rounds to zero has no sign", () => {
   assert.equal(new Formats("en").fixed(-0.04, 1), "0.0");
 });
 
-test("a duration keeps its minutes, and a long age is rounded down", () => {
+test("a long duration is shown in exact minutes, but a long age is rounded down", () => {
   const spansMs = [40, 59.6, 60, 3_600, 5_400, 9_000, 200_000].map((seconds) => seconds * 1_000);
 
   assert.equal(spansMs.map(spanText).join(), "40 s,1 min,1 min,1 h,90 min,150 min,3333 min");

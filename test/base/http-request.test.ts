@@ -7,8 +7,8 @@ import { request } from "#base/http-request";
 const OK = "HTTP/1.0 200 OK\r\n";
 const get = (url: string) => request({ method: "GET", url });
 
-/** The host and port of a device that writes its own HTTP. */
-async function device(context: TestContext, answer: (socket: Socket, asked: string) => void) {
+/** Starts a fake device whose `answer` writes raw bytes to the socket. Returns "host:port". */
+async function startDevice(context: TestContext, answer: (socket: Socket, asked: string) => void) {
   const server = createServer((socket) => {
     socket.on("error", () => {}).once("data", (asked) => answer(socket, String(asked)));
   });
@@ -17,20 +17,20 @@ async function device(context: TestContext, answer: (socket: Socket, asked: stri
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-test("the sloppy answers of cheap plugs count", async (context) => {
+test("the sloppy HTTP responses of cheap smart plugs are accepted", async (context) => {
   for (const [answer, body] of [
     [`${OK}\r\non`, "on"],
     ["HTTP/1.1 200\r\nContent-Length: 2\r\n\r\non\r\n", "on"],
     ["HTTP/1.1 200\r\nContent-Length: 2\r\n\r\non and more", "on"],
     ["HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\n", ""],
   ] as const) {
-    const host = await device(context, (socket) => socket.end(answer));
+    const host = await startDevice(context, (socket) => socket.end(answer));
     assert.equal((await get(`http://${host}`)).body, body, answer);
   }
 });
 
-test("the login in a URL is sent, and a repeated header is one text", async (context) => {
-  const host = await device(context, (socket, asked) =>
+test("credentials in a URL are sent as Basic auth, and repeated response headers are joined", async (context) => {
+  const host = await startDevice(context, (socket, asked) =>
     socket.end(`${OK}A: 1\r\nA: 2\r\n\r\n${asked}`),
   );
   const { body, headers } = await get(`http://pi:p%40ss@${host}`);
@@ -38,7 +38,7 @@ test("the login in a URL is sent, and a repeated header is one text", async (con
   assert.equal(headers.a, "1, 2");
 });
 
-test("a broken answer is a failure with a reason", async (context) => {
+test("a truncated or invalid response fails with a reason", async (context) => {
   for (const [answer, reason] of [
     ["", /closed unexpectedly/],
     [`${OK}Content-Length: 9\r\n\r\non`, /closed unexpectedly/],
@@ -46,14 +46,14 @@ test("a broken answer is a failure with a reason", async (context) => {
     [`${OK}A: ${"x".repeat(1e5)}\r\n\r\n`, /an invalid answer/],
     ["HTTP/1.1 101\r\nConnection: upgrade\r\nUpgrade: other\r\n\r\n", /closed unexpectedly/],
   ] as const) {
-    const host = await device(context, (socket) => socket.end(answer));
+    const host = await startDevice(context, (socket) => socket.end(answer));
     await assert.rejects(get(`http://${host}`), reason);
   }
 });
 
 test("a redirect is not followed, and the connection is closed", async (context) => {
   const closings: Promise<unknown>[] = [];
-  const host = await device(context, (socket) => {
+  const host = await startDevice(context, (socket) => {
     closings.push(new Promise((resolve) => socket.on("close", resolve)));
     socket.write("HTTP/1.1 302\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n");
   });
@@ -62,14 +62,16 @@ test("a redirect is not followed, and the connection is closed", async (context)
   assert.equal((await Promise.all(closings)).length, 1);
 });
 
-test("a long answer is cut off", async (context) => {
-  const host = await device(context, (socket) => socket.end(`${OK}\r\n${"x".repeat(1e6)}`));
+test("a long response body is cut off at 256 KiB", async (context) => {
+  const host = await startDevice(context, (socket) => socket.end(`${OK}\r\n${"x".repeat(1e6)}`));
   assert.ok((await get(`http://${host}`)).body.length <= 256 * 1024);
 });
 
-test("the time limit covers a handshake and a body", { timeout: 9_000 }, async (context) => {
-  const silent = await device(context, () => {});
-  const endless = await device(context, (socket) => socket.write(`${OK}\r\no`));
+test("the timeout also covers the TLS handshake and the body", {
+  timeout: 9_000,
+}, async (context) => {
+  const silent = await startDevice(context, () => {});
+  const endless = await startDevice(context, (socket) => socket.write(`${OK}\r\no`));
   for (const url of [`https://${silent}`, `http://${silent}`, `http://${endless}`]) {
     await assert.rejects(request({ method: "GET", url, timeoutMs: 50 }), /no answer in 0.05 s/);
   }

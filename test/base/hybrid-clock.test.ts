@@ -13,11 +13,12 @@ test("stamps keep growing when the wall clock goes back a little", () => {
   assert.equal(second.wallMs, NOW);
 });
 
-test("after a minute in 2038 the times are right again", () => {
+test("stamps return to the right time after the wall clock briefly showed 2038", () => {
   const clock = new HybridClock();
   clock.tick(Date.UTC(2038, 0, 1));
   assert.equal(clock.tick(NOW).wallMs, NOW);
-  // The same after a restart, with an entry from then in the store.
+
+  // The clock also recovers after a restart, when the store still has an entry from 2038.
   const restarted = new HybridClock();
   const stored = { wallMs: Date.UTC(2038, 0, 1), counter: 3 };
   restarted.observe(stored, stored.wallMs);

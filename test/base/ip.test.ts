@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { canonicalAddress, isInSubnet } from "#base/ip";
 
-test("a zone with any name is ignored", () => {
+test("the zone ID of an IPv6 address is ignored, even if it contains a hyphen", () => {
   assert.equal(isInSubnet("fe80::1%br-lan", "fe80::/10"), true);
 });
 
@@ -18,7 +18,7 @@ test("an invalid subnet contains no address", () => {
   }
 });
 
-test("only an address in its usual spelling is in a subnet", () => {
+test("a malformed or unusually spelled address is not in any subnet", () => {
   for (const ip of ["012.0.0.1", "0xa.0.0.1", "10.0.0.256", "10.0.0", "10.0.0.1.", "10.0.0.1.2"]) {
     assert.equal(isInSubnet(ip, "10.0.0.0/8"), false, ip);
   }

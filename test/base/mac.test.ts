@@ -5,7 +5,7 @@ import { wordsOf } from "#base/text/words";
 
 const MAC = "02:bb:00:00:0a:01";
 
-test("a MAC address is understood as phones, computers and switches show it", () => {
+test("a MAC address is parsed in the formats that phones, computers and switches use", () => {
   const spellings = [
     "02:BB:00:00:0A:01",
     "02-bb-00-00-0a-01",
@@ -27,11 +27,11 @@ test("a MAC address is understood as phones, computers and switches show it", ()
   }
 });
 
-test("other texts, and addresses of no device, are refused", () => {
+test("malformed, multicast, broadcast and all-zero MAC addresses are refused", () => {
   const wrong = ["3c:22:fb:01:02", "3c:22:fb:01:02:03:04", "phone", "", "3c:22:fb:01:02:0g"];
-  const nobody = ["01:00:5e:00:00:01", "ff:ff:ff:ff:ff:ff", "33:33:00:00:00:16", "0:0:0:0:0:0"];
+  const reserved = ["01:00:5e:00:00:01", "ff:ff:ff:ff:ff:ff", "33:33:00:00:00:16", "0:0:0:0:0:0"];
   const others = ["10.0.0.9", "fd00::9", "2bb.0.a01", "02bb:0000:0a01:02bb", "bb:00:00:0a:01"];
-  for (const text of [...wrong, ...nobody, ...others])
+  for (const text of [...wrong, ...reserved, ...others])
     assert.equal(parseMac(text), undefined, text);
 });
 

@@ -18,15 +18,17 @@ test("hosts on the Internet use the proxy, and hosts in the local network never 
   }
 });
 
-test("no_proxy names domains, addresses and subnets", () => {
+test("no_proxy can exempt domains, addresses and subnets from the proxy", () => {
   const isDirect = (host: string, exceptions: string) =>
     proxyFor(host, 443, { https_proxy: PROXY, no_proxy: exceptions }) === undefined;
-  for (const one of ["*", "firm.com", ".firm.com", "*.Firm.com", "a.org, chat.firm.com:443"]) {
-    assert.equal(isDirect("chat.firm.com", one), true, one);
+
+  for (const noProxy of ["*", "firm.com", ".firm.com", "*.Firm.com", "a.org, chat.firm.com:443"]) {
+    assert.equal(isDirect("chat.firm.com", noProxy), true, noProxy);
   }
-  for (const one of ["", ",", "irm.com", "firm.com:8443", "www.chat.firm.com"]) {
-    assert.equal(isDirect("chat.firm.com", one), false, one);
+  for (const noProxy of ["", ",", "irm.com", "firm.com:8443", "www.chat.firm.com"]) {
+    assert.equal(isDirect("chat.firm.com", noProxy), false, noProxy);
   }
+
   assert.equal(isDirect("203.0.113.5", "203.0.113.0/24"), true);
   assert.equal(isDirect("203.0.113.5", "113.5"), false);
   assert.equal(isDirect("2001:db8:77::5", "[2001:db8:77:0::5]"), true);

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import type { NodeId } from "#base/id";
 import { rendezvous } from "#base/rendezvous";
 
-test("kept weights give the order of the whole hashes, and each node is hashed once", () => {
-  const nodes = Array.from({ length: 50 }, (_, at) => `node-${at}` as NodeId);
+test("cached weights give the same order as full hashes, and each node is hashed only once", () => {
+  const nodes = Array.from({ length: 50 }, (_, index) => `node-${index}` as NodeId);
   const hexOf = (node: NodeId) => createHash("sha256").update(`${node} lamp`).digest("hex");
   const weights = new Map<NodeId, number>();
   let hashes = 0;
@@ -14,9 +14,9 @@ test("kept weights give the order of the whole hashes, and each node is hashed o
     return createHash("sha256").update(bytes).digest();
   };
 
-  for (const some of [nodes.slice(20), nodes, nodes.slice(0, 30)]) {
-    const expected = some.toSorted((left, right) => (hexOf(left) > hexOf(right) ? -1 : 1));
-    assert.deepEqual(rendezvous("lamp", some, hash, weights), expected);
+  for (const subset of [nodes.slice(20), nodes, nodes.slice(0, 30)]) {
+    const expected = subset.toSorted((left, right) => (hexOf(left) > hexOf(right) ? -1 : 1));
+    assert.deepEqual(rendezvous("lamp", subset, hash, weights), expected);
   }
   assert.equal(hashes, nodes.length);
 });

@@ -18,7 +18,8 @@ test("hidden characters become question marks", () => {
     "\u00ad",
   ];
   const others = ["\u2028", "\u3164", "\u{e0041}", "\ud800", "\n", "\t", "\r"];
-  for (const one of [...hidden, ...others]) assert.equal(visibleText(`a${one}b`), "a?b");
+  for (const character of [...hidden, ...others])
+    assert.equal(visibleText(`a${character}b`), "a?b");
 });
 
 test("names and emoji stay as they are", () => {
@@ -28,13 +29,13 @@ test("names and emoji stay as they are", () => {
   }
 });
 
-test("output keeps its lines, and on a terminal its own colours", () => {
+test("output keeps its tabs and line breaks, and keeps colour codes only if colour is on", () => {
   const text = `a\tb\r\n${ESC}[31;1mbad${ESC}[0m ${ESC}[2J\n`;
   assert.equal(visibleLines(text, "on"), `a\tb\r\n${ESC}[31;1mbad${ESC}[0m ?[2J\n`);
   assert.equal(visibleLines(text, "off"), "a\tb\r\n?[31;1mbad?[0m ?[2J\n");
 });
 
-test("JSON with hidden characters means the same, and shows none", () => {
+test("hidden characters in JSON are escaped without changing its meaning", () => {
   fc.assert(
     fc.property(fc.jsonValue(), fc.string({ unit: "binary" }), (value, text) => {
       const json = visibleJson({ value, text }, 2);
@@ -44,7 +45,7 @@ test("JSON with hidden characters means the same, and shows none", () => {
   );
 });
 
-test("each text of a document is cleaned, also the names of its fields", () => {
+test("every string in a document is cleaned, including the field names", () => {
   const document = { rooms: [{ [`a${ESC}`]: "b\nc", on: true, none: null, value: 21 }] };
   const cleaned = { rooms: [{ "a?": "b?c", on: true, none: null, value: 21 }] };
   assert.deepEqual(visibleDocument(document), cleaned);

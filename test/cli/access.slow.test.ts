@@ -9,7 +9,7 @@ import { runInProcess } from "./in-process.ts";
 
 const PASSWORDS = { first: "gravel otter plum", second: "walnut lantern orbit" };
 
-test("the commands for administrators, sessions and API tokens", async (context) => {
+test("administrators, sessions and API tokens can be managed from the command line", async (context) => {
   const office = RealOffice.empty(context);
   const [pi, other] = await office.add({ name: "lab-pi" }, { name: "hall-pi" });
   await Promise.all([pi.up(), other.up()]);
@@ -70,7 +70,7 @@ test("the commands for administrators, sessions and API tokens", async (context)
   );
 
   await context.test(
-    "your own new password needs the current one, but root's does not",
+    "changing a password requires the current one, unless root changes it",
     async () => {
       const change = "admin password Ana --password-stdin";
       assertFailed(await piped(change, PASSWORDS.second, PASSWORDS.second), 77, /current password/);
@@ -79,7 +79,7 @@ test("the commands for administrators, sessions and API tokens", async (context)
       assert.match(changed.stdout, /API token "Script"/);
       assertFailed(await cli("admin list"), 77, /watercooler login/);
 
-      // The session that has just ended is still saved, and must not get in the way of either.
+      // The ended session is still in the login file. It must block neither root nor a new sign-in.
       assert.equal((await piped(`${change} ${asRoot}`, PASSWORDS.first)).code, 0);
       assert.equal((await piped("login Ana --password-stdin", PASSWORDS.first)).code, 0);
     },
@@ -105,7 +105,7 @@ test("the commands for administrators, sessions and API tokens", async (context)
   });
 
   await context.test(
-    "removing an administrator revokes what they created, unless kept",
+    "removing an administrator revokes their tokens and join codes, except those in --keep",
     async () => {
       assertFailed(await cli(`admin remove Ana --yes ${asRoot} --json`), 1, /last administrator/);
       await other.addAdministrator();

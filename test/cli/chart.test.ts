@@ -3,7 +3,7 @@ import test from "node:test";
 import fc from "fast-check";
 import { downsample, drawBars } from "#cli/chart";
 
-test("columns grow in eighths of a cell, a gap is a dot", () => {
+test("columns grow in eighths of a cell, and a gap is drawn as a dot", () => {
   assert.deepEqual(drawBars([0, 1, undefined, 2, 4], 2), ["   ▁█", "▁▅·██"]);
   assert.deepEqual(drawBars([1, 2, 3, 4, 5, 6, 7, 8], 1), ["▁▂▃▄▅▆▇█"]);
   // Equal values are drawn at half height.
@@ -13,6 +13,7 @@ test("columns grow in eighths of a cell, a gap is a dot", () => {
 test("a higher value is never drawn lower", () => {
   const value = fc.option(fc.double({ min: -1e6, max: 1e6, noNaN: true }), { nil: undefined });
   const series = fc.array(value, { minLength: 1, maxLength: 40 });
+
   fc.assert(
     fc.property(series, fc.integer({ min: 1, max: 9 }), (values, rows) => {
       const lines = drawBars(values, rows);
@@ -20,26 +21,28 @@ test("a higher value is never drawn lower", () => {
       const heights = values.map((_, column) =>
         lines.reduce((sum, line) => sum + " ▁▂▃▄▅▆▇█".indexOf(line[column] ?? " "), 0),
       );
-      for (const [at, one] of values.entries()) {
-        for (const [to, other] of values.entries()) {
-          if (one === undefined || other === undefined || one > other) continue;
-          assert.ok((heights[at] ?? 0) <= (heights[to] ?? 0), `${one} and ${other}`);
+
+      for (const [index, current] of values.entries()) {
+        for (const [otherIndex, other] of values.entries()) {
+          if (current === undefined || other === undefined || current > other) continue;
+          assert.ok((heights[index] ?? 0) <= (heights[otherIndex] ?? 0), `${current} and ${other}`);
         }
       }
     }),
   );
 });
 
-test("a chart that is too wide shows means, and gaps stay gaps", () => {
+test("a series that is too wide is narrowed by averaging, and keeps its gaps", () => {
   const wide = [1, 3, undefined, undefined, 5, undefined, 7];
   assert.deepEqual(downsample(wide, 4), [2, undefined, 5, 7]);
   assert.deepEqual(downsample(wide, 7), wide);
+
   fc.assert(
     fc.property(
       fc.array(fc.integer(), { minLength: 1 }),
       fc.integer({ min: 1, max: 50 }),
-      (all, to) => {
-        assert.ok(downsample(all, to).length <= to);
+      (values, width) => {
+        assert.ok(downsample(values, width).length <= width);
       },
     ),
   );

@@ -7,8 +7,8 @@ import { folder, PROGRAM, run, writeConfig } from "../support/cli-harness.ts";
 const missing = (shell: string) =>
   spawnSync(shell, ["--version"]).error === undefined ? false : `needs ${shell}`;
 
-/** The completions of bash for an incomplete line. */
-function offered(words: readonly string[]): readonly string[] {
+/** Returns the completions that bash offers for the last of these words. */
+function completeInBash(words: readonly string[]): readonly string[] {
   const script = `
     source <("${process.execPath}" "${PROGRAM}" completion bash)
     COMP_WORDS=(${words.map((word) => `"${word}"`).join(" ")})
@@ -20,19 +20,19 @@ function offered(words: readonly string[]): readonly string[] {
   return text.split("\n").filter((line) => line !== "");
 }
 
-test("bash loads the completion and completes", { skip: missing("bash") }, () => {
-  assert.deepEqual(offered(["watercooler", "sta"]), ["status"]);
-  assert.deepEqual(offered(["watercooler", "ro"]), ["rooms"]);
-  assert.ok(offered(["watercooler", ""]).includes("watch"));
-  assert.deepEqual(offered(["watercooler", "people", "re"]), ["remove", "rename"]);
-  assert.deepEqual(offered(["watercooler", "doctor", "config", "--j"]), ["--json"]);
-  assert.deepEqual(offered(["watercooler", "completion", "z"]), ["zsh"]);
-  assert.deepEqual(offered(["watercooler", "rooms", "--nod"]), ["--node"]);
-  // Without own completions, bash offers files.
-  assert.deepEqual(offered(["watercooler", "up", "--config", "./w"]), []);
+test("bash completes commands, subcommands and options", { skip: missing("bash") }, () => {
+  assert.deepEqual(completeInBash(["watercooler", "sta"]), ["status"]);
+  assert.deepEqual(completeInBash(["watercooler", "ro"]), ["rooms"]);
+  assert.ok(completeInBash(["watercooler", ""]).includes("watch"));
+  assert.deepEqual(completeInBash(["watercooler", "people", "re"]), ["remove", "rename"]);
+  assert.deepEqual(completeInBash(["watercooler", "doctor", "config", "--j"]), ["--json"]);
+  assert.deepEqual(completeInBash(["watercooler", "completion", "z"]), ["zsh"]);
+  assert.deepEqual(completeInBash(["watercooler", "rooms", "--nod"]), ["--node"]);
+  // When the script offers nothing, bash falls back to completing file names.
+  assert.deepEqual(completeInBash(["watercooler", "up", "--config", "./w"]), []);
 });
 
-test("zsh loads the completion", { skip: missing("zsh") }, async (context) => {
+test("zsh completes subcommands", { skip: missing("zsh") }, async (context) => {
   const { stdout } = await run(["completion", "zsh"]);
   const script = writeConfig(join(folder(context), "_watercooler"), stdout);
   // zsh can only complete in its line editor, so this calls the function as the editor does.
@@ -44,7 +44,7 @@ test("zsh loads the completion", { skip: missing("zsh") }, async (context) => {
   assert.match(execFileSync("zsh", ["-fc", commands], { encoding: "utf8" }), /^remove\nrename$/m);
 });
 
-test("completion --json is one document", async () => {
+test("completion --json prints the script as one JSON document", async () => {
   for (const shell of ["bash", "zsh"]) {
     const { code, stdout } = await run(["completion", shell, "--json"]);
     assert.equal(code, 0);

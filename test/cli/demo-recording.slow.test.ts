@@ -9,45 +9,56 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import { run, start } from "../support/cli-harness.ts";
 import { until } from "../support/until.ts";
 
-/** Files from four days before `nowMs` until five hours after it, and their true means in °C. */
-function threeLayouts(nowMs: number) {
-  const times = Array.from({ length: 101 * 6 }, (_, at) => nowMs + (at - 96 * 6) * 10 * MINUTE_MS);
+/**
+ * Builds three CSV files with different layouts, which run from four days before `nowMs` until five
+ * hours after it. `meanOfDay` returns a room's true daily mean in °C.
+ */
+function buildRecordings(nowMs: number) {
+  const times = Array.from(
+    { length: 101 * 6 },
+    (_, index) => nowMs + (index - 96 * 6) * 10 * MINUTE_MS,
+  );
   const wave = (base: number) => (atMs: number) => +(base + 3 * Math.sin(atMs / 2e7)).toFixed(1);
-  const isRestless = (atMs: number) => new Date(atMs).getUTCHours() === 12;
-  // The mean of the kitchen's rows is far too high, because most of them are from its warm hour.
-  const kitchen = (atMs: number) => (isRestless(atMs) ? 26 + ((atMs / MINUTE_MS) % 20) / 10 : 19);
+  const isWarmHour = (atMs: number) => new Date(atMs).getUTCHours() === 12;
+  // The kitchen's file only has a row for each change, so most rows are from its warm hour. A mean
+  // that isn't weighted by time would be far too high.
+  const kitchen = (atMs: number) => (isWarmHour(atMs) ? 26 + ((atMs / MINUTE_MS) % 20) / 10 : 19);
   const rooms = { "room-1": wave(20), attic: wave(24), "meeting-room": wave(22), kitchen };
 
   const iso = (atMs: number) => new Date(atMs).toISOString();
   const local = (atMs: number) => iso(atMs).slice(0, 19).replace("T", " ");
   const changes = times.filter(
-    (atMs, at) => at === 0 || kitchen(atMs) !== kitchen(atMs - 10 * MINUTE_MS),
+    (atMs, index) => index === 0 || kitchen(atMs) !== kitchen(atMs - 10 * MINUTE_MS),
   );
   const files = {
     "sensors.csv": [
       "date,T1,RH_1,T2",
-      ...times.map((at) => `${local(at)},${rooms["room-1"](at)},45,${rooms.attic(at) * 1.8 + 32}`),
+      ...times.map(
+        (atMs) => `${local(atMs)},${rooms["room-1"](atMs)},45,${rooms.attic(atMs) * 1.8 + 32}`,
+      ),
     ].join("\n"),
     "meeting_room.csv": [
       "timestamp,air_temperature,indoor_co2",
-      ...times.map((at) => `${at / 1_000},${rooms["meeting-room"](at)},600`),
+      ...times.map((atMs) => `${atMs / 1_000},${rooms["meeting-room"](atMs)},600`),
     ].join("\r\n"),
     "history.csv": [
       "entity_id,state,last_changed",
-      ...changes.map((at) => `sensor.kitchen_temperature,${kitchen(at)},${iso(at)}`),
+      ...changes.map((atMs) => `sensor.kitchen_temperature,${kitchen(atMs)},${iso(atMs)}`),
       `binary_sensor.kitchen_motion,on,${iso(nowMs - HOUR_MS)}`,
       `binary_sensor.kitchen_motion,unavailable,${iso(nowMs + 5 * HOUR_MS)}`,
     ].join("\n"),
   };
 
   const meanOfDay = (room: keyof typeof rooms, fromMs: number) => {
-    const values = times.filter((at) => at >= fromMs && at < fromMs + DAY_MS).map(rooms[room]);
+    const values = times
+      .filter((atMs) => atMs >= fromMs && atMs < fromMs + DAY_MS)
+      .map(rooms[room]);
     return values.reduce((sum, value) => sum + value) / values.length;
   };
   return { files, meanOfDay };
 }
 
-test("demo: it refuses a malformed recording, and plays a folder with all layouts", async (context) => {
+test("the demo refuses a malformed recording, and plays a folder of files in every layout", async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "recording-"));
   context.after(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "office.csv");
@@ -62,10 +73,15 @@ test("demo: it refuses a malformed recording, and plays a folder with all layout
   const thisHourMs = Math.floor(Date.now() / HOUR_MS) * HOUR_MS;
   const time = (hour: number, daysAgo = 0) =>
     new Date(thisHourMs + hour * HOUR_MS - daysAgo * DAY_MS).toISOString();
-  const hours = Array.from({ length: 80 }, (_, at) => 5 - at).filter((at) => at > -30 || at < -50);
-  const rows = hours.map((at) => `${time(at, 400)},Blue Room,temperature,${at < 0 ? 68 : 77},°F`);
+  // Leave a gap from 50 to 30 hours ago, which must stay empty in the history.
+  const hours = Array.from({ length: 80 }, (_, offset) => 5 - offset).filter(
+    (offset) => offset > -30 || offset < -50,
+  );
+  const rows = hours.map(
+    (offset) => `${time(offset, 400)},Blue Room,temperature,${offset < 0 ? 68 : 77},°F`,
+  );
   writeFileSync(file, ["time,room,kind,value,unit", ...rows].join("\n"));
-  const { files, meanOfDay } = threeLayouts(thisHourMs - 400 * DAY_MS);
+  const { files, meanOfDay } = buildRecordings(thisHourMs - 400 * DAY_MS);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
 
   const corrected = [...command, "--column", "T2:room=Attic"];

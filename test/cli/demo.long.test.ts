@@ -5,22 +5,23 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { start } from "../support/cli-harness.ts";
 
-/** `DEMO_STARTS=5` makes a short run. */
+/** Set `DEMO_STARTS=5` for a short run. */
 const STARTS = Number(process.env.DEMO_STARTS ?? 50);
 const START_MS_MAX = 180_000;
-/** Not the default port, which another demo may use. */
+/** Avoid the default port, because another demo may be using it. */
 const PORT = "18580";
 
 interface Office {
   readonly nodes: readonly { readonly api: string }[];
 }
 
-test(`demo: ${STARTS} starts on a busy machine give one office each`, async (context) => {
+test(`all nodes of the demo see each other in each of ${STARTS} starts on a busy machine`, async (context) => {
   const load = Array.from(
     { length: availableParallelism() },
     () => new Worker("for (;;);", { eval: true }),
   );
   context.after(() => Promise.all(load.map((worker) => worker.terminate())));
+
   for (let number = 1; number <= STARTS; number++) {
     await context.test(`start ${number}`, { timeout: START_MS_MAX }, async (round) => {
       const cli = start(round, ["demo", "--port", PORT, "--json"]);
@@ -28,6 +29,7 @@ test(`demo: ${STARTS} starts on a busy machine give one office each`, async (con
         assert.equal(cli.child.exitCode, null, cli.stderr);
         await delay(100, undefined, { signal: round.signal });
       }
+
       const office = JSON.parse(cli.stdout) as Office;
       for (const { api } of office.nodes) {
         const nodes = (await (await fetch(`${api}/v1/nodes`)).json()) as { state: string }[];

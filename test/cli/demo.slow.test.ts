@@ -31,7 +31,7 @@ import { faultsOf } from "../support/problems.ts";
 import { assertWithin, until, WAIT_MS_MAX } from "../support/until.ts";
 
 const END_MS_MAX = 2_000;
-/** Not the default port, which another demo may use. */
+/** Avoid the default port, because another demo may be using it. */
 const PORT = "18480";
 
 interface Office {
@@ -40,7 +40,7 @@ interface Office {
   readonly data: string;
 }
 
-async function demo(context: TestContext): Promise<{ cli: Cli; office: Office }> {
+async function startDemo(context: TestContext): Promise<{ cli: Cli; office: Office }> {
   const env = { TZ: Intl.DateTimeFormat().resolvedOptions().timeZone };
   const cli = start(context, ["demo", "--nodes", "3", "--port", PORT, "--json"], env);
   await until(`the office: ${cli.stderr}`, () => cli.stdout.endsWith("}\n"));
@@ -55,19 +55,20 @@ function parentOf(pid: number): number {
   }
 }
 
-async function aliveAt(api: string): Promise<number> {
+async function countOnlineNodes(api: string): Promise<number> {
   const { code, stdout } = await run(["status", "--json", "--node", api]);
   if (code !== 0) return 0;
   const { nodes } = JSON.parse(stdout) as { nodes: readonly { readonly state: string }[] };
   return nodes.filter(({ state }) => state === "online").length;
 }
 
-test("demo: all nodes answer; Ctrl-C ends them all", async (context) => {
-  const { cli, office } = await demo(context);
+test("all nodes of the demo come online, and Ctrl-C stops them and deletes their data", async (context) => {
+  const { cli, office } = await startDemo(context);
   assert.equal(office.nodes.length, 3);
   assert.match(office.dashboard, /^http:\/\/127\.0\.0\.1:\d+\/$/);
-  assert.equal(await aliveAt(office.dashboard), 3);
+  assert.equal(await countOnlineNodes(office.dashboard), 3);
   assert.equal(processesWith(office.data).length, 3);
+
   const { code, tookMs, stderr } = await cli.interrupt();
   assert.equal(code, 0, stderr);
   assertWithin(tookMs, END_MS_MAX);
@@ -76,45 +77,57 @@ test("demo: all nodes answer; Ctrl-C ends them all", async (context) => {
   assertNoTrace({ stdout: cli.stdout, stderr });
 });
 
-test("demo: it begins with a lived-in office, and a new device to adopt", async (context) => {
-  const { office } = await demo(context);
+test("the demo starts with people, history, hosts and a discovered device to add", async (context) => {
+  const { office } = await startDemo(context);
   const get = async <T>(path: string) =>
     (await (await fetch(new URL(path, office.dashboard))).json()) as T;
+
   const people = await get<PersonDocument[]>("/v1/people");
   assert.deepEqual(
     people.map(({ person }) => person),
     ["Ana", "Ben", "Chloé", "Diego", "Mei"],
   );
-  // The office follows the clock, so each try compares it with the week at that moment.
+
+  // The demo runs in real time, so each attempt compares it with its schedule at that moment.
   await until("those who are at work are in, and the others away", async () => {
     const now = await get<PersonDocument[]>("/v1/people");
     // The Pis need a minute or two to notice that a phone has left.
     const day = new OfficeDay(Date.now());
     const moments = [0, 5 * MINUTE_MS].map((agoMs) => day.places(day.startMs - agoMs));
-    return now.every((one, at) => moments.some((places) => one.in === (places[at] !== undefined)));
+    return now.every((person, index) =>
+      moments.some((places) => person.in === (places[index] !== undefined)),
+    );
   });
+
   const meetingRoom = () => get<RoomDocument>("/v1/rooms/meeting-room");
   assert.deepEqual((await meetingRoom()).targets, {}, "nothing would follow one");
   const thermostat = await get<ThermostatDocument>("/v1/thermostats/open-space");
   assert.deepEqual([thermostat.hours.monday, thermostat.hours.sunday], ["08:00-18:00", "closed"]);
   const unit = await get<ActuatorDocument>("/v1/actuators/open-space/air-conditioner");
   assert.match(unit.unit_mode ?? "", /^(off|cool)$/);
+
   for (const room of ["open-space", "meeting-room", "kitchen"]) {
     const query = `room=${room}&kind=temperature&from=-24h&step=20min`;
     const { points } = await get<HistoryDocument>(`/v1/history?${query}`);
     assert.ok(points.length >= 72, `${room}: ${points.length} points`);
   }
+
   const { pictures, places } = await get<PlanDocument>("/v1/plan");
   assert.notDeepEqual(pictures, []);
   assert.deepEqual(Object.keys(places).sort(), ["kitchen", "meeting-room", "open-space"]);
+
   for (const period of ["last-week", "last-month"]) {
     const report = () => get<ReportDocument>(`/v1/report?period=${period}`);
     await until(period, async () => (await report()).progress === null);
-    const { office: all, floors, findings } = await report();
-    assert.ok((all.data ?? 0) > 0.99, `${period} has data for ${all.data} of the time`);
-    assert.ok(all.bad_air_h && all.booked_empty_h && all.cooling_h && all.energy_kwh, period);
+    const { office: totals, floors, findings } = await report();
+    assert.ok((totals.data ?? 0) > 0.99, `${period} has data for ${totals.data} of the time`);
+    assert.ok(
+      totals.bad_air_h && totals.booked_empty_h && totals.cooling_h && totals.energy_kwh,
+      period,
+    );
     assert.deepEqual([floors.length, findings.length], [2, 3]);
   }
+
   await until("the calendar and the door counter follow the week", async () => {
     const [bookings] = await get<BookingsDocument[]>("/v1/bookings");
     const { readings } = await meetingRoom();
@@ -140,14 +153,16 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     const headers = { ...administrator.headers };
     await fetch(new URL("/v1/device-scan", office.dashboard), { method: "POST", headers });
     const reply = await fetch(new URL("/v1/discovered-devices", office.dashboard), { headers });
-    const all = (await reply.json()) as DiscoveredDeviceDocument[];
-    found = all.find(({ values }) => values.some(({ kind }) => kind === "co2"));
-    return all.length === 3 && found?.signal === -55;
+    const discovered = (await reply.json()) as DiscoveredDeviceDocument[];
+    found = discovered.find(({ values }) => values.some(({ kind }) => kind === "co2"));
+    return discovered.length === 3 && found?.signal === -55;
   });
+
   const adopted = await device("adopt", found?.id ?? "", "--room", "Library");
   assert.equal(adopted.code, 0, adopted.stderr);
   const hasValue = async () => (await get<RoomDocument>("/v1/rooms/library")).readings?.co2;
   await until("the adopted sensor measures in its room", async () => Boolean(await hasValue()));
+
   const contact = async () => (await device("show", "window")).stdout;
   await until("the window is heard", async () => /kitchen-pi.* 86 %/.test(await contact()));
   assert.deepEqual(faultsOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low"), []);
@@ -163,9 +178,12 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     "gpio GPIO23",
     "scd4x i2c-1 0x62",
   ]);
+
   await until("each wired sensor has a reading that is labelled as simulated", async () => {
     const readings = await get<ReadingDocument[]>("/v1/readings");
-    return wired.every(({ id }) => readings.some((one) => one.device === id && one.simulated));
+    return wired.every(({ id }) =>
+      readings.some((reading) => reading.device === id && reading.simulated),
+    );
   });
 
   // This host never talks to a Pi, so only the scan finds it.
@@ -176,6 +194,7 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
     newHosts.map(({ ip }) => ip),
     ["192.0.2.9"],
   );
+
   const cli = (...words: string[]) => run([...words, "--node", office.dashboard], env);
   const map = (await cli("network")).stdout;
   assert.match(map, /Printer +Brother.* now +watched/);
@@ -200,20 +219,22 @@ test("demo: it begins with a lived-in office, and a new device to adopt", async 
   assert.equal((await get<PersonDocument[]>("/v1/people")).length, 4);
 });
 
-test("demo: the nodes end with it, even if it is killed", async (context) => {
-  const { cli, office } = await demo(context);
+test("the demo's nodes stop even if the demo is killed", async (context) => {
+  const { cli, office } = await startDemo(context);
   assert.equal(processesWith(office.data).length, 3);
   context.after(() => rmSync(office.data, { recursive: true, force: true }));
+
   cli.child.kill("SIGKILL");
   await until("the nodes' end", () => processesWith(office.data).length === 0);
 });
 
-test("demo: Ctrl-C while it starts leaves nothing behind", async (context) => {
+test("Ctrl-C while the demo is starting leaves no processes behind", async (context) => {
   const cli = start(context, ["demo", "--nodes", "3", "--port", PORT]);
   const children = () =>
     processesWith("watercooler-demo-").filter((pid) => parentOf(pid) === cli.pid);
   await until("its first node", () => children().length > 0);
   const pids = children();
+
   const { code, tookMs, stderr } = await cli.interrupt();
   assert.equal(code, 0, stderr);
   assertWithin(tookMs, END_MS_MAX);
@@ -222,7 +243,7 @@ test("demo: Ctrl-C while it starts leaves nothing behind", async (context) => {
   assertNoTrace({ stdout: cli.stdout, stderr });
 });
 
-test("demo: a request to unplug a Pi is refused while the demo is starting", async (context) => {
+test("a request to unplug a Pi is refused while the demo is starting", async (context) => {
   const [port] = await freePorts(1);
   const cli = start(context, ["demo", "--nodes", "2", "--port", String(port)]);
   const findSecondPi = () =>
@@ -239,6 +260,7 @@ test("demo: a request to unplug a Pi is refused while the demo is starting", asy
         () => false,
       ),
     );
+
     const response = await fetch(`${api}/demo/pis/meeting-room-pi/power`, {
       method: "PUT",
       headers: { "content-type": "application/json" },
@@ -252,8 +274,8 @@ test("demo: a request to unplug a Pi is refused while the demo is starting", asy
   }
 });
 
-test("demo: reports a node that ends; the others continue", async (context) => {
-  const { cli, office } = await demo(context);
+test("the demo reports a node that crashes, and keeps the others running", async (context) => {
+  const { cli, office } = await startDemo(context);
   const [pid = 0] = processesWith(`${office.data}/kitchen-pi.yaml`);
   process.kill(pid, "SIGKILL");
   await until("the line", () =>
@@ -263,12 +285,12 @@ test("demo: reports a node that ends; the others continue", async (context) => {
   assert.equal((await cli.interrupt()).code, 0);
 });
 
-test("demo: one line if its folder can't be created", async () => {
+test("the demo fails with a one-line error if its folder can't be created", async () => {
   const ended = await run(["demo"], { TMPDIR: "/nonexistent" });
   assertFailed(ended, 1, /in \/nonexistent\. Set TMPDIR/);
 });
 
-test("demo: one line if there are not enough free ports", async (context) => {
+test("the demo fails with a one-line error if there aren't enough free ports", async (context) => {
   const taken = createServer();
   await new Promise<void>((resolve) => taken.listen(65_535, "127.0.0.1", resolve));
   context.after(() => taken.close());
@@ -276,11 +298,12 @@ test("demo: one line if there are not enough free ports", async (context) => {
   assertFailed(ended, 1, /find 3 free ports starting at 65535\. Choose another port with --port/);
 });
 
-test("demo: one line if another program uses the port", async (context) => {
+test("if its port is in use, the demo picks another one and says so", async (context) => {
   const taken = createServer();
   await new Promise<void>((resolve) => taken.listen(0, "127.0.0.1", resolve));
   context.after(() => taken.close());
   const { port } = taken.address() as AddressInfo;
+
   const cli = start(context, ["demo", "--nodes", "1", "--port", String(port)]);
   const line = new RegExp(
     `^Port ${port} is in use, so the dashboard is at http://127\\.0\\.0\\.1:\\d+/$`,

@@ -6,7 +6,7 @@ import { chooseChannel } from "#cli/commands/devices/readings";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { labWithThermometer, ZIGBEE } from "../office/control/thermometer-office.ts";
 
-test("device channel gives the room another value, and drops the former one's offset", async (context) => {
+test("choosing another channel changes the room's reading, and drops the old channel's offset", async (context) => {
   const sensor = { ...ZIGBEE, offsets: { temperature: -1 } };
   const { office, lab, zigbee } = await labWithThermometer(context, sensor);
   const printed: string[] = [];

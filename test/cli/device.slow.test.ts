@@ -31,8 +31,8 @@ after(() => office.remove());
 
 const signedIn = () => ({ WATERCOOLER_NODE: hall.api ?? "", ...administrator.env });
 
-function cli(line: string, more: object = {}): Promise<Ended> {
-  return runInProcess(line.split(" "), { ...signedIn(), ...more }, office.folder);
+function cli(line: string, extraEnv: object = {}): Promise<Ended> {
+  return runInProcess(line.split(" "), { ...signedIn(), ...extraEnv }, office.folder);
 }
 
 async function output(line: string, env: object = {}): Promise<string> {
@@ -44,7 +44,7 @@ async function output(line: string, env: object = {}): Promise<string> {
 const idOf = async (name: string): Promise<string> =>
   JSON.parse(await output(`device show ${name} --json`)).id;
 
-const shows = (line: string, pattern: RegExp) =>
+const waitForOutput = (line: string, pattern: RegExp) =>
   until(`${line} shows ${pattern}`, async () => pattern.test(await output(line)));
 
 async function push(sensor: string, value: number): Promise<void> {
@@ -53,43 +53,52 @@ async function push(sensor: string, value: number): Promise<void> {
   await office.agreed();
 }
 
-function importing(text: string, options = "", env: object = {}): Promise<Ended> {
+function importSettings(text: string, options = "", env: object = {}): Promise<Ended> {
   writeFileSync(FILE, text);
   return cli(`settings import ${FILE} ${options}`.trim(), env);
 }
 
-test("a sensor of another Pi is added, moved, calibrated, chosen, renamed and removed", async () => {
+test("a sensor on another Pi can be added, moved, calibrated, configured, renamed and removed", async () => {
   const added = await output("device add push --name Window --pi lab-pi --room Küche");
   const windowId = await idOf("window");
   assert.match(windowId, /^window-\w{4}$/);
   assert.equal(added, `Saved "Window" (${windowId}) in the new room Küche, connected to lab-pi.\n`);
+
   await output("device add push --name Desk --pi lab-pi");
   assert.match(await output("device move desk küche"), /in Küche, /);
   await push("window", 24);
   await push("desk", 21);
-  await shows("device list", /^window-\w+ +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m);
+  await waitForOutput(
+    "device list",
+    /^window-\w+ +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m,
+  );
 
   assert.match(await output("device calibrate window --reference Desk --for 0"), /offset of -3\./);
   await push("window", 25);
-  await shows("device show window", /temperature 22 °C\n.*offsets:\n {2}temperature: -3\n/s);
+  await waitForOutput(
+    "device show window",
+    /temperature 22 °C\n.*offsets:\n {2}temperature: -3\n/s,
+  );
   const again = await output("device calibrate window --reference 22.5 --for 0 --json");
   assert.equal(JSON.parse(again).offset, -2.5);
 
   await output("device set window counts_for_room.temperature=false");
   const room = await hall.get<RoomDocument>("/v1/rooms/kuche");
   assert.deepEqual([room?.name, room?.readings.temperature?.value], ["Küche", 21]);
+
   assert.match(await output("device rename window Sill"), /"Sill" \(window-\w+\)/);
   await output("device remove sill");
-  assert.equal((await importing(await output("settings export"))).code, 0, "after a removal");
+  assert.equal((await importSettings(await output("settings export"))).code, 0, "after a removal");
   assert.doesNotMatch(await output("device list"), /window/);
 });
 
-test("a sensor whose value changes meanwhile is not calibrated", async () => {
+test("calibration fails if the sensor's value changes while it is being measured", async () => {
   const calibrating = cli("device calibrate desk --reference 22 --for 3");
   let isOver = false;
   void calibrating.then(() => {
     isOver = true;
   });
+
   let value = 21;
   await until("it ends", async () => {
     value = Math.min(value + 0.2, 60);
@@ -99,7 +108,7 @@ test("a sensor whose value changes meanwhile is not calibrated", async () => {
   assertFailed(await calibrating, 1, /desk-\w+ changed by .* °C during calibration/);
 });
 
-test("mistakes get a guess, or the allowed values", async () => {
+test("the error for a mistyped device command suggests a correction or the allowed values", async () => {
   const mistakes: readonly (readonly [line: string, code: number, says: RegExp])[] = [
     ["show dsk", 1, /no device "dsk"\. Did you mean "desk"\?/],
     ["remove attic", 1, /no device "attic"\. Choose from: desk-\w+, desk\.$/m],
@@ -115,59 +124,68 @@ test("mistakes get a guess, or the allowed values", async () => {
     ["channel desk temperature probe", 1, /no temperature channels to choose from/],
     ["adopt nothing", 1, /no discovered device "nothing"/],
   ];
-  for (const [line, code, says] of mistakes) assertFailed(await cli(`device ${line}`), code, says);
+  for (const [line, code, expected] of mistakes)
+    assertFailed(await cli(`device ${line}`), code, expected);
   assertFailed(await cli("device remove desk", { WATERCOOLER_TOKEN: "" }), 77, /login/);
 });
 
 const PLUG = "{ platform: tasmota, name: Heater, pi: lab-pi, kind: heating, address: 127.0.0.1:9";
 
-test("an export has no secrets, and importing it changes nothing and keeps them", async (context) => {
+test("an export contains no secrets, and importing it again leaves the stored secrets alone", async (context) => {
   const words = "device add tasmota address=127.0.0.1:9 kind=heating --name Heater --pi lab-pi";
   const adding = start(context, [...words.split(" "), "--password"], signedIn());
   adding.child.stdin?.end("hush\n");
   assert.equal((await adding.ended).code, 0, adding.stderr);
-  await shows("device list", /^heater-\w+ .* unconfirmed /m);
+  await waitForOutput("device list", /^heater-\w+ .* unconfirmed /m);
   assert.match(await output("why lab HEATER"), /^Heater in Lab: unconfirmed/m);
+
   await hall.setOffice({ mqtt: { username: "pi", password: "hush" } });
   const text = await output("settings export");
   assert.doesNotMatch(text, /hush|did:key/);
   assert.deepEqual(parse(text).rooms, {
     kuche: { name: "Küche" },
   });
-  assert.equal((await importing(text, "--prune")).stdout, "There is nothing to change.\n");
+
+  assert.equal((await importSettings(text, "--prune")).stdout, "There is nothing to change.\n");
   await office.agreed();
   assert.equal(await output(`settings export --node ${lab.api}`), text);
 
   const heater = await idOf("heater");
   const named = `mqtt: { password_env: SECRET }\ndevices:\n  ${heater}: ${PLUG}, password_env: SECRET }`;
   const changes = async (SECRET: string) =>
-    JSON.parse((await importing(named, "--json", { SECRET })).stdout);
+    JSON.parse((await importSettings(named, "--json", { SECRET })).stdout);
   assert.deepEqual(await changes("hush"), { changed: false, changes: [] });
   assert.equal((await changes("other")).changes.length, 2);
   assert.match(
-    (await importing(named)).stderr,
+    (await importSettings(named)).stderr,
     /yaml:3: devices\.heater-\w+\.password_env: SECRET is/,
   );
 });
 
-test("a room's calendar is tried, and is in the export without its address", async (context) => {
+test("a room's calendar is tested when it is set, and is exported without its URL", async (context) => {
   const server = createServer((_, response) => response.end("BEGIN:VCALENDAR\nEND:VCALENDAR"));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
   const SECRET = `http://127.0.0.1:${(server.address() as AddressInfo).port}/hush`;
+
   const setting = start(context, ["rooms", "lab", "--calendar"], signedIn());
   setting.child.stdin?.end(`${SECRET}\n`);
   assert.match((await setting.ended).stderr, /^Connected to the calendar\. .* 7 days: 0/);
+
   const text = await output("settings export");
   assert.deepEqual(parse(text).rooms.lab, { calendar: "(set)" });
   for (const same of [text, "rooms: { lab: { calendar_env: SECRET } }"]) {
-    assert.equal(JSON.parse((await importing(same, "--json", { SECRET })).stdout).changed, false);
+    assert.equal(
+      JSON.parse((await importSettings(same, "--json", { SECRET })).stdout).changed,
+      false,
+    );
   }
+
   await output("rooms lab --no-calendar");
-  assert.match((await importing(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: .*secret/);
+  assert.match((await importSettings(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: .*secret/);
 });
 
-test("commands change one field of a device, a host or a week, and keep the rest", async () => {
+test("commands change one field of a device, a host or the working hours, and keep the rest", async () => {
   await output("device set heater max_run_time=2h min_off_time=1min");
   const { settings } = JSON.parse(await output("device set heater min_off_time= --json"));
   assert.deepEqual([settings.max_run_time, settings.min_off_time], ["2h", undefined]);
@@ -186,7 +204,7 @@ test("commands change one field of a device, a host or a week, and keep the rest
   assert.match(await output("target lab hours tue closed"), /mon, tue, sat, sun closed/);
 });
 
-test("a destination is tested by its type, unless there are several of that type", async () => {
+test("settings test finds a destination by its type, unless several have that type", async () => {
   const hook = { to: "webhook", url: "http://127.0.0.1:9/" };
   await output(`settings set notifications ${JSON.stringify([hook])}`);
   assertFailed(await cli("settings test webhook"), 1, /The test notification failed/);
@@ -196,9 +214,9 @@ test("a destination is tested by its type, unless there are several of that type
   await output("settings set notifications null");
 });
 
-test("an import names the line of each mistake, and changes nothing", async () => {
+test("an invalid import names the line of each mistake, and changes nothing", async () => {
   const before = await output("settings export");
-  const { code, stderr } = await importing(`presence: { away_after: 7min }
+  const { code, stderr } = await importSettings(`presence: { away_after: 7min }
 devises:
 occupancy:
   half_lfe:
@@ -218,7 +236,7 @@ devices:
   c:
 `);
   assert.equal(code, 78);
-  for (const says of [
+  for (const expected of [
     /:2: devises: unknown key: did you mean devices\?/,
     /:4: occupancy\.half_lfe: unknown key: did you mean half_life\?/,
     /:6: rooms\.lab\.flor: unknown key: did you mean floor\?/,
@@ -227,23 +245,30 @@ devices:
     /:17: devices\.b\.invertd: unknown key: did you mean inverted\?/,
     /:18: devices\.c\.platform: this key is missing/,
   ]) {
-    assert.match(stderr, says);
+    assert.match(stderr, expected);
   }
+
   const door = "{ platform: gpio, pi: lab-pi, pin: 17, kind: motion }";
   const twice = `devices:\n  a: ${door}\n  b: ${door}`;
-  assertFailed(await importing(twice), 78, /:3: devices\.b\.pin: .*GPIO17/);
-  assertFailed(await importing("mqtt:\n  url: broker"), 78, /:2: mqtt\.url: .*mqtt:\/\//);
+  assertFailed(await importSettings(twice), 78, /:3: devices\.b\.pin: .*GPIO17/);
+  assertFailed(await importSettings("mqtt:\n  url: broker"), 78, /:2: mqtt\.url: .*mqtt:\/\//);
   const chosen = `rooms:\n  lab: { sensors: { temperature: ${await idOf("desk")}x } }`;
-  assertFailed(await importing(chosen), 78, /:2: rooms\.lab\.sensors\.temperature: .*"desk-\w+"\?/);
+  assertFailed(
+    await importSettings(chosen),
+    78,
+    /:2: rooms\.lab\.sensors\.temperature: .*"desk-\w+"\?/,
+  );
+
   assert.equal(await output("settings export"), before);
 });
 
-test("an import removes only with --prune, and only in the sections of the file", async () => {
+test("an import only removes items with --prune, and only from the sections that the file has", async () => {
   const rule = (limit: string) => `rules:\n  cold: { kind: temperature, ${limit}, say: Brr }\n`;
   const text = `${rule("above: null, below: 18")}devices:\n  shed: { platform: push, pi: lab-pi }\n`;
   const ids = async () => Object.keys(parse(await output("settings export")).devices);
-  await importing(rule("above: 30"));
-  assert.deepEqual((await importing(text)).stdout.trimEnd().split("\n"), [
+
+  await importSettings(rule("above: 30"));
+  assert.deepEqual((await importSettings(text)).stdout.trimEnd().split("\n"), [
     "set setting/rules.cold",
     "  above: 30 -> (not set)",
     "  below: (not set) -> 18",
@@ -253,12 +278,14 @@ test("an import removes only with --prune, and only in the sections of the file"
     '  pi: (not set) -> "lab-pi"',
   ]);
   assert.doesNotMatch(await output("settings show rules.cold"), /above/);
+
   assert.match(
-    (await importing(text, "--prune --dry-run")).stdout,
+    (await importSettings(text, "--prune --dry-run")).stdout,
     /^would remove device\/desk-\w+$/m,
   );
   assert.deepEqual(await ids(), [await idOf("desk"), await idOf("heater"), "shed"]);
-  await importing(text, "--prune");
+
+  await importSettings(text, "--prune");
   assert.deepEqual(await ids(), ["shed"]);
   assert.match(await output("settings export"), /Küche/);
 });

@@ -26,7 +26,7 @@ interface Finding {
   readonly fix?: string;
 }
 
-const basic = (dir: string) => ({
+const basicConfig = (dir: string) => ({
   data: join(dir, "data"),
   mesh: { listen: "127.0.0.1:0", discovery: "off" },
   api: { listen: "127.0.0.1:0" },
@@ -38,9 +38,9 @@ function findingsOf(stdout: string): readonly Finding[] {
   return (JSON.parse(stdout) as { findings: Finding[] }).findings;
 }
 
-test("doctor: each check has a line, and the exit code is 0 without failures", async (context) => {
+test("doctor prints a line for each check, and exits with 0 if none fails", async (context) => {
   const dir = folder(context);
-  const config = writeConfig(join(dir, "w.yaml"), basic(dir));
+  const config = writeConfig(join(dir, "w.yaml"), basicConfig(dir));
   const { code, stdout } = await run(["doctor", "--config", config, ...NO_NODE]);
   assert.equal(code, 0, stdout);
   for (const check of ["config", "clock", "disk", "ports"]) {
@@ -49,7 +49,7 @@ test("doctor: each check has a line, and the exit code is 0 without failures", a
   assert.match(stdout, /^warn +pi +Can't reach a Pi/m);
 });
 
-test("doctor: failures say how to fix them, and the exit code is 1", async (context) => {
+test("doctor reports a port that another program uses, and exits with 1", async (context) => {
   const dir = folder(context);
   const holder = createServer();
   await new Promise<void>((resolve) => holder.listen(0, "127.0.0.1", resolve));
@@ -57,18 +57,19 @@ test("doctor: failures say how to fix them, and the exit code is 1", async (cont
   const address = holder.address();
   assert.ok(address !== null && typeof address === "object");
   const config = writeConfig(join(dir, "w.yaml"), {
-    ...basic(dir),
+    ...basicConfig(dir),
     api: { listen: `127.0.0.1:${address.port}` },
   });
+
   const { code, stdout } = await run(["doctor", "--json", "--config", config, ...NO_NODE]);
   assert.equal(code, 1);
   const failures = findingsOf(stdout).filter(({ state }) => state === "fail");
   assert.deepEqual(failures.map(({ check }) => check).sort(), ["ports"]);
-  const of = (check: string) => failures.find((finding) => finding.check === check);
-  assert.match(of("ports")?.message ?? "", /^Port \d+ is in use by another program\.$/);
+  const failureOf = (check: string) => failures.find((finding) => finding.check === check);
+  assert.match(failureOf("ports")?.message ?? "", /^Port \d+ is in use by another program\.$/);
 });
 
-test("doctor: an invalid configuration is reported like other problems", async (context) => {
+test("doctor reports an invalid configuration like any other finding", async (context) => {
   const config = writeConfig(join(folder(context), "w.yaml"), "mesh: { discovery: of }");
   const { code, stdout } = await run(["doctor", "--json", "--config", config, ...NO_NODE]);
   assert.equal(code, 1);
@@ -78,9 +79,9 @@ test("doctor: an invalid configuration is reported like other problems", async (
 const atPi = (id: string, name: string) =>
   ({ subject: { kind: "pi", id, name }, room: name }) as const;
 
-test("doctor: fails for what stops the Pi, and warns of the office's other problems", async (context) => {
+test("doctor fails for problems that degrade this Pi, and only warns about the others", async (context) => {
   const dir = folder(context);
-  const config = writeConfig(join(dir, "w.yaml"), basic(dir));
+  const config = writeConfig(join(dir, "w.yaml"), basicConfig(dir));
   const climate = { subject: { kind: "device", id: "c", name: "climate" }, room: "lab" } as const;
   const store = problemOf(fault("store-failing", { reason: "full" }), atPi("a", "lab"));
   const others = [
@@ -88,12 +89,15 @@ test("doctor: fails for what stops the Pi, and warns of the office's other probl
     problemOf(fault("pi-offline"), atPi("c", "attic")),
     problemOf(fault("store-failing", { reason: "full" }), atPi("b", "hall")),
   ];
-  const doctor = async (own: readonly Problem[]) => {
+  const doctor = async (localProblems: readonly Problem[]) => {
     const node = await fakeNode(context, {
-      "/v1/health": { status: own.length === 0 ? "ok" : "degraded", problems: own },
+      "/v1/health": {
+        status: localProblems.length === 0 ? "ok" : "degraded",
+        problems: localProblems,
+      },
       "/v1/node": { ...SELF, id: "a" },
       "/v1/nodes": [],
-      "/v1/alerts": [...own, ...others].map(asAlert),
+      "/v1/alerts": [...localProblems, ...others].map(asAlert),
     });
     return run(["doctor", "--config", config, "--node", node.url]);
   };
@@ -110,37 +114,40 @@ test("doctor: fails for what stops the Pi, and warns of the office's other probl
   assert.match(failed.stdout, pattern`(^|\n)fail +pi +lab: ${cannotWrite}\n`);
 });
 
-test("doctor: asks the configured node, and says why it refuses", async (context) => {
+test("doctor contacts the configured node, and shows its reason for refusing a request", async (context) => {
   const dir = folder(context);
-  const waits = "this Pi has too many connections";
-  const node = await fakeNode(context, { "*": refusing(503, waits) });
+  const reason = "this Pi has too many connections";
+  const node = await fakeNode(context, { "*": refusing(503, reason) });
   const api = { listen: new URL(node.url).host };
-  const config = writeConfig(join(dir, "w.yaml"), { ...basic(dir), api });
+  const config = writeConfig(join(dir, "w.yaml"), { ...basicConfig(dir), api });
+
   const { code, stdout } = await run(["doctor", "--config", config]);
   assert.equal(code, 0, stdout);
-  assert.match(stdout, new RegExp(`^warn +pi +${waits}$`, "m"));
+  assert.match(stdout, new RegExp(`^warn +pi +${reason}$`, "m"));
   assert.match(stdout, /^ok +ports +api\.listen \S+ is in use by Watercooler\.$/m);
 });
 
-test("doctor: warns about each address in mesh.peers that is not a Pi's", async (context) => {
+test("doctor warns about each address in mesh.peers at which no Pi responds", async (context) => {
   const dir = folder(context);
   const { url } = await fakeNode(context, {});
   const { host } = new URL(url);
   const peers = ["127.0.0.1:9", host];
   const mesh = { listen: "127.0.0.1:0", discovery: "off", peers };
-  const config = writeConfig(join(dir, "w.yaml"), { ...basic(dir), mesh });
+  const config = writeConfig(join(dir, "w.yaml"), { ...basicConfig(dir), mesh });
+
   const { stdout } = await run(["doctor", "--config", config, ...NO_NODE]);
   assert.match(stdout, /^warn +peers +No Pi responds at 127\.0\.0\.1:9 .* was refused/m);
   assert.match(stdout, new RegExp(`^warn +peers +No Pi responds at ${host}`, "m"));
 });
 
-test("doctor: reports the state of the systemd service", async (context) => {
+test("doctor reports the state of the systemd service", async (context) => {
   const dir = folder(context);
-  const config = writeConfig(join(dir, "w.yaml"), basic(dir));
+  const config = writeConfig(join(dir, "w.yaml"), basicConfig(dir));
   const unit = "LoadState=loaded\\nActiveState=failed\\nExecMainStatus=78\\n";
   const systemctl = `#!/bin/sh\n[ "$1 $2" = "show watercooler" ] && printf '${unit}'\n`;
   writeFileSync(join(dir, "systemctl"), systemctl, { mode: 0o755 });
   const env = { PATH: `${dir}:${process.env.PATH}` };
+
   const { code, stdout } = await run(["doctor", "--config", config, ...NO_NODE], env);
   assert.equal(code, 1);
   assert.match(
@@ -152,24 +159,28 @@ test("doctor: reports the state of the systemd service", async (context) => {
 const isRoot = process.getuid?.() === 0;
 const skip = isRoot ? false : "needs root, to run as a user without groups";
 
-test("doctor: a full disk, one without free inodes, and a read-only one", {
+test("doctor reports a disk that is full, out of inodes or read-only", {
   skip,
 }, (context) => {
   const dir = folder(context);
-  const config = writeConfig(join(dir, "w.yaml"), { ...basic(dir), data: `${dir}/disk/data` });
+  const config = writeConfig(join(dir, "w.yaml"), {
+    ...basicConfig(dir),
+    data: `${dir}/disk/data`,
+  });
   const doctor = `"${process.execPath}" "${PROGRAM}" doctor --json --config "${config}" ${NO_NODE.join(" ")}`;
-  const on = (options: string, then = ":") => {
+  const checkDisk = (options: string, afterMount = ":") => {
     // The mounts are in their own namespace, and end with it.
-    const script = `mkdir -p ${dir}/disk && mount -t tmpfs -o ${options} none ${dir}/disk && ${then} && ${doctor}`;
+    const script = `mkdir -p ${dir}/disk && mount -t tmpfs -o ${options} none ${dir}/disk && ${afterMount} && ${doctor}`;
     const { stdout, stderr } = spawnSync("unshare", ["-m", "sh", "-c", script], {
       encoding: "utf8",
     });
     const found = findingsOf(stdout || stderr).filter(({ check }) => check === "disk");
     return found.map(({ state, message }) => `${state} ${message}`);
   };
-  assert.match(on("size=4m").join(), /^fail There is [0-4] MB of free space for /);
-  assert.match(on("size=100m").join(), /^warn There is \d+ MB of free space for /);
-  assert.match(on("size=1g,nr_inodes=99").join(), /^fail .* only room for 9\d more files/);
+
+  assert.match(checkDisk("size=4m").join(), /^fail There is [0-4] MB of free space for /);
+  assert.match(checkDisk("size=100m").join(), /^warn There is \d+ MB of free space for /);
+  assert.match(checkDisk("size=1g,nr_inodes=99").join(), /^fail .* only room for 9\d more files/);
   const remount = `mount -o remount,ro ${dir}/disk`;
-  assert.match(on("size=1g", remount).join(), /^fail .*\/disk is read-only\.$/);
+  assert.match(checkDisk("size=1g", remount).join(), /^fail .*\/disk is read-only\.$/);
 });

@@ -4,7 +4,10 @@ import type { Command } from "commander";
 import type { CliDeps } from "#cli/deps";
 import { createProgram } from "#cli/program";
 
-/** Option names, variables and keys of the configuration may have these words. */
+/**
+ * Matches terms that the help must not use. They are still allowed inside the names of options,
+ * environment variables and configuration keys.
+ */
 const FORBIDDEN =
   /(?<![\w-]|sudo )(?:nodes?|mesh(?:es)?|grants?|owners?|invit\w+|(?<!share )links?)\b(?!\.\w)/i;
 const COMMANDS_MAX = 28;
@@ -27,15 +30,15 @@ function helpOf(command: Command): string {
   return text;
 }
 
-const all = program.commands.flatMap((command) => withSubcommands(command, command.name()));
+const allCommands = program.commands.flatMap((command) => withSubcommands(command, command.name()));
 
-test("there are few commands", () => {
+test("the number of top-level commands stays within its limit", () => {
   assert.ok(program.commands.length <= COMMANDS_MAX, `${program.commands.length} commands`);
 });
 
-test("every command has help with an example, and --json", () => {
-  for (const [name, command] of all) {
-    // It only groups others.
+test("every command's help has an example and mentions --json", () => {
+  for (const [name, command] of allCommands) {
+    // Skip commands that only group subcommands.
     if (command.options.length === 0 && command.commands.length > 0) continue;
     const help = helpOf(command);
     assert.match(help, new RegExp(`Examples?:\\n {2}.*watercooler ${name}`), name);
@@ -43,9 +46,9 @@ test("every command has help with an example, and --json", () => {
   }
 });
 
-test("the help says Pi, office, administrator, API token and join code", () => {
-  const lines = [program, ...all.map(([, command]) => command)].flatMap((one) =>
-    helpOf(one).split("\n"),
+test('the help avoids internal terms such as "node" and "mesh"', () => {
+  const lines = [program, ...allCommands.map(([, command]) => command)].flatMap((command) =>
+    helpOf(command).split("\n"),
   );
   assert.deepEqual([...new Set(lines.filter((line) => FORBIDDEN.test(line)))], []);
 });

@@ -29,18 +29,21 @@ test("a hint to start or join names the data folder once", () => {
   assert.equal(local('"watercooler up --data two"'), '"node bin/watercooler.js up --data two"');
 });
 
-test("commands for installed Pis, and other uses of the word, stay", () => {
+test('commands meant for installed Pis, and other uses of "watercooler", are not rewritten', () => {
   for (const text of [JOIN, "The watercooler room", "ask: @watercooler rooms", "watercooler: no"]) {
     assert.equal(hintsOf(CLONE).office(text), text);
   }
 });
 
-test("status respells the problems of the user's own node, and no others", () => {
+test("status only rewrites the commands in problems of the user's own node", () => {
   const problems = ["laptop", "hall"].map((id) =>
     problemOf(fault("sd-card-cloned"), { subject: { kind: "pi", id, name: id }, room: "" }),
   );
-  const [own, other] = problemList(problems, "C", { id: "laptop", respell: hintsOf(CLONE).local });
+  const [localLine, remoteLine] = problemList(problems, "C", {
+    id: "laptop",
+    respell: hintsOf(CLONE).local,
+  });
 
-  assert.match(JSON.stringify(own), /run \\"node bin\/watercooler.js join/);
-  assert.match(JSON.stringify(other), /run \\"sudo watercooler join/);
+  assert.match(JSON.stringify(localLine), /run \\"node bin\/watercooler.js join/);
+  assert.match(JSON.stringify(remoteLine), /run \\"sudo watercooler join/);
 });

@@ -3,24 +3,25 @@ import test from "node:test";
 import { fakeNode, run } from "../support/cli-harness.ts";
 
 const PATH = "/v1/history?room=lab&kind=temperature&from=-7200s&step=600";
-const at = (minutes: number) => new Date(Date.UTC(2026, 10, 21, 8, minutes)).toISOString();
+const timeAt = (minutes: number) => new Date(Date.UTC(2026, 10, 21, 8, minutes)).toISOString();
 const SERIES = {
   room: "lab",
   kind: "temperature",
   unit: "degC",
-  from: at(0),
-  to: at(120),
+  from: timeAt(0),
+  to: timeAt(120),
   step_s: 600,
-  points: [0, 1, 2, 3, 7, 8, 9, 10, 11].map((step) => [at(10 * step), 20 + step, 19, 32]),
+  points: [0, 1, 2, 3, 7, 8, 9, 10, 11].map((step) => [timeAt(10 * step), 20 + step, 19, 32]),
 };
 const CSV = "time,mean (degC),min (degC),max (degC)\r\n2026-11-21T08:00:00.000Z,20,19,32\r\n";
 const ARGS = ["history", "lab", "temperature", "--since", "2h", "--step", "10min"];
 
-test("history: a chart with gaps, limits and times", async (context) => {
+test("history draws a chart with gaps, the value range and a time axis", async (context) => {
   const { url, asked } = await fakeNode(context, { [PATH]: SERIES });
   const env = { TZ: "UTC" };
   const drawn = await run([...ARGS, "--node", url], env);
   assert.equal(drawn.code, 0, drawn.stderr);
+
   const lines = drawn.stdout.split("\n");
   assert.equal(lines[0], "Lab, temperature: 31 °C (min 19 °C, max 32 °C)");
   assert.match(lines[1] ?? "", /^31 °C {10,}.*█$/);
@@ -29,25 +30,27 @@ test("history: a chart with gaps, limits and times", async (context) => {
   assert.deepEqual(new Set(asked), new Set([PATH, "/v1/node", "/v1/rooms", "/v1/rooms/lab"]));
 });
 
-test("history as JSON and as CSV is the answer of the node", async (context) => {
+test("history --json and --csv print the node's response unchanged", async (context) => {
   const { url } = await fakeNode(context, {
     [PATH]: (request: { headers: { accept?: string } }, response: { end(text: string): void }) =>
       response.end(request.headers.accept === "text/csv" ? CSV : JSON.stringify(SERIES)),
   });
+
   const json = await run([...ARGS, "--json", "--node", url]);
   assert.deepEqual(JSON.parse(json.stdout), SERIES);
   assert.equal((await run([...ARGS, "--csv", "--node", url])).stdout, CSV);
 });
 
-test("history without readings, and of a sensor with yes and no", async (context) => {
+test("history says when there are no readings, and shows boolean readings as percentages", async (context) => {
   const empty = await fakeNode(context, { [PATH]: { ...SERIES, points: [] } });
   const nothing = await run([...ARGS, "--node", empty.url], { TZ: "UTC" });
   assert.match(
     nothing.stdout,
     /^Lab, temperature: no readings from 2026-11-21 08:00 to 2026-11-21 10:00\n$/,
   );
+
   const path = PATH.replace("temperature", "motion");
-  const points = [[at(0), 0.25, 0, 1]];
+  const points = [[timeAt(0), 0.25, 0, 1]];
   const motion = await fakeNode(context, {
     [path]: { ...SERIES, kind: "motion", unit: "boolean", points },
   });

@@ -15,6 +15,7 @@ test("1,000 devices are imported, exported and removed", async (context) => {
   await Promise.all(pis.map((pi) => pi.up()));
   await office.agreed();
   const administrator = await office.adminToken();
+
   const file = join(office.folder, "office.yaml");
   const cli = async (...words: string[]) => {
     const startMs = performance.now();
@@ -24,13 +25,14 @@ test("1,000 devices are imported, exported and removed", async (context) => {
     assert.equal(ended.code, 0, ended.stderr);
     return ended;
   };
-  const devices = Array.from({ length: DEVICE_COUNT }, (_, at) => [
-    `climate-${at}`,
+
+  const devices = Array.from({ length: DEVICE_COUNT }, (_, index) => [
+    `climate-${index}`,
     {
       platform: "push",
-      name: `Thermometer at desk ${at}`,
-      pi: `pi-${at % 2}`,
-      room: `room-${at % 100}`,
+      name: `Thermometer at desk ${index}`,
+      pi: `pi-${index % 2}`,
+      room: `room-${index % 100}`,
       offsets: { temperature: -0.5 },
       temperature: { filters: [{ median: 5 }, { delta: 0.1 }] },
     },
@@ -44,11 +46,13 @@ test("1,000 devices are imported, exported and removed", async (context) => {
   await cli("settings", "import", file);
   assert.equal(await countOnOther(), DEVICE_COUNT);
   assert.equal((await cli("device", "list")).stdout.trimEnd().split("\n").length, DEVICE_COUNT + 1);
+
   writeFileSync(file, (await cli("settings", "export")).stdout);
   assert.equal(
     (await cli("settings", "import", file, "--prune")).stdout,
     "There is nothing to change.\n",
   );
+
   writeFileSync(file, "devices: {}");
   await cli("settings", "import", file, "--prune");
   assert.equal(await countOnOther(), 0);

@@ -1,3 +1,5 @@
+// Runs the commands that show the office against a fake node, which serves fixed responses.
+
 import assert from "node:assert/strict";
 import { createServer } from "node:net";
 import test, { type TestContext } from "node:test";
@@ -160,13 +162,13 @@ const ANSWERS: Answers = {
   ],
 };
 
-const outputs: Readonly<Record<string, readonly RegExp[]>> = {
+const expectedOutputs: Readonly<Record<string, readonly RegExp[]>> = {
   status: [
     /^lab-pi in Lab\n1 of 2 Pis online\n/,
     /chat slack: connected as cooler/,
     /kitchen-pi +Lab +offline +4 s ago/,
     /Needs attention:\n {2}Box in Lab: gone\n/,
-    // Only --verbose shows the rest.
+    // The sync check and the connections are only shown with --verbose.
     /^(?!.*(?:Sync check|direct))/s,
   ],
   "status --verbose": [
@@ -183,15 +185,17 @@ const outputs: Readonly<Record<string, readonly RegExp[]>> = {
   ],
   people: [/Eve +in .*\nAna +unknown .*no Pi is online in this host's subnet\nBob +away/],
 };
-for (const [words, patterns] of Object.entries(outputs)) {
-  test(`${words}, as text and as JSON`, async (context) => {
+for (const [words, patterns] of Object.entries(expectedOutputs)) {
+  test(`"${words}" prints the node's data as text and as JSON`, async (context) => {
     const { url } = await fakeNode(context, ANSWERS);
     const args = words.split(" ");
+
     const text = await run([...args, "--node", url]);
     assert.equal(text.code, 0, text.stderr);
     for (const pattern of patterns) assert.match(text.stdout, pattern);
-    // No colours in a pipe.
+    // Piped output has no colour codes.
     assert.ok(!text.stdout.includes("\x1b"));
+
     const json = await run([...args, "--json"], { WATERCOOLER_NODE: url.replace("http://", "") });
     assert.equal(json.code, 0, json.stderr);
     const document = JSON.parse(json.stdout);
@@ -214,7 +218,10 @@ const COMMANDS = [
   "target lab co2 900",
   "watch",
 ];
-/** An HTTP status and the exit code of the command. All commands share the code that maps them. */
+/**
+ * Pairs of an HTTP status and the exit code that it causes. All commands share this mapping, so
+ * only one command is tested with every pair.
+ */
 const REFUSALS = [
   [401, 77],
   [404, 1],
@@ -223,14 +230,16 @@ const REFUSALS = [
   [500, 1],
 ] as const;
 for (const words of COMMANDS) {
-  test(`${words}: each failure has its exit code and one line`, async (context) => {
+  test(`"${words}" reports each kind of failure in one line, with the right exit code`, async (context) => {
     const ask = async (url: string, ...more: string[]) =>
       run([...words.split(" "), "--node", url, ...more]);
+
     const closed = createServer();
     await new Promise<void>((resolve) => closed.listen(0, "127.0.0.1", resolve));
     const { port } = closed.address() as { port: number };
     await new Promise((resolve) => closed.close(resolve));
     assertFailed(await ask(`127.0.0.1:${port}`), 69, /watercooler up.*--node/);
+
     for (const format of [[], ["--json"]]) {
       for (const [status, code] of words === "rooms lab" ? REFUSALS : REFUSALS.slice(0, 2)) {
         const { url } = await fakeNode(context, { "*": refusing(status, "Do this instead.") });
@@ -241,6 +250,7 @@ for (const words of COMMANDS) {
       });
       assertFailed(await ask(html.url, ...format), 1, /a Pi with the same version of Watercooler/);
     }
+
     const hangUp = createServer((socket) => socket.on("error", () => {}).destroy());
     const otherProtocol = createServer((socket) => {
       socket.on("error", () => {}).end("SSH-2.0-OpenSSH_9.2\r\n");
@@ -248,13 +258,13 @@ for (const words of COMMANDS) {
     for (const server of [hangUp, otherProtocol]) {
       await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
       context.after(() => server.close());
-      const at = server.address() as { port: number };
-      assertFailed(await ask(`http://127.0.0.1:${at.port}`), 69, /--node/);
+      const address = server.address() as { port: number };
+      assertFailed(await ask(`http://127.0.0.1:${address.port}`), 69, /--node/);
     }
   });
 }
 
-test("network: looks a host up by MAC address, IP address or name", async (context) => {
+test("network looks up a host by its MAC address, IP address or name", async (context) => {
   const { url } = await fakeNode(context, {
     "/v1/network?mac=00%3A00%3A5e%3A00%3A53%3A01": [PRINTER],
     "/v1/network?ip=192.0.2.9": [PRINTER],
@@ -263,6 +273,7 @@ test("network: looks a host up by MAC address, IP address or name", async (conte
     "*": [],
   });
   const network = (...words: string[]) => run(["network", ...words, "--node", url]);
+
   for (const host of ["00-00-5E-00-53-01", "192.0.2.9"]) {
     assert.match((await network(host)).stdout, /192\.0\.2\.1 192\.0\.2\.9 +Printer/);
   }
@@ -271,7 +282,7 @@ test("network: looks a host up by MAC address, IP address or name", async (conte
   assertFailed(await network("name", "Bob", "Phone"), 1, /matches several hosts/);
 });
 
-test("an unexpected answer is an error", async (context) => {
+test("a command fails if the node's response has an unexpected shape", async (context) => {
   const { url } = await fakeNode(context, { "*": { hello: "world" } });
   for (const words of ["status", "rooms", "rooms lab", "network", "history lab co2"]) {
     assertFailed(await run([...words.split(" "), "--node", url]), 1, /unexpected response/);
@@ -286,12 +297,13 @@ test("control characters from a node are not printed", async (context) => {
     "/v1/rooms/lab": evil,
     "/v1/alerts": alerts,
   });
+
   const { stdout, code } = await run(["rooms", "lab", "--node", url]);
   assert.equal(code, 0);
   assert.doesNotMatch(stdout.replace(/\n/g, ""), /\p{Cc}/u);
 });
 
-test("rooms: two rooms with one name are listed by their labels", async (context) => {
+test("rooms lists two rooms with the same name by their labels", async (context) => {
   const rooms = [
     { ...LAB, name: "Canteen", label: "Canteen (Annex)" },
     { ...LAB, room: "kitchen", name: "Canteen", label: "Canteen (Tower)" },
@@ -307,7 +319,7 @@ test("rooms: two rooms with one name are listed by their labels", async (context
   ]);
 });
 
-const usage: readonly (readonly [args: string, expected: RegExp])[] = [
+const usageErrors: readonly (readonly [args: string, expected: RegExp])[] = [
   ["device lsit", /Unknown command 'lsit' .* run "watercooler device --help"/],
   ["why", /Missing required argument .* run "watercooler why --help"/],
   ["target lab --clear", /Specify the room and the kind of target to clear/],
@@ -341,15 +353,15 @@ const usage: readonly (readonly [args: string, expected: RegExp])[] = [
   ["completion tcsh", /bash, zsh/],
   ["device lsit", /Did you mean list\?/],
 ];
-test("wrong usage: exit code 2, one line, and a suggestion", async () => {
-  for (const [args, expected] of usage) assertFailed(await run(args.split(" ")), 2, expected);
+test("wrong usage prints a one-line error with a suggestion, and exits with 2", async () => {
+  for (const [args, expected] of usageErrors) assertFailed(await run(args.split(" ")), 2, expected);
 });
 
 test("--version prints the version", async () => {
   assert.match((await run(["--version"])).stdout, /^\d+\.\d+\.\d+\n$/);
 });
 
-test("no command: the help, and exit code 2", async () => {
+test("without a command, the program prints its help and exits with 2", async () => {
   for (const args of [[], ["device"]]) {
     const { code, stdout, stderr } = await run(args);
     assert.equal(code, 2);
@@ -359,7 +371,7 @@ test("no command: the help, and exit code 2", async () => {
   }
 });
 
-/** A node that sends the live messages of a test. */
+/** Starts a fake node with a live socket. `send` writes a message to the newest connection. */
 async function liveNode(context: TestContext) {
   const fake = await fakeNode(context, ANSWERS);
   const sockets = new WebSocketServer({ server: fake.server, path: "/v1/live" });
@@ -384,22 +396,24 @@ const SNAPSHOT = {
   mesh: ANSWERS["/v1/mesh"],
   node: ANSWERS["/v1/node"],
 };
-const warmer = (value: number, room = "lab") => ({
+const temperatureChange = (value: number, room = "lab") => ({
   type: "change",
   rooms: [{ ...LAB, room, readings: { temperature: reading(value, "degC") } }],
 });
 
-test("watch: one line for each change, reconnects, ends with Ctrl-C", async (context) => {
+test("watch prints a line for each change, reconnects, and exits on Ctrl-C", async (context) => {
   const { url, open, send } = await liveNode(context);
   const cli = start(context, ["watch", "--node", url], { TZ: "UTC" });
   await until("the socket", () => open.length === 1);
+
   send(SNAPSHOT);
-  send(warmer(21.46));
+  send(temperatureChange(21.46));
   send({ type: "change" });
-  send(warmer(22));
+  send(temperatureChange(22));
+
   const ana = { person: "Ana", in: false, since: null, devices: [] };
   const zoe = { ...ana, person: "Zoe" };
-  // A new person who is away is not worth a line.
+  // Nothing is printed for a new person who is away.
   send({ type: "change", people: [zoe] });
   send({ type: "change", people: [{ ...ana, in: true, room: "lab" }] });
   send({ type: "change", people: [{ ...ana, in: true }] });
@@ -412,6 +426,7 @@ test("watch: one line for each change, reconnects, ends with Ctrl-C", async (con
   send({ type: "change", gone: { people: ["Ana"] } });
   send({ type: "change", nodes: [{ ...NODES[1], state: "online" }], network: [] });
   await until("the node's line", () => /kitchen-pi is online/.test(cli.stdout));
+
   const lines = [
     "08:00:00  Lab  temperature  21.5 °C  box (lab-pi)",
     "08:00:00  Lab  motion  yes  box (lab-pi)",
@@ -427,50 +442,57 @@ test("watch: one line for each change, reconnects, ends with Ctrl-C", async (con
     "          kitchen-pi is online",
   ];
   assert.deepEqual(cli.stdout.trimEnd().split("\n"), lines);
+
   open[0]?.close();
   await until("the next try", () => open.length === 2);
   assert.equal(cli.stderr, "watercooler: Lost the connection to the Pi. Reconnecting ...\n");
-  send({ ...SNAPSHOT, rooms: warmer(22).rooms, nodes: [] });
-  send(warmer(23));
+
+  send({ ...SNAPSHOT, rooms: temperatureChange(22).rooms, nodes: [] });
+  send(temperatureChange(23));
   await until("the line after", () => /23 °C/.test(cli.stdout));
   assert.equal(cli.stdout.trimEnd().split("\n").length, lines.length + 1);
+
   const { code, tookMs, stderr } = await cli.interrupt();
   assert.equal(code, 0);
   assertWithin(tookMs, 2_000);
   assertNoTrace({ stdout: cli.stdout, stderr });
 });
 
-test("watch --json: one line of JSON for each change, or for one room", async (context) => {
+test("watch --json prints each change as a line of JSON, and --room limits it to one room", async (context) => {
   const { url, open, send } = await liveNode(context);
-  const all = start(context, ["watch", "--json", "--node", url]);
+  const officeWatch = start(context, ["watch", "--json", "--node", url]);
   await until("the socket", () => open.length === 1);
+
   send(SNAPSHOT);
   send({ type: "change" });
-  send(warmer(22, "kitchen"));
+  send(temperatureChange(22, "kitchen"));
   open[0]?.send("this is not JSON");
-  send(warmer(22));
-  await until("three lines", () => all.stdout.split("\n").length > 3);
-  const documents = all.stdout
+  send(temperatureChange(22));
+  await until("three lines", () => officeWatch.stdout.split("\n").length > 3);
+
+  const documents = officeWatch.stdout
     .trimEnd()
     .split("\n")
     .map((line) => JSON.parse(line));
-  assert.deepEqual(documents, [SNAPSHOT, warmer(22, "kitchen"), warmer(22)]);
-  assert.equal((await all.interrupt()).code, 0);
+  assert.deepEqual(documents, [SNAPSHOT, temperatureChange(22, "kitchen"), temperatureChange(22)]);
+  assert.equal((await officeWatch.interrupt()).code, 0);
 
-  const one = start(context, ["watch", "--json", "--room", "lab", "--node", url]);
+  const roomWatch = start(context, ["watch", "--json", "--room", "lab", "--node", url]);
   await until("the socket", () => open.length === 2);
+
   send(SNAPSHOT);
-  send(warmer(22, "kitchen"));
-  send(warmer(24));
-  await until("two lines", () => one.stdout.split("\n").length > 2);
-  const rooms = one.stdout
+  send(temperatureChange(22, "kitchen"));
+  send(temperatureChange(24));
+  await until("two lines", () => roomWatch.stdout.split("\n").length > 2);
+
+  const rooms = roomWatch.stdout
     .trimEnd()
     .split("\n")
     .map((line) => JSON.parse(line).rooms);
-  assert.deepEqual(rooms, [[LAB], warmer(24).rooms]);
+  assert.deepEqual(rooms, [[LAB], temperatureChange(24).rooms]);
 });
 
-test("watch: fails if the node refuses live updates", async (context) => {
+test("watch fails if the node refuses live updates", async (context) => {
   const { url } = await fakeNode(context, ANSWERS);
   assertFailed(await run(["watch", "--node", url]), 1, /there is nothing here/);
 });

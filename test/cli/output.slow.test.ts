@@ -5,7 +5,7 @@ import { fakeNode, PROGRAM, refusing, run, SELF } from "../support/cli-harness.t
 import { ruleAlert } from "../support/rule-alerts.ts";
 
 const ESC = "\u001b";
-/** Clears the screen, and turns the order of letters around. */
+/** A hostile name, which would clear the terminal and reverse the direction of the text. */
 const NAME = `lab${ESC}[2J\u009b2J\u202e\u200b`;
 const HIDDEN = /[^\P{C}\n]/u;
 const room = {
@@ -25,7 +25,7 @@ const room = {
   occupancy: { motion: null, count: null, occupied: null, likelihood: null },
 };
 
-test("no command prints hidden characters of names, not even in errors", async (context) => {
+test("no command prints the hidden characters in a name, not even in errors", async (context) => {
   const { url } = await fakeNode(context, {
     "/v1/node": { ...SELF, name: NAME },
     "/v1/rooms": [room],
@@ -46,19 +46,21 @@ test("no command prints hidden characters of names, not even in errors", async (
     ["rooms", "--json"],
     [NAME],
   ];
+
   for (const command of commands) {
     const options = command.length > 1 || command[0] !== NAME ? ["--node", url] : [];
     const { stdout, stderr } = await run([...command, ...options]);
-    const all = stdout + stderr;
-    assert.match(all, /lab/i, command.join(" "));
-    assert.doesNotMatch(all, HIDDEN, command.join(" "));
-    assert.doesNotMatch(all, /^watercooler: all is well/m, command.join(" "));
+    const output = stdout + stderr;
+    assert.match(output, /lab/i, command.join(" "));
+    assert.doesNotMatch(output, HIDDEN, command.join(" "));
+    assert.doesNotMatch(output, /^watercooler: all is well/m, command.join(" "));
   }
+
   const { stdout } = await run(["rooms", "--json", "--node", url]);
   assert.equal(JSON.parse(stdout)[0].room, NAME, "JSON has the name unchanged");
 });
 
-test("output that can't be written is an error, but a closed pipe is none", async (context) => {
+test("failing to write the output is an error, but a closed pipe isn't", async (context) => {
   const { url } = await fakeNode(context, { "/v1/rooms": [room] });
   const shell = (command: string) =>
     new Promise<{ code: unknown; stderr: string }>((resolve) => {
@@ -66,10 +68,12 @@ test("output that can't be written is an error, but a closed pipe is none", asyn
       execFile("bash", args, (error, _, stderr) => resolve({ code: error?.code ?? 0, stderr }));
     });
   const program = '"$0" "$1"';
+
   for (const command of ['rooms --node "$2"', 'rooms --json --node "$2"', "--help", "--version"]) {
     const full = await shell(`${program} ${command} > /dev/full`);
     assert.equal(full.code, 1, command);
     assert.match(full.stderr, /^watercooler: Can't write the output \(ENOSPC\)\. [^\n]+\n$/);
   }
+
   assert.deepEqual(await shell(`${program} --help | true`), { code: 0, stderr: "" });
 });

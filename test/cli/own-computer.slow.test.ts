@@ -1,4 +1,4 @@
-// Runs the lines of the README's section "On your own computer" as an ordinary user.
+// Runs the commands in the README's section "On your own computer" as an ordinary user.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -15,7 +15,10 @@ const REPOSITORY = join(PROGRAM, "../..");
 const NOBODY = 65_534;
 const DEV_SERVER = `node -e 'http.createServer().listen(8080, "127.0.0.1", () => console.log("up"))'`;
 
-/** The clone and Node.js are mounted in the user's home, because they may be in root's. */
+/**
+ * A script that runs a command as the user "nobody". It mounts the repository and Node.js in that
+ * user's home folder, because the originals may be in root's.
+ */
 const AS_USER = `
   mount --rbind "$1" "$HOME/clone" && mount --bind "$2" "$HOME/node" && cd "$HOME/clone" &&
   exec setpriv --reuid ${NOBODY} --regid ${NOBODY} --clear-groups sh -c "exec $3"`;
@@ -53,12 +56,12 @@ function terminalsOn(context: TestContext, host: Host) {
   };
 }
 
-test("the README's lines run two nodes on one computer", {
+test("the README's commands run two nodes on one computer", {
   skip: lanMissing(),
 }, async (context) => {
   const lan = new Lan([undefined, undefined, undefined]);
   context.after(() => lan.remove());
-  // This host has the last address that the scan asks for.
+  // Give one host the address that the scan reaches last.
   const last = lan.hosts[2] as Host;
   ip("-n", last.name, "-4", "addr", "flush", "dev", "eth0");
   last.addAddress("10.77.0.254/24");
@@ -106,7 +109,7 @@ test("the README's lines run two nodes on one computer", {
   await first.end("SIGKILL");
   assert.match(await type(read).output, /21\.5/);
 
-  // The same line starts it again, on the same port, although lower ones are free now.
+  // The same command restarts the second node on its old port, although lower ones are free now.
   await devServer.end("SIGKILL");
   await second.end("SIGINT");
   assert.match(await type(read).output, /Can't reach a Pi at .*:8082/);

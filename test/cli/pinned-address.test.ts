@@ -6,7 +6,7 @@ import test from "node:test";
 import { NodeClient } from "#cli/client";
 import { PinnedAddress } from "#cli/pinned-address";
 
-test("a command stays with one Pi of the office's name, until that is lost", async (context) => {
+test("a command keeps using the Pi that watercooler.local resolved to, until that Pi fails", async (context) => {
   let lost = "";
   const server = createServer(({ socket }, response) => {
     if (socket.localAddress === lost) socket.destroy();
@@ -15,9 +15,9 @@ test("a command stays with one Pi of the office's name, until that is lost", asy
   await once(server.listen(0, "0.0.0.0"), "listening");
   context.after(() => server.close());
 
-  // Another Pi answers each question for the name.
-  let asked = 0;
-  const address = new PinnedAddress(async () => [{ address: `127.0.0.${++asked}`, family: 4 }]);
+  // Each lookup of the name returns a different Pi.
+  let lookups = 0;
+  const address = new PinnedAddress(async () => [{ address: `127.0.0.${++lookups}`, family: 4 }]);
   const base = `http://watercooler.local:${(server.address() as AddressInfo).port}`;
   const client = new NodeClient(base, new AbortController().signal, {}, address);
 

@@ -8,7 +8,7 @@ import { runInProcess } from "./in-process.ts";
 const TOKEN = `wcs_${"1".repeat(16)}_${"2".repeat(40)}`;
 const NO_LIMITS = { room: null, floor: null, building: null, expires_at: null };
 
-/** A Pi that accepts everybody, and records the tokens that it is sent. */
+/** Starts a fake Pi that accepts every request, and records the tokens that it receives. */
 async function recordingPi(context: TestContext) {
   const access = {
     office: "did:key:z1",
@@ -41,7 +41,7 @@ test("a saved login is only sent to the address that it is for", async (context)
   await cli("admin", "list");
   assert.deepEqual(pi.tokens, [`Bearer ${TOKEN}`]);
 
-  // This one claims to be of the same office.
+  // The second Pi claims to belong to the same office.
   const other = await recordingPi(context);
   assert.equal((await cli("admin", "list", "--node", other.url)).code, 0);
   assert.deepEqual(other.tokens, []);
@@ -56,7 +56,7 @@ test("a saved login is not sent to another office at the same address", async (c
   assert.deepEqual(pi.tokens, []);
 });
 
-test("logout deletes the login and warns, if the Pi can't be reached", async (context) => {
+test("if the Pi is unreachable, logout deletes the login and warns that it stays valid", async (context) => {
   const { cli, pi, file } = await signedIn(context);
   pi.server.close();
 
@@ -65,7 +65,7 @@ test("logout deletes the login and warns, if the Pi can't be reached", async (co
   assert.match(stderr, /stays valid/);
 });
 
-test("a text that is not a token is sent nowhere", async (context) => {
+test("a malformed token is refused without being sent to the Pi", async (context) => {
   const pi = await recordingPi(context);
   const ended = await runInProcess(["rooms", "--node", pi.url], { WATERCOOLER_TOKEN: "hush" });
 

@@ -6,17 +6,18 @@ import { freePorts } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
-test("send adds its sensor, and a pipe outlasts bad lines and a restart", async (context) => {
+test("send adds its own sensor, and keeps reading a pipe despite bad lines and a Pi's restart", async (context) => {
   const [port] = await freePorts(1);
   const more = { api: { listen: `127.0.0.1:${port}` } };
   const [pi] = await RealOffice.empty(context).add({ name: "hall", sensors: [], more });
   await pi.up();
-  const shows = (value: number, ageSMin = 0) =>
+  const waitForReading = (value: number, ageSMin = 0) =>
     until(`the roof shows ${value}`, async () => {
       const readings = await pi.get<ReadingDocument[]>("/v1/readings");
       return (
         readings?.some(
-          (one) => one.room === "roof" && one.value === value && one.age_s >= ageSMin,
+          (reading) =>
+            reading.room === "roof" && reading.value === value && reading.age_s >= ageSMin,
         ) === true
       );
     });
@@ -25,21 +26,21 @@ test("send adds its sensor, and a pipe outlasts bad lines and a restart", async 
   const first = await pi.cli("send", "roof", "Temp", "-4,0°F");
   assert.equal(first.stderr, 'Added the sensor "script-roof" to the new room "Roof".\n');
   assert.equal(first.stdout, 'Sent to "Roof": temperature -4 °F\n');
-  await shows(-20);
+  await waitForReading(-20);
 
   const pipe = start(context, ["send", "roof", "--json", "--data", pi.plan.data]);
   const write = (line: string) => pipe.child.stdin?.write(`${line}\r\n`);
   write("co2 600 furlong");
   write(JSON.stringify({ kind: "co2", value: 700, at: Date.now() - 3_600_000 }));
   write(JSON.stringify({ kind: "co2", value: 800, at: Date.now() - 60_000 }));
-  await shows(800, 59);
+  await waitForReading(800, 59);
   assert.match(pipe.stderr, /line 1: The unit "furlong" isn't supported/);
 
   await pi.end("SIGKILL");
   write("humidity 45");
   await until("the pipe waits", () => pipe.stderr.includes("Retrying"));
   await pi.up();
-  await shows(45);
+  await waitForReading(45);
 
   pipe.child.stdin?.end();
   const { code, stdout } = await pipe.ended;

@@ -8,7 +8,10 @@ import { ReadingStream } from "#cli/commands/send/stream";
 const START_MS = Date.UTC(2026, 11, 1);
 const LAB = { room: "lab", kind: "count" };
 
-/** Pipes chunks to a Pi on virtual time, which refuses a request if `errorOf` gives an error. */
+/**
+ * Pipes chunks of input to a fake Pi, in virtual time. The Pi refuses a request whenever `errorOf`
+ * returns an error.
+ */
 async function pipe(
   chunks: readonly string[],
   errorOf: (nowMs: number, readings: readonly SentReading[]) => Error | false,
@@ -31,6 +34,7 @@ async function pipe(
       return { late: readings.filter(({ at }) => START_MS + nowMs - Number(at) > 300_000).length };
     },
   });
+
   await stream.send(Readable.from(chunks), LAB);
   return {
     counts: stream.counts,
@@ -40,7 +44,7 @@ async function pipe(
   };
 }
 
-test("a line has the missing arguments, or JSON", () => {
+test("a line supplies what the command's arguments left out, as words or as JSON", () => {
   const given = { room: "sound lab", kind: "temperature", unit: "F" };
   const expected = { ok: true, value: [{ ...given, sensor: "script-sound-lab", value: -4 }] };
   assert.deepEqual(parseLine("sound lab\ttemperature -4 F", {}), expected);
@@ -54,7 +58,7 @@ test("a line has the missing arguments, or JSON", () => {
   }
 });
 
-test("a line can separate its words as scripts do", () => {
+test("a line's fields may be separated by commas, semicolons, colons or an equals sign", () => {
   const value = { room: "Sound lab", sensor: "script-sound-lab", kind: "co2", value: 640 };
   for (const line of [
     "Sound lab,co2,640",
@@ -89,14 +93,14 @@ test("a line without a value is skipped, as in a CSV file, and is not a failure"
   assert.deepEqual(parseLine("lab temperature nan", {}), { ok: true, value: [] });
 });
 
-test("a fast pipe needs few requests, and loses nothing to a rate limit", async () => {
+test("fast input is sent in batches, and nothing is lost to a rate limit", async () => {
   const chunks = Array(3).fill("1\n".repeat(6_000));
   const { values, requests } = await pipe(chunks, (ms) => ms < 3_000 && new ApiError(429, "slow"));
   assert.equal(values.length, 18_000);
   assert.ok(requests.length < 200 && requests.every(({ length }) => length <= 100));
 });
 
-test("a line waits for the Pi and keeps its time, however long that takes", async () => {
+test("a reading is retried until the Pi is back, and keeps its original time", async () => {
   const away = unreachable("http://pi", "ECONNREFUSED");
   const late = await pipe(["1\n"], (nowMs) => nowMs < 60_000 && away);
   assert.deepEqual(late.requests, [[{ ...LAB, sensor: "script-lab", value: 1, at: START_MS }]]);
@@ -107,7 +111,7 @@ test("a line waits for the Pi and keeps its time, however long that takes", asyn
   assert.deepEqual(old.counts, { sent: 1, late: 1, failed: 0 });
 });
 
-test("a pipe outlasts one refused signature, and ends if its link is removed", async () => {
+test("sending survives a single 401, but stops if the token keeps being refused", async () => {
   const refusal = new ApiError(401, "unknown link");
   assert.deepEqual((await pipe(["1\n"], (nowMs) => nowMs === 0 && refusal)).values, [1]);
   await assert.rejects(
@@ -116,7 +120,7 @@ test("a pipe outlasts one refused signature, and ends if its link is removed", a
   );
 });
 
-test("lines that still wait at Ctrl-C count as failed", async () => {
+test("lines that are still unsent at Ctrl-C count as failed", async () => {
   const stop = new AbortController();
   const away = () => {
     stop.abort();

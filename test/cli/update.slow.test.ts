@@ -10,7 +10,7 @@ import { until } from "../support/until.ts";
 
 const RELEASE = "99.0+202701041200";
 
-test("the command pi shows a failure, resumes, restarts a Pi, starts and cancels", async (context) => {
+test("the pi commands show a failed rollout, resume, start and cancel one, and restart a Pi", async (context) => {
   const office = RealOffice.empty(context);
   const updater = new FakeUpdater();
   const nowS = Date.now() / 1_000;
@@ -22,8 +22,8 @@ test("the command pi shows a failure, resumes, restarts a Pi, starts and cancels
   const prefix = ["env", `WATERCOOLER_UPDATE_DATA=${office.folder}`];
   const [pi] = await office.add({ name: "lab-pi", prefix });
   await pi.up();
-  const shown = () => pi.get<UpdatesDocument>("/v1/updates");
-  await until("it has read the status", async () => (await shown())?.state === "stopped");
+  const getUpdates = () => pi.get<UpdatesDocument>("/v1/updates");
+  await until("it has read the status", async () => (await getUpdates())?.state === "stopped");
 
   const { stdout } = await pi.cli("pi", "versions");
   assert.match(
@@ -32,7 +32,7 @@ test("the command pi shows a failure, resumes, restarts a Pi, starts and cancels
   );
 
   const resumed = JSON.parse((await pi.cli("pi", "resume", "--json")).stdout);
-  assert.deepEqual([resumed.skipped[0].name, (await shown())?.state], ["lab-pi", "idle"]);
+  assert.deepEqual([resumed.skipped[0].name, (await getUpdates())?.state], ["lab-pi", "idle"]);
 
   assert.equal((await pi.cli("pi", "restart", "lab-pi")).code, 0);
   const request = join(pi.plan.data, "update-request");
@@ -40,9 +40,9 @@ test("the command pi shows a failure, resumes, restarts a Pi, starts and cancels
 
   assert.match((await pi.cli("pi", "update", "98.0")).stderr, /98\.0 is not the latest version/);
   assert.equal((await pi.cli("pi", "update", "99.0")).code, 0);
-  const { state, version } = (await shown()) ?? {};
+  const { state, version } = (await getUpdates()) ?? {};
   assert.deepEqual([state, version], ["running", RELEASE]);
 
   assert.match((await pi.cli("pi", "cancel")).stdout, /Cancelled the update to 99\.0/);
-  assert.equal((await shown())?.state, "idle");
+  assert.equal((await getUpdates())?.state, "idle");
 });

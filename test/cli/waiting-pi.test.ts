@@ -7,7 +7,7 @@ import { apiClient } from "#cli/connect";
 import type { CliDeps } from "#cli/deps";
 import { endWaiting, noteWaiting } from "#trust/joining/waiting-file";
 
-test("a command says that the Pi waits for a code, as long as it does", async (context) => {
+test("a command says that the Pi is waiting for a join code, but only while it really is", async (context) => {
   const data = mkdtempSync(join(tmpdir(), "waiting-"));
   context.after(() => rmSync(data, { recursive: true }));
   const deps = { env: {}, homedir: data, signal: context.signal } as CliDeps;
@@ -18,7 +18,7 @@ test("a command says that the Pi waits for a code, as long as it does", async (c
   endWaiting(data);
   await assert.rejects(ask(), /Can't reach a Pi/);
 
-  // No process of Linux has this id.
+  // This process ID is above Linux's maximum, so the process can't exist.
   writeFileSync(join(data, "waiting"), `${2 ** 22 + 1} left by a killed process`);
   await assert.rejects(ask(), /Can't reach a Pi/);
 });

@@ -6,7 +6,7 @@ import { ago, bytes, localTime, quantity, whyText } from "#cli/format";
 import { nodeUrl } from "#cli/node-url";
 import { type Terminal, table, terminalOf } from "#cli/table";
 
-test("a host, host:port or URL gives the base URL of an API", () => {
+test("a host, a host with a port, or a URL is turned into the API's base URL", () => {
   const cases = [
     ["pi.local", "http://pi.local:8080"],
     ["10.0.0.7:81", "http://10.0.0.7:81"],
@@ -16,6 +16,7 @@ test("a host, host:port or URL gives the base URL of an API", () => {
     ["https://pi.example/office/", "https://pi.example/office"],
   ] as const;
   for (const [address, base] of cases) assert.equal(nodeUrl(address), base);
+
   for (const wrong of ["", "ftp://pi", "pi:99999", "http://a@b", "a b", "http://pi/?x=1"]) {
     assert.throws(() => nodeUrl(wrong), /is not a valid address for a Pi\. Use HOST/, wrong);
   }
@@ -28,13 +29,14 @@ const terminal = (columns: number, colour: Terminal["colour"] = "off"): Terminal
   colour,
 });
 
-test("a table is as wide as its texts, or fits the terminal", () => {
+test("a table drops columns and shortens texts to fit the terminal", () => {
   assert.equal(
     table(COLUMNS, ROWS, terminal(Number.POSITIVE_INFINITY)),
     "A    WIDE         B\none  a long text  bad\n",
   );
   assert.equal(table(COLUMNS, ROWS, terminal(17)), "A    WIDE\none  a long text\n");
   assert.equal(table(COLUMNS, ROWS, terminal(10)), "A\none\n");
+
   const long = [["a very long text", "", ""]];
   assert.equal(table(COLUMNS, long, terminal(10)), "A\na very lo…\n");
   for (const columns of [5, 12, 20, 40]) {
@@ -44,10 +46,11 @@ test("a table is as wide as its texts, or fits the terminal", () => {
   }
 });
 
-test("colour only on terminals that want it, and no empty columns", () => {
+test("a table omits empty columns, and colour is only used on terminals that allow it", () => {
   const shown = table(COLUMNS, [["one", "", { text: "bad", tone: "bad" }]], terminal(80, "on"));
   assert.ok(shown.includes("\x1b[31;1mbad\x1b[0m"));
   assert.doesNotMatch(shown, /WIDE/);
+
   const tty = { isTty: true, columns: 80 };
   const deps = (more: object) => ({ ...tty, env: {}, ...more }) as Parameters<typeof terminalOf>[0];
   assert.deepEqual(terminalOf(deps({})), terminal(80, "on"));
@@ -56,7 +59,7 @@ test("colour only on terminals that want it, and no empty columns", () => {
   assert.deepEqual(terminalOf(deps({ isTty: false })), terminal(Number.POSITIVE_INFINITY));
 });
 
-test("ages, times, values and sizes", () => {
+test("ages, times, values and sizes are formatted for people to read", () => {
   assert.deepEqual([0.5, 59, 119, 120, 7_300, 200_000].map(ago), [
     "now",
     "59 s ago",
@@ -74,12 +77,12 @@ test("ages, times, values and sizes", () => {
   assert.deepEqual([9_999, 12_345, 12_345_678].map(bytes), ["9999 B", "12 kB", "12 MB"]);
 });
 
-test("where the service is installed, an error does not suggest to start a second node", () => {
+test("if the service is installed, an error doesn't suggest starting a second node", () => {
   const messageFor = (base: string, runsAs: "service" | "command") =>
     unreachable(base, "ECONNREFUSED", runsAs).message;
-  const own = "http://127.0.0.1:8080";
-  assert.match(messageFor(own, "service"), /run "systemctl status watercooler"\./);
-  assert.match(messageFor(own, "command"), /Start it with "watercooler up"/);
+  const localUrl = "http://127.0.0.1:8080";
+  assert.match(messageFor(localUrl, "service"), /run "systemctl status watercooler"\./);
+  assert.match(messageFor(localUrl, "command"), /Start it with "watercooler up"/);
   assert.match(
     messageFor("http://kitchen-pi.local:8080", "service"),
     /watercooler doctor" on the Pi/,
@@ -92,7 +95,7 @@ test("the error for an expired certificate says to renew it", () => {
   assert.match(messageFor("DEPTH_ZERO_SELF_SIGNED_CERT"), /NODE_EXTRA_CA_CERTS/);
 });
 
-test("explanations have the temperatures in the office's unit", () => {
+test("an actuator's explanation shows temperatures in the office's unit", () => {
   const t = textsIn("en", "actuator-reasons");
   const because = t("target", { kind: "temperature", value: "18.4 °C", target: "21 °C" });
   const reason = {
@@ -105,6 +108,7 @@ test("explanations have the temperatures in the office's unit", () => {
   const inFahrenheit = t("target", { kind: "temperature", value: "65.1 °F", target: "69.8 °F" });
   assert.equal(whyText({ reason, because }, "on", "F"), inFahrenheit);
   assert.equal(whyText({ reason, because }, "on", "C"), because);
+
   const manual = {
     reason: { type: "manual", who: "5 °C" },
     because: t("manual-on", { who: "5 °C" }),

@@ -14,7 +14,7 @@ import { jsonSchema } from "#config/json-schema";
 import { loadConfig } from "#config/load";
 import { inRepository } from "../support/repository.ts";
 
-const AROUND = { env: {}, hostname: "Pi 3.local", homedir: "/home/pi" };
+const ENVIRONMENT = { env: {}, hostname: "Pi 3.local", homedir: "/home/pi" };
 const EXAMPLE = inRepository("watercooler.example.yaml");
 
 async function problems(text: string): Promise<readonly string[]> {
@@ -81,14 +81,14 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
   ["node:\n\u00a0\u00a0name: lab", /^w\.yaml:2: column 1: .* invisible character/],
   ["mqtt: { url: 'mqtt://a\u200b' }", /^w\.yaml:1: column 14: .* invisible character/],
 ];
-for (const [text, ...says] of mistakes) {
-  test(`reported with file, line and key: ${JSON.stringify(text.slice(0, 60))}`, async () => {
+for (const [text, ...patterns] of mistakes) {
+  test(`the mistake in ${JSON.stringify(text.slice(0, 60))} is reported with its location`, async () => {
     const found = await problems(text);
-    for (const [at, pattern] of says.entries()) assert.match(found[at] ?? "", pattern);
+    for (const [index, pattern] of patterns.entries()) assert.match(found[index] ?? "", pattern);
   });
 }
 
-const doubts: readonly (readonly [text: string, says: RegExp])[] = [
+const warningCases: readonly (readonly [text: string, says: RegExp])[] = [
   ["node:\n  name:\n  room: a", /^w\.yaml:2: node\.name: this key has no value/],
   [
     "node:\n  name: a\n  room: a #1b",
@@ -96,16 +96,16 @@ const doubts: readonly (readonly [text: string, says: RegExp])[] = [
   ],
   ["node: { floor: 2.000 }", /decimal fraction\. If you mean thousands, leave out the dot\.$/],
 ];
-for (const [text, says] of doubts) {
-  test(`valid, but with a warning: ${JSON.stringify(text.slice(0, 60))}`, async () => {
+for (const [text, pattern] of warningCases) {
+  test(`${JSON.stringify(text.slice(0, 60))} is accepted with a warning`, async () => {
     const warnings: string[] = [];
     assert.ok((await checkConfig("w.yaml", text, (line) => warnings.push(line))).ok);
     assert.equal(warnings.length, 1, warnings.join("\n"));
-    assert.match(warnings[0] ?? "", says);
+    assert.match(warnings[0] ?? "", pattern);
   });
 }
 
-test("the example and sections without a value have no warning", async () => {
+test("the example file and empty sections cause no warning", async () => {
   for (const text of [readFileSync(EXAMPLE, "utf8"), "mesh:\napi: # later\n"]) {
     const warnings: string[] = [];
     assert.ok((await checkConfig("w.yaml", text, (line) => warnings.push(line))).ok);
@@ -113,53 +113,58 @@ test("the example and sections without a value have no warning", async () => {
   }
 });
 
-test("a file with almost the right name is not ignored without a word", async () => {
+test("a file named watercooler.yml causes a warning, and a broken symlink causes an error", async () => {
   const cwd = mkdtempSync(join(tmpdir(), "config-"));
   writeFileSync(join(cwd, "watercooler.yml"), "node: { name: lab }");
-  const loaded = await loadConfig({ ...AROUND, cwd });
+  const loaded = await loadConfig({ ...ENVIRONMENT, cwd });
   assert.match(
     loaded.ok ? loaded.value.warnings.join() : "",
     /watercooler\.yml is ignored because of its name\. Rename/,
   );
+
   symlinkSync("/nowhere", join(cwd, "watercooler.yaml"));
-  const broken = await loadConfig({ ...AROUND, cwd });
+  const broken = await loadConfig({ ...ENVIRONMENT, cwd });
   assert.match(broken.ok ? "" : broken.error.join(), /watercooler\.yaml: file not found$/);
+
   rmSync(cwd, { recursive: true });
 });
 
-test("a pipe is read like a file, and a silent one does not hang", async () => {
+test("the configuration can come from a pipe, and a pipe without a writer causes no hang", async () => {
   const folder = mkdtempSync(join(tmpdir(), "config-"));
   const pipe = join(folder, "pipe");
   execFileSync("mkfifo", [pipe]);
-  const around = { ...AROUND, cwd: folder, explicitPath: pipe };
+  const environment = { ...ENVIRONMENT, cwd: folder, explicitPath: pipe };
+
   const writer = spawn("sh", ["-c", `echo 'node: { name: piped }' > ${pipe}`]);
   const written = once(writer, "exit");
-  const loaded = await loadConfig(around);
+  const loaded = await loadConfig(environment);
   assert.equal(loaded.ok && loaded.value.config.node.name, "piped");
   await written;
-  const silent = await loadConfig(around);
+
+  const silent = await loadConfig(environment);
   assert.match(silent.ok ? "" : silent.error.join(), /a pipe, and nothing is being written/);
+
   rmSync(folder, { recursive: true });
 });
 
-test("aliases that multiply are refused at once", async () => {
+test("YAML aliases that expand exponentially are refused", async () => {
   const levels = ["a: &a [x,x,x,x,x,x,x,x,x]"];
-  for (let at = 1; at < 9; at++) {
-    const before = "abcdefghi"[at - 1];
-    const now = "abcdefghi"[at];
+  for (let level = 1; level < 9; level++) {
+    const before = "abcdefghi"[level - 1];
+    const now = "abcdefghi"[level];
     levels.push(`${now}: &${now} [${Array(9).fill(`*${before}`).join()}]`);
   }
   assert.match((await problems(levels.join("\n")))[0] ?? "", /Excessive alias count/);
 });
 
-test("names of JavaScript's own properties are unknown keys", async () => {
+test('built-in property names such as "constructor" are reported as unknown keys', async () => {
   for (const key of ["constructor", "__proto__", "toString"]) {
     assert.match((await problems(`${key}: { a: 1 }`))[0] ?? "", /unknown key/, key);
   }
 });
 
-test("after 20 problems, only the number of the others is shown", async () => {
-  const found = await problems(Array.from({ length: 30 }, (_, at) => `k${at}: 1`).join("\n"));
+test("the list of problems is cut off after 20", async () => {
+  const found = await problems(Array.from({ length: 30 }, (_, index) => `k${index}: 1`).join("\n"));
   assert.ok(found.length <= 21, String(found.length));
 });
 
@@ -174,7 +179,7 @@ test("the example, an empty file and keys without a value are valid", async () =
   }
 });
 
-test("the file becomes the configuration of the node", async () => {
+test("the values in the file end up in the node's configuration", async () => {
   const text = `
 node: { name: lab-pi }
 data: /srv/watercooler
@@ -182,25 +187,28 @@ mesh: { peers: ["192.0.2.7:7946", "[fd00::7]:7946"] }
 `;
   const checked = await checkConfig("w.yaml", text);
   assert.ok(checked.ok);
-  const config = completeConfig(checked.value, AROUND);
+
+  const config = completeConfig(checked.value, ENVIRONMENT);
   assert.deepEqual(config.node, { name: "lab-pi", room: "lab" });
   assert.equal(config.dataDir, "/srv/watercooler");
   assert.deepEqual(config.mesh.peers, ["192.0.2.7:7946", "[fd00::7]:7946"]);
 });
 
-test("defaults apply, and --data replaces the folder", () => {
-  const config = completeConfig({}, AROUND);
+test("defaults fill in missing values, and --data or STATE_DIRECTORY sets the data folder", () => {
+  const config = completeConfig({}, ENVIRONMENT);
   assert.deepEqual(config.node, { name: "pi-3", room: "pi-3" });
   assert.equal(config.dataDir, "/home/pi/.local/share/watercooler");
   assert.deepEqual([config.mesh.listen, config.api.listen], ["0.0.0.0:7946", "[::]:8080"]);
   assert.equal(config.neighbours.read, true);
-  const moved = completeConfig({}, AROUND, "/srv/w");
+
+  const moved = completeConfig({}, ENVIRONMENT, "/srv/w");
   assert.equal(moved.dataDir, "/srv/w");
-  const unit = { ...AROUND, env: { STATE_DIRECTORY: "/var/lib/watercooler:/var/lib/other" } };
+
+  const unit = { ...ENVIRONMENT, env: { STATE_DIRECTORY: "/var/lib/watercooler:/var/lib/other" } };
   assert.equal(completeConfig({}, unit).dataDir, "/var/lib/watercooler");
 });
 
-test("for any text, problems are lines with the name of the file", async () => {
+test("whatever the input, each problem is one line that starts with the file's name", async () => {
   const yamlish = fc.string({ unit: fc.constantFrom(..."ab: -[]{}\n\t\"'&*!|>#%,0") });
   await fc.assert(
     fc.asyncProperty(fc.oneof(fc.string(), yamlish), async (text) => {
@@ -210,13 +218,14 @@ test("for any text, problems are lines with the name of the file", async () => {
   );
 });
 
-test("times, host names and misspelled words are understood", () => {
+test("durations are parsed, host names become Pi names, and typos get suggestions", () => {
   const spans = ["250ms", "10s", "5min", "24h", "30d", "1.5h"].map(parseDuration);
   assert.deepEqual(spans, [250, 10_000, 300_000, 86_400_000, 2_592_000_000, 5_400_000]);
-  for (const none of ["ten", "10", "s", "-1s", "1e9h"])
-    assert.equal(parseDuration(none), undefined);
+  for (const invalid of ["ten", "10", "s", "-1s", "1e9h"])
+    assert.equal(parseDuration(invalid), undefined);
   assert.equal(toNodeName("Meeting Room.local"), "meeting-room");
   assert.equal(toNodeName("---"), "pi");
+
   assert.equal(nearest("stauts", ["status", "rooms"]), "status");
   assert.equal(nearest("Rooms", ["status", "rooms"]), "rooms");
   assert.equal(nearest("xyz", ["status", "rooms"]), undefined);
@@ -228,6 +237,7 @@ test("the JSON Schema describes each section, and allows no other keys", () => {
     readonly additionalProperties?: unknown;
     readonly description?: string;
   }
+
   const schema = jsonSchema() as Node;
   assert.deepEqual(Object.keys(schema.properties ?? {}).slice(0, 4), [
     "node",

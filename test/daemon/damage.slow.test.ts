@@ -8,7 +8,7 @@ import { until } from "../support/until.ts";
 
 const SPREAD_MS_MAX = 20_000;
 
-/** Damages a file as a bad SD card can. */
+/** Ways in which a failing SD card can damage a file. */
 const DAMAGES = {
   "an overwritten middle": (path: string) => {
     const bytes = readFileSync(path);
@@ -23,22 +23,24 @@ test("a node moves a damaged store aside, and gets its data from its peers", asy
   const { original, witnesses } = office;
   const three = [original, ...witnesses];
   await office.start(...three);
+
   assert.equal(await original.push("box", 51), 202);
   assert.equal(await original.push("shelf", 52), 202);
-  const holds = async (node: NodeProcess) =>
+  const hasReadings = async (node: NodeProcess) =>
     (await valueAt(node, "box")) === 51 && (await valueAt(node, "shelf")) === 52;
-  await until("51 and 52", () => holdsFor(three, holds), SPREAD_MS_MAX);
+  await until("51 and 52", () => holdsFor(three, hasReadings), SPREAD_MS_MAX);
 
   const path = join(original.plan.data, "state.db");
-  for (const [at, [what, damage]] of Object.entries(DAMAGES).entries()) {
+  for (const [index, [what, damage]] of Object.entries(DAMAGES).entries()) {
     await original.end("SIGTERM");
     damage(path);
     await office.start(original);
+
     assert.match(original.log, /^error the database was damaged.*from the other Pis/m, what);
-    assert.ok(existsSync(`${path}.corrupt-${at + 1}`), what);
+    assert.ok(existsSync(`${path}.corrupt-${index + 1}`), what);
     await until(
       `51 and 52 after a store with ${what}`,
-      async () => (await holdsFor(three, holds)) && agree(three),
+      async () => (await holdsFor(three, hasReadings)) && agree(three),
       SPREAD_MS_MAX,
     );
     assert.equal(await original.status("/v1/health"), 200);

@@ -12,7 +12,7 @@ for (const trouble of ["full", "read-only"]) {
   }, () => {
     const folder = mkdtempSync(join(tmpdir(), "watercooler-node-disk-"));
     try {
-      // The script itself makes the other checks.
+      // The assertions are in the script, which runs in its own mount namespace.
       const times = JSON.parse(inOwnMounts("test/daemon/node-disk.ts", folder, trouble));
       const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
       console.log(

@@ -6,7 +6,7 @@ import { MemoryOffice } from "../support/memory-office.ts";
 
 const TARGET = "/v1/targets/lab/temperature";
 
-test("a reading and a target reach another Pi, also after a partition", async (context) => {
+test("a reading reaches another Pi, and so does a target once a network partition ends", async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab", "sensors: [{ platform: push, name: desk }]");
   const hall = await office.add("hall-pi", "hall");

@@ -5,7 +5,7 @@ import { assertWithin, until } from "../support/until.ts";
 
 const skip = guideOfficeMissing();
 const TIMES = 10;
-/** Chromium keeps an address for a minute, whatever its record says. The record lives for 4 s. */
+/** Chromium caches an address for a minute, although the mDNS record's TTL is only 4 seconds. */
 const RELOAD_MS_MAX = 70_000;
 
 let office: GuideOffice;
@@ -32,7 +32,9 @@ const FAILURES = [
 const seconds = (ms: number) => (ms / 1_000).toFixed(1);
 
 for (const { name, newsMsMax, begin, end } of FAILURES) {
-  test(`the page has news soon after its Pi is ${name}, ${TIMES} times`, { skip }, async () => {
+  test(`the dashboard updates again soon after its Pi is ${name}, ${TIMES} times in a row`, {
+    skip,
+  }, async () => {
     const tab = await office.open();
     const tookMs: number[] = [];
     for (let time = 0; time < TIMES; time++) {
@@ -44,15 +46,17 @@ for (const { name, newsMsMax, begin, end } of FAILURES) {
       await end(pi);
       await office.allInContact();
     }
+
     await tab.page.close();
     console.log(`# ${name}: news after ${tookMs.map(seconds).join(", ")} s`);
     assertWithin(Math.max(...tookMs), newsMsMax);
   });
 
-  test(`a reload works again after the Pi is ${name}`, { skip }, async () => {
+  test(`reloading the dashboard works again after its Pi is ${name}`, { skip }, async () => {
     const tab = await office.open();
     const pi = await tab.servingPi();
     await begin(pi);
+
     const reload = () =>
       tab.page.goto(OFFICE_URL, { timeout: 3_000 }).then(
         () => true,
@@ -60,6 +64,7 @@ for (const { name, newsMsMax, begin, end } of FAILURES) {
       );
     const tookMs = await until("the page loads", reload);
     await tab.isLive();
+
     await tab.page.close();
     await end(pi);
     await office.allInContact();

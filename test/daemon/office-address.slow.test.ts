@@ -1,3 +1,6 @@
+// Tests the office's shared name, watercooler.local, with real nodes on a virtual network. One Pi
+// answers for the name, and another takes over when that Pi fails.
+
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import test, { after, before } from "node:test";
@@ -26,7 +29,10 @@ after(() => office?.remove());
 const nameTaken = (pi: Host) =>
   sentencesOf(pi.get<AlertDocument[]>("/v1/alerts"), "office-name-taken");
 
-/** Asks as Android does: from any port, for an answer to that port. */
+/**
+ * A script that sends a one-shot mDNS query as Android does: from an arbitrary port, expecting the
+ * answer at that port.
+ */
 const ONE_SHOT = `
   const { encode, decode } = require("dns-packet");
   const socket = require("node:dgram").createSocket("udp4");
@@ -39,17 +45,21 @@ const ONE_SHOT = `
   socket.send(encode({ type: "query", id: 4711, questions }), 5353, "224.0.0.251");
 `;
 
-test("a simple resolver gets the address of a Pi", { skip, timeout: 90_000 }, async () => {
+test("a one-shot mDNS query for watercooler.local gets the address of a Pi", {
+  skip,
+  timeout: 90_000,
+}, async () => {
   const { stdout } = office.runOnLaptop(ONE_SHOT);
   assert.ok(stdout);
   assert.match(String(await once(stdout, "data")), /^4711 10\.77\.0\.[1-3]$/m);
 });
 
+/** A browser script that checks whether the dashboard has prefetched the last of its files. */
 const HAS_FILES = `fetch("/files.json").then((reply) => reply.json()).then((paths) =>
   performance.getEntriesByName(location.origin + "/" + paths.at(-1))
     .some(({ initiatorType }) => initiatorType === "fetch"))`;
 
-test("the page, the wall and a door sign go on when their Pi is killed or unplugged", {
+test("the dashboard, wall screen and door sign keep working when their Pi is lost", {
   skip,
 }, async () => {
   const profile = await office.newProfile();
@@ -58,7 +68,7 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   const { page } = desk;
   await until("the page has all its files", async () => Boolean(await page.evaluate(HAS_FILES)));
   const target = () => office.working[0]?.get<TargetDocument>("/v1/targets/room-2/temperature");
-  /** The door sign of the room that gets the news when a Pi is lost. */
+  /** Opens the door sign of the room that `sendNews` will update once this Pi is lost. */
   const openSign = (lost: Host) =>
     office.open(`/sign?room=room-${office.working.find((pi) => pi !== lost)?.number}`, profile);
 
@@ -71,12 +81,16 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   await office.kill(killed);
   await office.sendNews(desk, wall, sign);
   assertWithin(performance.now() - lostMs, 2_000);
+
   await card(page, "Room 2").getByRole("button", { name: "Set target" }).click();
   await until("the target is set", () => target()?.value === 20);
-  // The browser still has the dead Pi's address, and has not needed the chart's script before.
+
+  // The chart must load, although the browser still resolves the name to the dead Pi and hasn't run
+  // the chart's script yet.
   await card(page, "Room 1").getByRole("link", { name: "Room 1" }).click();
   await page.locator(".chart canvas").waitFor();
   await screenshot(page, "after-kill");
+
   await page.goBack();
   await office.startAgain(killed);
   await office.allInContact();
@@ -88,18 +102,24 @@ test("the page, the wall and a door sign go on when their Pi is killed or unplug
   office.unplug(unplugged);
   await office.sendNews(desk, wall, sign);
   assertWithin(performance.now() - lostMs, 10_000);
+
   await card(page, "Room 2").getByRole("button", { name: "Raise the target" }).click();
   await until("the target is higher", () => target()?.value === 20.5);
   assert.equal(target()?.who, NORA.name, "she is still signed in");
+
   const visitor = await office.open();
   assert.notEqual(await visitor.servingPi(), unplugged);
   await visitor.page.close();
+
   office.plugIn(unplugged);
   await office.allInContact();
   await profile.close();
 });
 
-/** A real phone needs seconds to join again, and a Pi's neighbour table can be a second old. */
+/**
+ * Changes the laptop's MAC address, and waits until every Pi sees it. A Pi's neighbour table can be
+ * a second old, which a real phone never notices because it takes longer to reconnect.
+ */
 async function joinWithMac(mac: string): Promise<void> {
   const { laptop } = office;
   ip("-n", laptop.space, "link", "set", "eth0", "address", mac);
@@ -109,26 +129,31 @@ async function joinWithMac(mac: string): Promise<void> {
   await until(`the Pis see ${mac}`, () => office.working.every(seesIt));
 }
 
-test("a phone's cookie from one Pi gives its name back through another", { skip }, async () => {
+test("a cookie from one Pi lets another Pi recognise a phone whose MAC address changed", {
+  skip,
+}, async () => {
   const profile = await office.newProfile();
   await joinWithMac("02:00:00:00:00:01");
   const first = await office.open("/", profile);
+
   await first.page.getByRole("link", { name: "Register my phone" }).click();
   await first.page.locator("#my-name").fill("Ana");
   await first.page.getByRole("button", { name: "Register", exact: true }).click();
   await first.page.getByText("registered to Ana").waitFor();
   const domains = (await profile.cookies()).map(({ domain }) => domain);
   assert.deepEqual(domains, ["watercooler.local"]);
+
   const killed = await first.servingPi();
   await first.page.close();
   const knowsAna = (pi: Host) => JSON.stringify(pi.get("/v1/people") ?? "").includes("Ana");
   await until("all Pis know her", () => office.working.every(knowsAna));
 
-  // The new profile has her cookie, and does not remember the dead Pi's address.
+  // A new browser profile with Ana's cookie, which hasn't cached the dead Pi's address.
   const later = await office.newProfile();
   await later.addCookies(await profile.cookies());
   await office.kill(killed);
   await until("another Pi has the name", () => ![killed.address, ""].includes(office.resolve()));
+
   await joinWithMac("02:00:00:00:00:02");
   const { page } = await office.open("/", later);
   await page.getByText("You are still registered as Ana.").waitFor();
@@ -139,7 +164,7 @@ test("a phone's cookie from one Pi gives its name back through another", { skip 
   await office.allInContact();
 });
 
-test("a Pi that is cut off from the others leaves the name to them", { skip }, async () => {
+test("another Pi takes over the office's name from a Pi that is cut off", { skip }, async () => {
   const answering = office.resolve();
   const alone = office.working.find(({ address }) => address === answering) ?? assert.fail();
   const heal = office.cutOff(alone);
@@ -148,7 +173,9 @@ test("a Pi that is cut off from the others leaves the name to them", { skip }, a
   await office.allInContact();
 });
 
-test("a Pi that starts before DHCP answers has its address later", { skip }, async () => {
+test("a Pi that starts before DHCP has answered connects once it has an address", {
+  skip,
+}, async () => {
   const pi = office.working.at(-1) ?? assert.fail();
   await office.kill(pi);
   ip("-n", pi.name, "addr", "flush", "dev", "eth0", "scope", "global");
@@ -158,7 +185,7 @@ test("a Pi that starts before DHCP answers has its address later", { skip }, asy
   await office.allInContact();
 });
 
-test("a new office on the network leaves the name to the one that had it", { skip }, async () => {
+test("a second office on the same network picks another name", { skip }, async () => {
   const newcomer = await office.startOtherOffice();
   const url = () => newcomer.get<SelfDocument>("/v1/node")?.office_url ?? "";
   await until("it takes another name", () => /^http:\/\/watercooler-\w{4}\.local$/.test(url()));
@@ -169,6 +196,7 @@ test("a new office on the network leaves the name to the one that had it", { ski
       host: /watercooler\.\S+/,
     }).test(nameTaken(newcomer)),
   );
+
   assert.equal(office.resolve(new URL(url()).hostname), newcomer.address);
   for (const pi of office.working) {
     assert.equal(pi.get<SelfDocument>("/v1/node")?.office_url, OFFICE_URL);
@@ -183,25 +211,28 @@ const FALSE_ANSWER = `
   mdns.respond({ answers }, () => mdns.destroy());
 `;
 
-test("the Pis take their name back from a false answer, and report it", { skip }, async () => {
+test("the Pis reclaim their name after a forged mDNS answer, and raise an alert", {
+  skip,
+}, async () => {
   const [pi = assert.fail()] = office.working;
   const { page } = await office.open("/#/problems");
   await once(office.runOnLaptop(FALSE_ANSWER), "exit");
-  const says = problemPattern("office-name-taken", {
+
+  const alertText = problemPattern("office-name-taken", {
     address: "10.77.0.66",
     host: "watercooler.local",
   });
-  await page.getByText(says).first().waitFor();
+  await page.getByText(alertText).first().waitFor();
   await screenshot(page, "name-taken");
-  assert.match(nameTaken(pi), says);
-  assert.match(pi.cli("doctor", "--config", pi.configPath).stdout, says);
-  await until("the log has it", () => says.test(pi.log));
+  assert.match(nameTaken(pi), alertText);
+  assert.match(pi.cli("doctor", "--config", pi.configPath).stdout, alertText);
+  await until("the log has it", () => alertText.test(pi.log));
   assert.match(office.resolve(), /^10\.77\.0\.[1-3]$/);
   await page.close();
 });
 
-/** Everything that a page can read of what earlier pages at its address have left. */
-const LOOT = `(async () => JSON.stringify({
+/** A browser script that dumps everything that a page can read from earlier pages of its origin. */
+const DUMP_STORAGE = `(async () => JSON.stringify({
   texts: [{ ...localStorage }, { ...sessionStorage }, document.cookie, name, history.state, location.href],
   databases: await indexedDB.databases(),
 }))()`;
@@ -212,6 +243,7 @@ test("all tabs sign in and out together, and the browser never stores the passwo
   const profile = await office.newProfile();
   const earlier = await office.open("/", profile);
   const tab = await office.open("/", profile);
+
   const answer = tab.page.waitForResponse("**/v1/sessions");
   await tab.signIn();
   const later = await office.open("/", profile);
@@ -220,21 +252,24 @@ test("all tabs sign in and out together, and the browser never stores the passwo
 
   const { created_at, expires_at } = await (await answer).json();
   assert.equal(Math.round((Date.parse(expires_at) - Date.parse(created_at)) / 3_600_000), 12);
-  assert.ok(!String(await tab.page.evaluate(LOOT)).includes(NORA.password));
+  assert.ok(!String(await tab.page.evaluate(DUMP_STORAGE)).includes(NORA.password));
 
   await toggleAccountMenu(later.page);
   await later.page.getByRole("button", { name: "Sign out" }).click();
   for (const { page } of [earlier, tab]) {
     await page.locator("header .account b").waitFor({ state: "detached" });
-    assert.doesNotMatch(String(await page.evaluate(LOOT)), /wcs_/);
+    assert.doesNotMatch(String(await page.evaluate(DUMP_STORAGE)), /wcs_/);
   }
   await profile.close();
 });
 
-test("without the first Pi, the administrator works through each other one", { skip }, async () => {
+test("without the first Pi, an administrator can manage the office through any other Pi", {
+  skip,
+}, async () => {
   const [first = assert.fail(), ...remaining] = office.pis;
   await office.kill(first);
   office.unplug(first);
+
   const names = (pi: Host) => pi.get<NodeDocument[]>("/v1/nodes")?.map(({ name }) => name) ?? [];
   let unwanted = first;
   for (const pi of remaining) {
@@ -256,7 +291,9 @@ test("without the first Pi, the administrator works through each other one", { s
     await tab.show(`#/pis/${name}`);
     page.once("dialog", (dialog) => dialog.accept());
     await removePi(page, name);
-    await until("all forget it", () => office.working.every((one) => !names(one).includes(name)));
+    await until("all forget it", () =>
+      office.working.every((member) => !names(member).includes(name)),
+    );
     await screenshot(page, `through-pi-${pi.number}`);
     assert.equal(await tab.servingPi(), pi);
     await page.close();

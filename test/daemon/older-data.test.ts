@@ -21,7 +21,7 @@ import {
 
 const INSTRUCTIONS = /0\.4\.0.*settings export.*settings import/s;
 
-/** The names, modes, times and bytes of a folder and its files. */
+/** Returns the names, modes, modification times and contents of a folder and its files. */
 function snapshot(folder: string) {
   return [".", ...readdirSync(folder)].map((name) => {
     const stat = statSync(join(folder, name));

@@ -9,7 +9,7 @@ import { WITH_TSX } from "../support/repository.ts";
 
 const MODULE = new URL("../../src/daemon/service/dashboard-check.ts", import.meta.url);
 
-test("a health check asks the Pi itself, although the environment names a proxy", async (context) => {
+test("the health check contacts the Pi directly, even if the environment names a proxy", async (context) => {
   const server = createServer((_, response) => response.writeHead(500).end());
   await once(server.listen(0, "127.0.0.1"), "listening");
   context.after(() => server.close());

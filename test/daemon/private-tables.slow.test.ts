@@ -7,7 +7,7 @@ import type { NodeProcess } from "../support/node-process.ts";
 import { RealOffice } from "../support/real-office.ts";
 import { until } from "../support/until.ts";
 
-/** For each private table: a key, and a value that contains a text. */
+/** A key in each private table, with a function that builds a value containing the given text. */
 const ROWS: Readonly<Record<string, (text: string) => unknown>> = {
   "setting/mqtt.password": (value) => ({ value }),
   "device-password/heater": (text) => text,
@@ -16,29 +16,35 @@ const ROWS: Readonly<Record<string, (text: string) => unknown>> = {
   "calendar/lab": (text) => `http://127.0.0.1:9/${text}.ics`,
 };
 
-function cardHas({ plan }: NodeProcess, text: string): boolean {
+function sdCardContains({ plan }: NodeProcess, text: string): boolean {
   return spawnSync("grep", ["-rqF", "--devices=skip", text, plan.data]).status === 0;
 }
 
-test("a replaced value of each private table leaves every card", async (context) => {
+test("a replaced value in a private table is erased from every Pi's SD card", async (context) => {
   assert.deepEqual(
     [...Object.keys(ROWS).map((key) => key.split("/")[0]), "password"].sort(),
     tables.privateLwwMaps.map(({ name }) => name).sort(),
   );
+
   const office = await RealOffice.start(context, ["lab", "hall"]);
   const heater = { name: "heater", kind: "light", platform: "tasmota", address: "127.0.0.1:9" };
   const devices = (await office.nodes[0]?.devices({ actuators: [heater] })) ?? [];
   await office.change([...devices, { key: "setting/mqtt.username", value: { value: "pi" } }]);
 
-  // One table at a time, because the wipe for one table cleans the whole file.
-  for (const [at, [key, valueWith]] of Object.entries(ROWS).entries()) {
-    const old = `Hush${at}old`;
-    // A Pi saves the entries of others once a minute, but at once when it wipes.
+  // Test one table at a time, because erasing a value of any table cleans the whole file.
+  for (const [index, [key, valueWith]] of Object.entries(ROWS).entries()) {
+    const old = `Hush${index}old`;
+    // Write twice, to get `old` onto both SD cards quickly. A Pi only saves other Pis' entries once
+    // a minute, unless it has to erase a replaced value.
     await office.change([{ key, value: valueWith("First") }], office.nodes[0]);
     await office.change([{ key, value: valueWith(old) }], office.nodes[1]);
-    await until(`all cards have ${key}`, () => office.nodes.every((pi) => cardHas(pi, old)));
+    await until(`all cards have ${key}`, () => office.nodes.every((pi) => sdCardContains(pi, old)));
+
     await office.change([{ key, value: valueWith("New") }], office.nodes[0]);
-    await until(`no card has the old ${key}`, () => !office.nodes.some((pi) => cardHas(pi, old)));
+    await until(
+      `no card has the old ${key}`,
+      () => !office.nodes.some((pi) => sdCardContains(pi, old)),
+    );
   }
 
   // No route shows the hash of a password, so the test reads it from the SD card.
@@ -47,7 +53,11 @@ test("a replaced value of each private table leaves every card", async (context)
   const search = ["-rahoE", "--devices=skip", 'p=5\\$[^"]{66}', first.plan.data];
   const [hash = ""] = spawnSync("grep", search, { encoding: "utf8" }).stdout.split("\n");
   assert.notEqual(hash, "");
+
   await office.agreed();
   await second.send("PUT", `/v1/administrators/${id}/password`, { password: "another long one" });
-  await until("no card has the old hash", () => !office.nodes.some((pi) => cardHas(pi, hash)));
+  await until(
+    "no card has the old hash",
+    () => !office.nodes.some((pi) => sdCardContains(pi, hash)),
+  );
 });

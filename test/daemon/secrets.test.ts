@@ -12,7 +12,7 @@ const FROM_PYTHON =
 /** The first 32 bytes of the second test vector in RFC 7914, section 12. Its salt is "NaCl". */
 const FROM_RFC = "$scrypt$ln=10,r=8,p=16$TmFDbA$/bq+HJ00cgB4VucZDQHp/nxq18vII3gw53N2Y0s3MWI";
 
-test("a hash is verified with its own parameters, as in RFC 7914", async () => {
+test("a hash is verified with the parameters stored in it, as RFC 7914's test vector shows", async () => {
   assert.equal(await verifyPassword("password", FROM_RFC), true);
   assert.equal(await verifyPassword("Password", FROM_RFC), false);
 });
@@ -21,7 +21,7 @@ test("a hash from another implementation is accepted, however the accents were t
   assert.equal(await verifyPassword(PASSWORD.normalize("NFD"), FROM_PYTHON), true);
 });
 
-test("a new hash has the promised cost and a salt of its own", async () => {
+test("a new hash has the expected cost parameters and a unique salt", async () => {
   const [first, second] = await Promise.all([hashPassword(PASSWORD), hashPassword(PASSWORD)]);
 
   assert.match(first, /^\$scrypt\$ln=14,r=8,p=5\$[A-Za-z0-9+/]{22}\$[A-Za-z0-9+/]{43}$/);

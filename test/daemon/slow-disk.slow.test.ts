@@ -9,15 +9,17 @@ import { until } from "../support/until.ts";
 import { tempFolder } from "./backup/backup-files.ts";
 
 const START_MS_MAX = 60_000;
-/** A connection always survives this: it ends after 6 s of silence, and pings are 2 s apart. */
+/**
+ * Short enough for a connection to survive: pings are 2 s apart, and it ends after 6 s of silence.
+ */
 const STALL_S = 3;
 const ANSWER_MS_MAX = 60_000;
-/** One of two simultaneous connections is closed. This does not count as lost. */
+/** When two nodes dial each other at once, one connection is "replaced". That isn't a loss. */
 const LOST = /^watercooler_connections_lost_total\{reason="(?!replaced").* [1-9]/m;
 const REPLACED = /^watercooler_connections_lost_total\{reason="replaced".* [1-9]/m;
 const PATH = "/v1/targets/lab/temperature";
 
-/** Delays the next sync of a process if a certain file exists. */
+/** A library for LD_PRELOAD that delays the process's next fsync once STALL_FILE exists. */
 const STALLING = `
 #include <unistd.h>
 #include <stdlib.h>
@@ -40,15 +42,16 @@ test("while the disk hangs, no write is acknowledged too early and no connection
   const stallFile = join(folder, "stall-now");
   writeFileSync(join(folder, "stall.cc"), STALLING);
   execFileSync("g++", ["-shared", "-fPIC", "-o", library, join(folder, "stall.cc")]);
+
   const prefix = ["env", `LD_PRELOAD=${library}`, `STALL_FILE=${stallFile}`];
   const office = RealOffice.empty(t);
-  const [slow, well] = await office.add(
+  const [slow, healthy] = await office.add(
     { name: "slow", sensors: [], prefix },
     { name: "well", sensors: [] },
   );
   slow.start();
-  well.start();
-  const both = [slow, well];
+  healthy.start();
+  const both = [slow, healthy];
   await until(
     "a connection",
     () => both.every(({ log }) => log.includes("neighbor-up")),
@@ -68,11 +71,14 @@ test("while the disk hangs, no write is acknowledged too early and no connection
     signal: AbortSignal.timeout(ANSWER_MS_MAX),
   });
   const tookMs = performance.now() - startedMs;
+
   assert.equal(written.status, 200);
   assert.ok(!existsSync(stallFile), "a sync was delayed");
   assert.ok(tookMs >= STALL_S * 900, `answered after ${Math.round(tookMs)} ms`);
-  const isKnown = async () => (await well.get<TargetDocument>(PATH))?.value === 21;
+
+  const isKnown = async () => (await healthy.get<TargetDocument>(PATH))?.value === 21;
   await until("the target at the other", isKnown, START_MS_MAX);
+
   const metrics = await Promise.all(both.map((node) => node.text("/metrics")));
   for (const text of metrics) assert.doesNotMatch(text, LOST);
   if (metrics.some((text) => REPLACED.test(text))) return;

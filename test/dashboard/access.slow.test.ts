@@ -1,4 +1,6 @@
-// One new office of real Pis, over plain HTTP. Each test goes on where the one before has ended.
+// Tests accounts and access in a browser, with a new office of real nodes over plain HTTP. The
+// tests share the office, and each one continues where the previous one ended.
+
 import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Browser, Locator, Page } from "playwright-core";
@@ -66,7 +68,7 @@ before(async () => {
   if (skip !== false) return;
   const spec = { office: undefined, sensors: [] };
   [first, second] = await office.add({ name: "lab", ...spec }, { name: "hall", ...spec });
-  // Browsers trust loopback addresses like HTTPS, but not a name.
+  // Use a host name, because browsers treat a loopback address as a secure context, like HTTPS.
   browser = await launch({ flags: [`--host-resolver-rules=MAP ${HOST} 127.0.0.1`] });
   await first?.up();
 });
@@ -99,7 +101,7 @@ test("the setup link creates the first administrator", { skip }, async () => {
   await dialog().waitFor({ state: "detached" });
 });
 
-test("the first steps are ticked off by the office's data, and then go", { skip }, async () => {
+test("the first steps are ticked off as they are done, and then disappear", { skip }, async () => {
   const steps = section("First steps");
   const done = (step: string) => steps.locator("summary", { hasText: `${step} ✓` }).waitFor();
   await steps.getByText("Add a sensor").waitFor();
@@ -111,6 +113,7 @@ test("the first steps are ticked off by the office's data, and then go", { skip 
   await button(nora, "Copied").waitFor();
   const line = await nora.evaluate<string>("String(getSelection())");
   const [, code = ""] = /watercooler join (\S+)$/.exec(line) ?? [];
+
   const peer = `127.0.0.1:${first?.plan.meshPort}`;
   const joined = await run(["join", code, peer, "--config", second?.prepare() ?? ""]);
   assert.equal(joined.code, 0, joined.stderr);
@@ -139,7 +142,9 @@ test("the first steps are ticked off by the office's data, and then go", { skip 
   await first?.send("PATCH", "/v1/settings", { notifications: { hook: null } });
 });
 
-test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, async () => {
+test("saving a change on any Pi asks the user to sign in, and keeps what they typed", {
+  skip,
+}, async () => {
   const page = await open(`${urlOf(second)}#/settings/rules/presence`, PHONE);
   await page.getByLabel("Away after", { exact: true }).fill("20");
   await button(page, "Save").click();
@@ -167,7 +172,9 @@ test("a change asks to sign in at any Pi, and keeps what was typed", { skip }, a
   await page.close();
 });
 
-test("the list of full access shows sessions, and ends the ticked ones", { skip }, async () => {
+test('"Review full access" lists the sessions, and ends the ones that are ticked', {
+  skip,
+}, async () => {
   await nora.goto(`${urlOf()}#/access`);
   await button(nora, "Review full access").click();
   const name = /^Session of Nora.*Signed in from 127\./;
@@ -209,6 +216,7 @@ test("removing an administrator signs them out, and revokes the ticked tokens", 
   await chooseAction(row("Bea"), "Rename");
   await dialog().getByLabel("Name").fill(BEA.name);
   await nora.keyboard.press("Enter");
+
   await chooseAction(row(BEA.name), "Set password");
   await dialog().getByLabel("New password").fill(BEA.password);
   await nora.keyboard.press("Enter");
@@ -225,6 +233,7 @@ test("removing an administrator signs them out, and revokes the ticked tokens", 
     await button(bea, "Create token").click();
     await button(bea, "Done").click();
   }
+
   await bea.goto(`${urlOf()}#/`);
   await card(bea, "Lab").getByText("Set target").click();
   await until("the target is set", async () => (await target("lab")) === 21);
@@ -234,12 +243,14 @@ test("removing an administrator signs them out, and revokes the ticked tokens", 
   await dialog().getByRole("alert").waitFor();
   await nora.unroute("**/v1/full-access?*");
   await button(nora, "Try again").click();
+
   await dialog()
     .getByRole("checkbox", { name: /^Screen/, checked: true })
     .uncheck();
   await inspect(nora, "remove-administrator");
   await dialog().getByRole("button", { name: "Remove" }).click();
   await nora.getByText("Beatriz is no longer an administrator.").waitFor();
+
   const tokens = await first?.get<{ name: string }[]>("/v1/tokens");
   assert.deepEqual(
     tokens?.map(({ name }) => name),
@@ -253,7 +264,9 @@ test("removing an administrator signs them out, and revokes the ticked tokens", 
   await bea.close();
 });
 
-test("a share link works in its room, and only a working one replaces it", { skip }, async () => {
+test("a share link only changes its own room, and isn't replaced by an invalid link", {
+  skip,
+}, async () => {
   await first?.setOffice({ access: { visitors: "none" } });
   await button(nora, "Create an API token").click();
   await nora.getByLabel("Who or what is it for?").fill("Rui");
@@ -265,6 +278,7 @@ test("a share link works in its room, and only a working one replaces it", { ski
   await button(nora, "Done").click();
   const row = rowIn("API tokens and share links", "Rui");
   await waitForText(row, /Use\s*Hall\s*Never\s*Nora/);
+
   await section("Audit log").getByLabel("Filter events").fill("away after");
   await rowIn("Audit log", /Nora changed the setting “Away after”.*hall$/).waitFor();
   assert.match(nora.url(), /\?log\.q=away\+after$/);
@@ -302,15 +316,18 @@ test("a join code can be revoked, and signing out ends the session", { skip }, a
   await button(nora, "Create a join code").click();
   await nora.getByText("Waiting for the new Pi").waitFor();
   await nora.goBack();
+
   const unused = rowIn("Join codes", "5 Pis (0 joined)");
   await revoke(unused);
   await unused.getByText("Revoked").waitFor();
+
   await toggleAccountMenu(nora);
   await nora.getByText("Português").click();
   await toggleAccountMenu(nora);
   await nora.getByText("Nora revogou um código de adesão.").waitFor();
   assert.ok(await nora.evaluate("document.documentElement.scrollWidth <= innerWidth"));
   await screenshot(nora, "access-phone");
+
   await toggleAccountMenu(nora);
   await button(nora, "Sair").click();
   await nora.getByText("Este escritório é privado").waitFor();

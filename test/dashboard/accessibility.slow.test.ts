@@ -6,7 +6,7 @@ import { serveKitchen, serveSixRooms } from "./served-office.ts";
 import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
 
-/** More than the page has, to end the loop. */
+/** More tab stops than the page has, so that the loop ends even if the focus is trapped. */
 const FOCUS_STOPS_MAX = 60;
 
 test("a phone shows a room's chart on the first screen", { skip }, async (context) => {
@@ -19,16 +19,18 @@ test("a phone shows a room's chart on the first screen", { skip }, async (contex
   await waitForText(page.locator(".u-legend"), /19\.8 °C.*22\.2 °C/);
 });
 
-test("the report sorts, prints in light colours, and says when it is empty", {
+test("the report can be sorted, prints in light colours, and says when it is empty", {
   skip,
 }, async (context) => {
   const { port } = await serveKitchen(context);
   const { page, problems } = await openPage(browser, context, port, { colorScheme: "dark" });
   const report = fakeReport(6);
   await serveReports(page, [report, { ...report, office: { ...report.office, data: 0 } }]);
+
   await openView(page, "Report");
   await page.getByText("Air quality was poor in Room 1 (5 h)").waitFor();
   await waitForText(page.locator(".page-title"), /^Weekly report\s*9 Nov – 15 Nov 2026/);
+
   const rooms = async () => (await page.locator("tbody th").allInnerTexts()).join();
   assert.equal(await rooms(), "Floor 1,Room 0,Room 2,Room 4,Floor 2,Room 1,Room 3,Room 5");
   await page.getByLabel("Sort by").selectOption("Most used");
@@ -41,6 +43,7 @@ test("the report sorts, prints in light colours, and says when it is empty", {
   assert.equal(await page.locator("header:visible, button:visible, select:visible").count(), 0);
   assert.equal(await page.evaluate("getComputedStyle(document.body).color"), "rgb(22, 33, 31)");
   await page.emulateMedia({ media: "screen" });
+
   const asked = page.waitForRequest(/period=2026-W45/);
   await page.getByRole("button", { name: "Earlier" }).click();
   await asked;
@@ -65,6 +68,7 @@ test("the keyboard reaches all controls, and the first one skips to the content"
   const { port } = await serveSixRooms(context);
   const { page } = await openPage(browser, context, port);
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
+
   await page.keyboard.press("Tab");
   await page.locator("button.skip:focus").waitFor();
   await page.keyboard.press("Enter");
@@ -73,10 +77,11 @@ test("the keyboard reaches all controls, and the first one skips to the content"
   await page.locator("button.skip").focus();
   const reached = new Set<string>();
   const last = page.locator('footer a[href="/openapi.json"]:focus');
-  for (let at = 0; at < FOCUS_STOPS_MAX && (await last.count()) === 0; at++) {
+  for (let presses = 0; presses < FOCUS_STOPS_MAX && (await last.count()) === 0; presses++) {
     await page.keyboard.press("Tab");
     reached.add(String(await page.evaluate("document.activeElement.textContent")));
   }
+
   for (const name of [
     "Register my phone",
     "Search or ask/",

@@ -1,4 +1,6 @@
-// A browser alone manages the devices of a Pi, through another Pi of the guide's office.
+// Adds, changes and removes a Pi's devices with nothing but a browser, which is connected to a
+// different Pi. The tests share one office, set up as in docs/getting-started.md, and build on each
+// other.
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -32,7 +34,7 @@ const plug = new FakePlug("shelly-plus");
 let office: GuideOffice;
 let tab: Tab;
 let page: Page;
-/** The Pi with the hardware. Another one serves the page. */
+/** The Pi that has the hardware. A different Pi serves the dashboard. */
 let pi: Host;
 let hardware: WiredHardware;
 let plugOnLan: LanPlug;
@@ -42,11 +44,13 @@ before(async () => {
   office = await GuideOffice.start();
   tab = await office.open("/#/devices");
   page = tab.page;
+
   const serving = await tab.servingPi();
-  pi = office.pis.find((one) => one !== serving) ?? assert.fail();
+  pi = office.pis.find((candidate) => candidate !== serving) ?? assert.fail();
   hardware = new WiredHardware(pi);
   await hardware.connect();
   plugOnLan = await LanPlug.start(office.lan, plug, "10.77.0.60");
+
   await tab.signIn();
   await page.setViewportSize(PHONE);
 });
@@ -64,7 +68,7 @@ const pin = (position: number) =>
 const values = () => page.locator(".device-values");
 const isOnPageOf = (name: string) => page.getByRole("heading", { name, exact: true }).waitFor();
 
-/** The links that lead to each form. */
+/** For each kind of device, the links to click in order to reach its form. */
 const PATHS: Readonly<Record<string, readonly string[]>> = {
   "Motion sensor": ["Motion sensor", "Wired to a Pi"],
   "Serial board": ["Your own board", "Serial board"],
@@ -79,8 +83,8 @@ const PATHS: Readonly<Record<string, readonly string[]>> = {
   "Shelly plug": ["Plug or relay", "Shelly plug"],
 };
 
-/** Fills in the first fields of the form. */
-async function beginToAdd(choice: string, name: string): Promise<void> {
+/** Opens the form for a new device, and fills in its Pi and its name. */
+async function startAdding(choice: string, name: string): Promise<void> {
   await tab.show("#/devices");
   await page.getByRole("link", { name: "Add a device" }).click();
   for (const title of PATHS[choice] ?? []) {
@@ -95,7 +99,8 @@ async function openDevice(name: string): Promise<void> {
   await page.getByRole("link", { name }).click();
 }
 
-async function looksRight(name: string): Promise<void> {
+/** Checks that the page is accessible and fits a phone, and takes screenshots. */
+async function checkAppearance(name: string): Promise<void> {
   assert.deepEqual(await accessibilityIssues(page), [], name);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width, name);
   await screenshot(page, `${name}-phone`);
@@ -105,25 +110,28 @@ async function looksRight(name: string): Promise<void> {
 }
 
 test("a motion sensor is added on a pin", { skip }, async () => {
-  await beginToAdd("Motion sensor", "Door motion");
+  await startAdding("Motion sensor", "Door motion");
   await field("Room").fill("Meeting room");
   await press("Save");
   await waitForText(page.locator(".pin-choice .mistake"), /This field is required/);
+
   await pin(11).check();
-  await looksRight("add-motion");
+  await checkAppearance("add-motion");
   await press("Save");
   await isOnPageOf("Door motion");
   await page.getByRole("link", { name: "Meeting room" }).waitFor();
+
   hardware.raise(17);
   await waitForText(values(), /detected/);
 });
 
 test("a serial board is added, and a mistake is shown at its field", { skip }, async () => {
-  await beginToAdd("Serial board", "Box by the window");
+  await startAdding("Serial board", "Box by the window");
   await field("Serial port").fill("/etc/shadow");
   await press("Save");
   await waitForText(page.locator(".field.wrong"), /Serial port.*such as \/dev\/ttyACM0/);
   await screenshot(page, "add-serial");
+
   await field("Serial port").fill(BOARD_PORT);
   await press("Save");
   await isOnPageOf("Box by the window");
@@ -133,15 +141,19 @@ test("a serial board is added, and a mistake is shown at its field", { skip }, a
   });
 });
 
-test("a plug is adopted and switched, and gets another Pi and a password", { skip }, async () => {
+test("a discovered plug can be added, switched, moved to another Pi and given a password", {
+  skip,
+}, async () => {
   await tab.show("#/devices");
   await unfold("10.77.0.60");
   await page.getByLabel("What does it switch?").selectOption("light");
   await press("Meeting room");
+
   await chooseAction(page, "Rename");
   await field("Name").fill("Lamp");
   await field("Name").press("Enter");
   await page.getByRole("heading", { name: "Lamp" }).waitFor();
+
   await page.getByRole("radio", { name: "Turn on" }).click();
   await page.locator(".actuator-state .actuator.on").waitFor();
   assert.equal(plug.isOn, true);
@@ -153,51 +165,57 @@ test("a plug is adopted and switched, and gets another Pi and a password", { ski
   await field("Pi").selectOption({ label: `pi-${other.number}` });
   await page.getByRole("button", { name: "Set (Password)" }).click();
   await page.keyboard.type("secret");
-  await looksRight("edit-plug");
+  await checkAppearance("edit-plug");
   await press("Save");
   await page.getByRole("link", { name: `pi-${other.number}` }).waitFor();
   await until("it has a password", () => lamp()?.has_password === true);
+
   await page.getByRole("radio", { name: "Turn off" }).click();
   await page.locator(".actuator-state .actuator.off").waitFor();
   assert.equal(plug.isOn, false);
 });
 
-test("a thermometer that its Pi has found is moved and calibrated", { skip }, async () => {
+test("a thermometer that its Pi has detected can be moved and calibrated", { skip }, async () => {
   await openDevice(THERMOMETER);
   await waitForText(values(), /24\.0/);
   await chooseAction(page, "Move to another room");
   await press("Meeting room");
   await page.getByRole("link", { name: "Meeting room" }).waitFor();
+
   await unfold("Adjust: Temperature");
   await page.getByLabel("Correct value").fill("21.5");
   await press("Calibrate");
   await waitForText(values(), /21\.5/);
 });
 
-test("the drawing marks used and unsafe pins, and works by keyboard", { skip }, async () => {
-  await beginToAdd("Relay", "Fan");
+test("the pin diagram marks used and unsafe pins, and works by keyboard", { skip }, async () => {
+  await startAdding("Relay", "Fan");
   await page.getByRole("radio", { name: "GPIO17 used by Door motion", disabled: true }).waitFor();
   assert.equal(await pin(7).isDisabled(), true, "the thermometer's wire");
+
   await pin(8).focus();
   await page.keyboard.press("Space");
   await page.getByText("GPIO14: switches on while the Pi is starting up").waitFor();
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("ArrowDown");
   await page.getByText("GPIO18 (pin 12)").waitFor();
+
   await page.getByLabel("Active low").check();
   await page.getByText("GPIO18: switches on while the Pi is starting up").waitFor();
-  await looksRight("add-relay");
+  await checkAppearance("add-relay");
 });
 
-test("each device is removed again, and its Pi lets go of the pin", { skip }, async () => {
+test("each device can be removed, and its Pi releases the GPIO pin", { skip }, async () => {
   const watchesPin = () => spawnSync("pgrep", ["-P", `${pi.pid}`, "-f", "gpio17"]).status === 0;
   await until("it watches the pin", watchesPin);
+
   for (const name of ["Door motion", "Box by the window", "Lamp", THERMOMETER]) {
     await openDevice(name);
     await chooseAction(page, "Remove device");
     await press("Remove device");
     await isOnPageOf("Devices");
   }
+
   const platforms = () =>
     (pi.get<DeviceDocument[]>("/v1/devices") ?? []).map(({ platform }) => platform);
   await until(
@@ -209,7 +227,7 @@ test("each device is removed again, and its Pi lets go of the pin", { skip }, as
 });
 
 test("a wired leak sensor is wet while its pin is low", { skip }, async () => {
-  await beginToAdd("Leak sensor", "Under the boiler");
+  await startAdding("Leak sensor", "Under the boiler");
   await field("Room").fill("Cellar");
   await pin(40).check();
   await press("Save");
@@ -221,7 +239,7 @@ test("a wired leak sensor is wet while its pin is low", { skip }, async () => {
   await screenshot(page, "leak-card");
 });
 
-test("the other choices store what was typed, and a conflict is shown at its field", {
+test("the forms of other devices store what was typed, and show a conflict at its field", {
   skip,
 }, async () => {
   const add = async (
@@ -229,15 +247,16 @@ test("the other choices store what was typed, and a conflict is shown at its fie
     typed: Readonly<Record<string, string>>,
     ...pins: number[]
   ) => {
-    await beginToAdd(choice, choice);
+    await startAdding(choice, choice);
     for (const [name, text] of Object.entries(typed)) {
       const isChoice = ["Chip", "Gain", "Used for"].includes(name);
       if (name === "Gain") await unfold("More");
       await (isChoice ? field(name).selectOption(text) : field(name).fill(text));
     }
-    for (const [at, position] of pins.entries()) await pin(position).nth(at).check();
+    for (const [index, position] of pins.entries()) await pin(position).nth(index).check();
     await press("Save");
   };
+
   const heating = { "Used for": "heating" };
   const tasmota = { ...heating, Address: "10.77.0.61" };
   const choices: readonly Parameters<typeof add>[] = [
@@ -255,8 +274,10 @@ test("the other choices store what was typed, and a conflict is shown at its fie
     await add(...choice);
     await page.getByText("Managed by").waitFor();
   }
+
   await add("Shelly plug", tasmota);
   await waitForText(page.locator(".field.wrong"), /Address.*already in use by “Tasmota plug”/);
+
   await toggleAccountMenu(page);
   await page.getByRole("radio", { name: "Português" }).click();
   await waitForText(page.locator(".field.wrong"), /Endereço.*usado por “Tasmota plug”/);
@@ -267,12 +288,13 @@ test("the other choices store what was typed, and a conflict is shown at its fie
     office.pis[0]?.get<Record<string, DeviceSettings>>("/v1/device-settings") ?? {};
   const idOf = (stem: string) => Object.keys(stored()).find((id) => id.startsWith(stem)) ?? "";
   await until("the first Pi has them", () => idOf("tasmota-plug") !== "");
-  const all = stored();
-  const own = (stem: string) => {
-    const { name: _name, pi: _pi, ...settings } = all[idOf(stem)] ?? assert.fail(stem);
+
+  const settingsById = stored();
+  const platformSettings = (stem: string) => {
+    const { name: _name, pi: _pi, ...settings } = settingsById[idOf(stem)] ?? assert.fail(stem);
     return settings;
   };
-  assert.deepEqual(["door-contact", "door-counter", "i2c-chip"].map(own), [
+  assert.deepEqual(["door-contact", "door-counter", "i2c-chip"].map(platformSettings), [
     { platform: "gpio", kind: "contact", pull: "up", inverted: true, mounted_on: "door", pin: 27 },
     { platform: "door_counter", pull: "up", pin_outside: 22, pin_inside: 23 },
     { platform: "ads1115", channel: 2, gain: 2.048 },

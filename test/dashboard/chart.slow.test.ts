@@ -11,7 +11,9 @@ import { steadyActivity, wavyRooms } from "./fake-history.ts";
 import { chartAction } from "./room-page.ts";
 import { serveKitchen } from "./served-office.ts";
 
-test("a chart shows a gap, no target, earlier days and all rooms", { skip }, async (context) => {
+test("a chart shows gaps, omits an unrecorded target, and leads to earlier days and all rooms", {
+  skip,
+}, async (context) => {
   const { port, pi } = await serveKitchen(context);
   pi.measure(18, { room: "attic", sensor: "attic" });
   await pi.change([TARGET_RULE, targetChange("kitchen", "temperature", 24, null)]);

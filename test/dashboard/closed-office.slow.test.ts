@@ -11,7 +11,7 @@ import { sendPassword, signedIn } from "./sign-in.ts";
 const CLOSED = "This office is private";
 const PLAN = '<svg xmlns="http://www.w3.org/2000/svg" width="40" height="30"/>';
 
-test("a closed office asks for a share link, and with one all of it works", {
+test("a private office shows visitors nothing, but works fully with a share link", {
   skip,
 }, async (context) => {
   const office = await RealOffice.start(context, ["lab", "hall"]);
@@ -19,6 +19,7 @@ test("a closed office asks for a share link, and with one all of it works", {
   const wall = await office.createToken({ name: "Wall", role: "view" });
   const picture = { type: "image/svg+xml", floor: "", data: btoa(PLAN) };
   await lab.send("POST", "/v1/plan/pictures", picture);
+
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });
@@ -40,11 +41,13 @@ test("a closed office asks for a share link, and with one all of it works", {
 
   await page.goto(`${lab.api}/#token=${wall.token}`);
   await card(page, "Hall").waitFor();
+
   await lab.push("box", 21);
   await office.agreed();
   const history = page.waitForResponse(/\/v1\/history/);
   await page.evaluate("location.hash = '#/room/lab'");
   assert.equal((await history).status(), 200);
+
   await page.evaluate("location.hash = '#/?view=plan'");
   await page.locator(".plan img").waitFor();
   assert.ok(await page.evaluate("document.querySelector('.plan img').decode().then(() => true)"));
@@ -52,6 +55,7 @@ test("a closed office asks for a share link, and with one all of it works", {
   await lab.end("SIGKILL");
   await hall.send("PATCH", "/v1/rooms/hall", { name: "Lobby" });
   await page.getByText("Lobby").first().waitFor();
+
   await hall.send("DELETE", `/v1/tokens/${wall.id}`);
   await page.getByText(CLOSED).waitFor();
 });

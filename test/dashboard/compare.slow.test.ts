@@ -6,21 +6,25 @@ import { browser } from "./shared-browser.ts";
 import { openPage } from "./six-rooms.ts";
 
 const FROM_MS = Date.parse("2026-11-14T10:00:00Z");
-const hour = (at: number) => new Date(FROM_MS + at * 3_600_000).toISOString();
+const hour = (offset: number) => new Date(FROM_MS + offset * 3_600_000).toISOString();
 
-/** A week in which the temperature swings by one degree around `degC` each day. */
+/** Builds a room's week, in which the temperature swings by one degree around `degC` each day. */
 function room(name: string, degC: number, high = 25) {
-  const points = Array.from({ length: 168 }, (_, at) => {
-    const mean = degC + Math.sin((at * Math.PI) / 12);
-    return [hour(at), mean, mean, mean];
+  const points = Array.from({ length: 168 }, (_, index) => {
+    const mean = degC + Math.sin((index * Math.PI) / 12);
+    return [hour(index), mean, mean, mean];
   });
   return { room: name.toLowerCase(), name, comfort: { low: 19, high }, points };
 }
 
-test("the history colours only what is outside a room's own range", { skip }, async (context) => {
+test("the history only colours values that are outside the room's own comfort range", {
+  skip,
+}, async (context) => {
   const { port } = await serveKitchen(context);
   const { page, problems } = await openPage(browser, context, port, { timezoneId: "UTC" });
-  const offices = Array.from({ length: 57 }, (_, at) => room(`Office ${at + 1}`, 21 + (at % 3)));
+  const offices = Array.from({ length: 57 }, (_, index) =>
+    room(`Office ${index + 1}`, 21 + (index % 3)),
+  );
   const rooms = [room("Attic", 25), room("Cellar", 17), room("Gym", 26, 28), ...offices];
   const axis = { kind: "temperature", unit: "degC", from: hour(0), to: hour(168), step_s: 3_600 };
   await page.route("**/v1/history?kind=*", (route) =>

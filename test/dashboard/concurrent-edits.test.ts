@@ -1,10 +1,13 @@
+// Tests the three-way merge that runs when someone else has changed the settings while a form was
+// open. "Mine" are the user's edits, "theirs" are the other person's, and both start from `BASE`.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { type MergeRules, mergeEdits } from "#dashboard/forms/three-way-merge";
 
 const RULE = { kind: "co2", above: 900, say: "Open a window." };
-const SEEN = {
+const BASE = {
   rules: { stuffy: RULE },
   influx: { url: "http://database:8086", bucket: "office" },
   presence: { away_after: "15min" },
@@ -17,9 +20,9 @@ const RULES: MergeRules = {
   defaultAt: (path) => (path.at(-1) === "events" ? ["info", "warning"] : undefined),
 };
 
-const patched = (patch: Values) => mappingOf(mergePatch(SEEN, patch));
+const patched = (patch: Values) => mappingOf(mergePatch(BASE, patch));
 const merge = (mine: Values, theirs: Values) =>
-  mergeEdits({ base: SEEN, mine: patched(mine), theirs: patched(theirs) }, RULES);
+  mergeEdits({ base: BASE, mine: patched(mine), theirs: patched(theirs) }, RULES);
 const conflicting = (mine: Values, theirs: Values) =>
   merge(mine, theirs).conflicts.map(({ path }) => path.join("."));
 const hook = (fields: Values | null) => ({ notifications: { hook: fields } });
@@ -64,7 +67,7 @@ test("additions to and removals from a list are merged, starting from its defaul
   assertMerged(sends("warning"), sends("info", "warning", "report"), sends("warning", "report"));
 });
 
-test("two removals don't turn a list of rooms into all rooms", () => {
+test("removals that together would empty a room list, which means all rooms, are a conflict", () => {
   const paths = conflicting(hook({ rooms: ["hall"] }), hook({ rooms: ["lab"] }));
   assert.deepEqual(paths, ["notifications.hook.rooms"]);
 });

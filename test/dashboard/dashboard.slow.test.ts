@@ -35,7 +35,8 @@ test("the page shows rooms, nodes and connections, and loads nothing from other 
   skip,
 }, async (context) => {
   const { port, pi, workshop } = await serveSixRooms(context);
-  // Old values only become a problem after a while. The library's do, and the workshop's don't yet.
+  // A stale reading only becomes a problem after a while. Let that happen in the library, but not
+  // yet in the workshop.
   await pi.office.run(60_000);
   const late = { ageMs: 900_000, lateMs: 900_000 };
   workshop.measure(52, { kind: "humidity", sensor: "humidity", everyMs: 10_000, ...late });
@@ -52,6 +53,7 @@ test("the page shows rooms, nodes and connections, and loads nothing from other 
     (await card(page, "Kitchen").textContent()) ?? "",
     /no update|simulated|Motion/,
   );
+
   await page.getByText("2 rooms are stuffy").waitFor();
   await page.getByText("Workshop is too cold").waitFor();
   await page.getByRole("status").filter({ hasText: "live" }).waitFor();
@@ -59,14 +61,17 @@ test("the page shows rooms, nodes and connections, and loads nothing from other 
     assert.equal(await page.getByRole(role).count(), 1, role);
   }
   await screenshot(page, "light");
+
   await page.getByRole("radio", { name: "Floor plan" }).check();
   await waitForText(page.locator(".pin.trouble", { hasText: "Boardroom" }), /Stuffy/);
+
   await openView(page, "Pis");
   await waitForText(tableRow(page, "kitchen-pi"), /Online/);
   assert.equal(await page.getByText("Sync check").isVisible(), false);
   await page.getByText("Details").click();
   await page.getByText("Sync check").waitFor();
-  // Both ends report a connection.
+
+  // Each connection is reported by both of its ends.
   const connections =
     pi
       .use(nodesFeature)
@@ -95,7 +100,7 @@ test("the page stays English if its language can't be loaded, and offers a reloa
   await page.getByText("6 de 6 Pis online").waitFor();
 });
 
-test("the files that the first value needs are smaller than 200 kB when compressed", () => {
+test("the files for the dashboard's first load total less than 200 kB when compressed", () => {
   const assets = readFileSync(join(staticDir, "index.html"), "utf8").match(/assets\/[^"]+/g) ?? [];
   const sizes = ["index.html", ...assets].map(
     (name) => statSync(join(staticDir, `${name}.gz`)).size,
@@ -105,12 +110,16 @@ test("the files that the first value needs are smaller than 200 kB when compress
   assert.ok(assets.length > 2 && bytes < FIRST_LOAD_BYTES_MAX, `${bytes} bytes`);
 });
 
-test("the page updates values and the state of nodes", { skip }, async (context) => {
+test("the page updates readings and the state of Pis without a reload", {
+  skip,
+}, async (context) => {
   const { port, pi, hall } = await serveSixRooms(context);
   const { page, problems } = await openPage(browser, context, port);
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
+
   pi.measure(25.04);
   await waitForText(card(page, "Kitchen"), /25\.0 °C/);
+
   await openView(page, "Pis");
   hall.kill("powerCut");
   await pi.office.run(20_000);
@@ -119,6 +128,7 @@ test("the page updates values and the state of nodes", { skip }, async (context)
   await page.locator("[aria-live=polite]", { hasText: "hall-pi went offline" }).waitFor();
   await page.getByText(/connections, 1 offline$/).waitFor();
   await screenshot(page, "silent");
+
   await pi.change([
     removedPiTable.change({ node: hall.host.id, remover: pi.host.id }, { staying: [] }),
   ]);
@@ -126,7 +136,7 @@ test("the page updates values and the state of nodes", { skip }, async (context)
   assert.deepEqual(problems, []);
 });
 
-test("a fan is explained with the current value, not the one that switched it on", {
+test("a fan's explanation shows the current reading, not the one that switched it on", {
   skip,
 }, async (context) => {
   const [pi] = await startOffice(context, ["boardroom"]);
@@ -134,10 +144,12 @@ test("a fan is explained with the current value, not the one that switched it on
     actuators: [{ name: "fan", kind: "ventilation", platform: "simulated_switch" }],
   });
   await pi.change([ruleChange("fan", READY_RULES.fan)]);
+
   pi.measure(905, { kind: "co2" });
   await pi.office.run(60_000);
   pi.measure(1_340, { kind: "co2" });
   await pi.office.run(2_000);
+
   const [fan] = pi.use(controlFeature).actuators.all();
   assert.deepEqual([fan?.state, Object(fan?.reason).value], ["on", 905]);
 
@@ -159,11 +171,13 @@ test("a browser that loses its first requests can register a phone a moment late
   const device = { mac: "02:00:00:00:00:01", private_address: false };
   await page.route("**/v1/me", (route) => route.fulfill({ json: device }));
   await page.goto(`http://127.0.0.1:${port}/#/people/register`);
+
   // Browsers cancel requests when they change their network.
   const lost = await page.route("**/v1/access", (route) => route.abort());
   await page.reload();
   await page.getByRole("heading", { name: "Register my phone" }).waitFor();
   await page.getByRole("status").filter({ hasText: "live" }).waitFor();
+
   await lost.dispose();
   await page.getByRole("button", { name: "Register", exact: true }).waitFor();
   assert.deepEqual(problems, []);
@@ -175,15 +189,17 @@ test("the page answers questions and shows the info alerts of a room", {
   const { port, stop, pi } = await serveSixRooms(context);
   const messages = ["Open a window.", "If it rains, open the door to the corridor instead."];
   const rule = { kind: "temperature", room: "kitchen", above: 20 };
-  await pi.change(messages.map((say, at) => ruleChange(`window-${at}`, { ...rule, say })));
+  await pi.change(messages.map((say, index) => ruleChange(`window-${index}`, { ...rule, say })));
+
   const { page, problems } = await openPage(browser, context, port);
   await waitForText(card(page, "Kitchen"), /Open a window\. If it rains/);
   const [outer, inner] = await Promise.all(
-    [card(page, "Kitchen"), card(page, "Kitchen").locator(".card-alerts")].map((one) =>
-      one.boundingBox(),
+    [card(page, "Kitchen"), card(page, "Kitchen").locator(".card-alerts")].map((element) =>
+      element.boundingBox(),
     ),
   );
   assert.ok(outer && inner && inner.y + inner.height < outer.y + outer.height, "the whole text");
+
   await page.getByRole("button", { name: "Search or ask" }).click();
   const box = page.locator("input[role=combobox]");
   await page.getByRole("button", { name: "help" }).click();
@@ -191,16 +207,19 @@ test("the page answers questions and shows the info alerts of a room", {
   await box.fill("warmest room");
   await box.press("Enter");
   await page.getByText(/warmest room is boardroom: 24\.3 degrees/).waitFor();
+
   await box.fill("kitchen temp and hum of jupiter");
   await page.getByRole("button", { name: "Ask", exact: true }).click();
   await page.getByText(/don't (?:know|understand)/).waitFor();
   await screenshot(page, "asked");
   await page.getByRole("button", { name: "temperature in kitchen", exact: true }).click();
   await page.getByText(/^Kitchen: [\d.]+ degrees\. Open a window\. If it rains/).waitFor();
+
   await box.fill("cold");
   await page.getByRole("button", { name: "coldest room" }).click();
   await page.getByText(/The coldest room is/).waitFor();
-  // A name, also with a typing error, leads to the room.
+
+  // Typing a room's name opens that room, even if the name is misspelled.
   for (const name of ["kitchen", "bordrom"]) {
     await box.fill(name);
     await box.press("Enter");
@@ -208,6 +227,7 @@ test("the page answers questions and shows the info alerts of a room", {
     await page.goBack();
     await page.keyboard.press("/");
   }
+
   await stop();
   await box.fill("hum");
   await box.press("Enter");
@@ -223,16 +243,18 @@ test("a room's card shows its occupancy and keeps its height", {
   const plain = rooms.list.bind(rooms);
   let occupancy: OccupancyView = { count: 3, state: "taken", likelihood: 0.97, sources: [] };
   context.mock.method(rooms, "list", () =>
-    plain().map((one) => {
-      if (one.room !== "kitchen" && one.room !== "boardroom") return one;
-      return { ...one, count: occupancy.count, occupancy, bookable: one.room !== "kitchen" };
+    plain().map((view) => {
+      if (view.room !== "kitchen" && view.room !== "boardroom") return view;
+      return { ...view, count: occupancy.count, occupancy, bookable: view.room !== "kitchen" };
     }),
   );
+
   const { page } = await openPage(browser, context, port);
   const boardroom = card(page, "Boardroom");
   await waitForText(boardroom, /Presence 3 people/);
   assert.equal(await card(page, "Workshop").getByText("Presence").count(), 0);
   const height = (await boardroom.boundingBox())?.height;
+
   const states: readonly [Partial<OccupancyView>, RegExp][] = [
     [{ state: "taken", likelihood: 0.9 }, /Presence In use/],
     [{ state: "empty", likelihood: 0.02 }, /Presence Free/],
@@ -246,34 +268,39 @@ test("a room's card shows its occupancy and keeps its height", {
     assert.doesNotMatch((await card(page, "Kitchen").textContent()) ?? "", /free|taken/i);
     assert.equal((await boardroom.boundingBox())?.height, height, String(text));
   }
+
   await boardroom.getByRole("link", { name: "Boardroom" }).click();
   occupancy = { count: 1, state: "taken", likelihood: 0.876, sources: [] };
   refresh("rooms");
   await waitForText(page.locator("main"), /1 person.*88% likely to be occupied/);
+
   await toggleAccountMenu(page);
   await page.getByText("Português").click();
   await waitForText(page.locator("main"), /1 pessoa.*88 % de probabilidade/);
 });
 
-test("the page shows that no node answers, and continues when its own node is back", {
+test("the page says when no Pi is responding, and recovers when its Pi is back", {
   skip,
 }, async (context) => {
   const first = await serveSixRooms(context);
   const { pi, hall } = first;
   const { page, problems } = await openPage(browser, context, first.port);
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
+
   await first.stop();
   await page.getByText("No Pi is responding.").waitFor();
   await page.getByText(/Trying again/).waitFor();
   assert.equal(await page.getByText("Pis online").count(), 0);
   await waitForText(card(page, "Kitchen"), /21\.5 °C/);
   await screenshot(page, "lost");
+
   const listen = `127.0.0.1:${first.port}`;
   pi.measure(18.2);
   await pi.change([
     removedPiTable.change({ node: hall.host.id, remover: pi.host.id }, { staying: [] }),
   ]);
   await serveDashboard(context, pi, { listen });
+
   await waitForText(card(page, "Kitchen"), /18\.2 °C/);
   await page.getByText("No Pi is responding.").waitFor({ state: "detached" });
   assert.equal(await card(page, "Hall").count(), 0);
@@ -301,12 +328,14 @@ test("HTML and scripts in the names of nodes and rooms are shown as text", {
   const nodes = [...pi.use(nodesFeature).list(), node(2, "hall-pi", { name: evil, api })];
   context.mock.method(pi.use(nodesFeature), "list", () => nodes);
   const { rooms } = pi.use(overviewFeature);
-  const evilRooms = rooms.list().map((one) => ({ ...one, room: evil }));
+  const evilRooms = rooms.list().map((view) => ({ ...view, room: evil }));
   context.mock.method(rooms, "list", () => evilRooms);
+
   const { page, problems } = await openPage(browser, context, port);
   await page.getByRole("heading", { name: evil }).waitFor();
   await openView(page, "Pis");
   await page.getByRole("rowheader", { name: evil }).waitFor();
+
   await stop();
   await page.getByRole("alert").getByText("No Pi is responding.").waitFor();
   assert.equal(await page.locator("main img:not(svg), a[href^=javascript]").count(), 0);
@@ -314,12 +343,13 @@ test("HTML and scripts in the names of nodes and rooms are shown as text", {
   assert.deepEqual(problems, []);
 });
 
-test("a hostile page can't read, write, watch or frame the node", {
+test("another website can't read from a node, write to it, open its live socket or embed it", {
   skip,
 }, async (context) => {
   const { port, pi, pushed } = await serve(context, { staticDir });
-  // Only the origin of a request may be the reason to refuse it.
+  // Grant every permission, so that a request can only be refused because of its origin.
   trustEverybody(pi);
+
   const origin = `http://127.0.0.1:${port}`;
   const hostile = createHttpServer((_, response) => {
     response.writeHead(200, { "content-type": "text/html" });
@@ -327,10 +357,12 @@ test("a hostile page can't read, write, watch or frame the node", {
   }).listen(0, "127.0.0.1");
   context.after(() => hostile.close());
   await new Promise((resolve) => hostile.once("listening", resolve));
+
   const session = await browser.newContext();
   context.after(() => session.close());
   const page = await session.newPage();
   await page.goto(`http://127.0.0.1:${(hostile.address() as AddressInfo).port}/`);
+
   const attack = `(async () => {
     const body = JSON.stringify({ sensor: "desk", kind: "temperature", value: 99 });
     const attempt = async (act) => { try { return await act(); } catch { return "refused"; } };
@@ -347,18 +379,23 @@ test("a hostile page can't read, write, watch or frame the node", {
       }),
     };
   })()`;
-  const got = (await page.evaluate(attack)) as Record<string, string>;
-  assert.deepEqual([got.read, got.json, got.watch], ["refused", "refused", "refused"]);
+
+  const outcomes = (await page.evaluate(attack)) as Record<string, string>;
+  assert.deepEqual(
+    [outcomes.read, outcomes.json, outcomes.watch],
+    ["refused", "refused", "refused"],
+  );
   assert.equal(pushed().length, 0);
   const framed = page.frames().find((frame) => frame.url().startsWith(origin));
   assert.equal((await framed?.locator("#page").count()) ?? 0, 0);
+
   // The node still accepts other clients.
   const reader = new LiveReader(port);
   await reader.message(0);
   reader.socket.close();
 });
 
-test("a dial shows the room's reading, also while its thermostat lags", {
+test("a thermostat's dial shows the room's reading, even if the thermostat has an older one", {
   skip,
 }, async (context) => {
   const { origin } = await serveOffice(context, "good");
@@ -374,7 +411,9 @@ test("a dial shows the room's reading, also while its thermostat lags", {
   await waitForText(page.locator(".setpoint"), /Now 21\.5°/);
 });
 
-test("the report warns of no time that rounds to zero", { skip }, async (context) => {
+test('the report omits a "while empty" warning whose time rounds to zero', {
+  skip,
+}, async (context) => {
   const { port } = await serveKitchen(context);
   const { page } = await openPage(browser, context, port);
   const report = fakeReport(1);
@@ -386,11 +425,13 @@ test("the report warns of no time that rounds to zero", { skip }, async (context
   await waitForText(page.locator(".totals"), /Heating27\sh\s*Cooling25\sh 0\.1\sh while empty/);
 });
 
-test("a total of the report leads to the rooms that it adds up", { skip }, async (context) => {
+test("clicking a total in the report shows the rooms that contribute to it", {
+  skip,
+}, async (context) => {
   const { port } = await serveKitchen(context);
   const { page } = await openPage(browser, context, port);
   const report = fakeReport(12);
-  const rooms = report.rooms.map((room, at) => ({ ...room, too_cold_h: at === 7 ? 9 : 0 }));
+  const rooms = report.rooms.map((room, index) => ({ ...room, too_cold_h: index === 7 ? 9 : 0 }));
   await serveReports(page, [{ ...report, rooms, office: { ...report.office, too_cold_h: 9 } }]);
   await openView(page, "Report");
 

@@ -1,4 +1,4 @@
-// Tests the dashboard's table component with the hosts of the network.
+// Tests the dashboard's table component, using the list of hosts on the Network page.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -36,7 +36,7 @@ async function openHosts(context: TestContext, first: readonly HostDocument[]) {
 }
 
 /** Waits until the rows are those of the hosts whose IP addresses end in these numbers. */
-function rowsAre(page: Page, numbers: readonly number[]) {
+function waitForRows(page: Page, numbers: readonly number[]) {
   const wanted = numbers.map((number) => `10.0.0.${number}`).join();
   const shown = async () => (await page.locator(".host-ip").allTextContents()).join();
   return until(`the rows are ${wanted}`, async () => (await shown()) === wanted);
@@ -44,36 +44,39 @@ function rowsAre(page: Page, numbers: readonly number[]) {
 
 const heading = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 
-test("a table sorts and filters, and keeps that in the address", { skip }, async (context) => {
+test("a table can be sorted and filtered, and keeps that state in the URL", {
+  skip,
+}, async (context) => {
   const { page, problems } = await openHosts(context, HOSTS);
-  await rowsAre(page, [2, 3, 9, 10, 20, 100]);
+  await waitForRows(page, [2, 3, 9, 10, 20, 100]);
   await heading(page, "IP address").click();
-  await rowsAre(page, [100, 20, 10, 9, 3, 2]);
+  await waitForRows(page, [100, 20, 10, 9, 3, 2]);
 
   // A row without a value is the last one in both directions.
   await heading(page, "Name").click();
-  await rowsAre(page, [9, 3, 10, 20, 100, 2]);
+  await waitForRows(page, [9, 3, 10, 20, 100, 2]);
   await heading(page, "Name").click();
-  await rowsAre(page, [100, 20, 10, 3, 9, 2]);
+  await waitForRows(page, [100, 20, 10, 3, 9, 2]);
   assert.equal(await page.locator("[aria-sort=descending]").textContent(), "Name");
 
   await page.getByRole("radio", { name: "Online 5" }).check();
   await page.getByRole("searchbox").fill("er");
-  await rowsAre(page, [100, 20]);
+  await waitForRows(page, [100, 20]);
   assert.match(page.url(), /#\/network\?sort=-name&show=here&q=er$/);
+
   await page.reload();
-  await rowsAre(page, [100, 20]);
+  await waitForRows(page, [100, 20]);
   await openView(page, "People");
   await page.getByRole("heading", { name: "People" }).waitFor();
   await page.goBack();
-  await rowsAre(page, [100, 20]);
+  await waitForRows(page, [100, 20]);
   assert.equal(await page.getByRole("searchbox").inputValue(), "er");
 
   await page.getByRole("searchbox").fill("3C22.FB00.000A");
-  await rowsAre(page, [10]);
+  await waitForRows(page, [10]);
   await page.getByRole("searchbox").fill("toaster");
   await page.getByRole("button", { name: "Clear filters" }).click();
-  await rowsAre(page, [100, 20, 10, 3, 9, 2]);
+  await waitForRows(page, [100, 20, 10, 3, 9, 2]);
   assert.deepEqual(problems, []);
 });
 
@@ -82,11 +85,12 @@ test("a table works by keyboard, and is a list on a phone", { skip }, async (con
   const press = async (...keys: readonly string[]) => {
     for (const key of keys) await page.keyboard.press(key);
   };
+
   await page.getByRole("searchbox").focus();
   await press("Tab", "ArrowRight");
-  await rowsAre(page, [2, 3, 10, 20, 100]);
+  await waitForRows(page, [2, 3, 10, 20, 100]);
   await press("Tab", "Enter");
-  await rowsAre(page, [3, 10, 20, 100, 2]);
+  await waitForRows(page, [3, 10, 20, 100, 2]);
 
   await press("Tab", "Tab", "Tab", "Tab", "Tab", "Enter");
   await page.getByText("Show details").waitFor();
@@ -98,7 +102,7 @@ test("a table works by keyboard, and is a list on a phone", { skip }, async (con
   await page.setViewportSize(PHONE);
   await waitForText(page.getByRole("list", { name: "Hosts" }), /Printer.*10\.0\.0\.100.*Brother/);
   await page.getByLabel("Sort by").selectOption("-ip");
-  await rowsAre(page, [100, 20, 10, 3, 2]);
+  await waitForRows(page, [100, 20, 10, 3, 2]);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width);
   assert.deepEqual(await accessibilityIssues(page), []);
 });
@@ -106,7 +110,7 @@ test("a table works by keyboard, and is a list on a phone", { skip }, async (con
 test("live updates don't move the row under the pointer", { skip }, async (context) => {
   const { page, update } = await openHosts(context, HOSTS);
   await heading(page, "Status").click();
-  await rowsAre(page, [2, 3, 10, 20, 100, 9]);
+  await waitForRows(page, [2, 3, 10, 20, 100, 9]);
   const heater = tableRow(page, "Heater");
   await heater.hover();
   const before = await heater.boundingBox();
@@ -115,15 +119,17 @@ test("live updates don't move the row under the pointer", { skip }, async (conte
   const others = HOSTS.filter(({ name }) => name !== "Door bell" && name !== "Écran");
   update([...others, host(1), host(10, { name: "Écran", state: "gone" })]);
   await waitForText(tableRow(page, "Écran"), /Offline/);
-  await rowsAre(page, [2, 3, 10, 20, 100, 9, 1]);
+  await waitForRows(page, [2, 3, 10, 20, 100, 9, 1]);
   assert.deepEqual(await heater.boundingBox(), before);
 
   await page.mouse.move(0, 0);
-  await rowsAre(page, [1, 2, 20, 100, 9, 10]);
+  await waitForRows(page, [1, 2, 20, 100, 9, 10]);
 });
 
 test("a table of 1,000 hosts draws only its first rows", { skip }, async (context) => {
-  const hosts = Array.from({ length: 1_000 }, (_, at) => host(at + 1, { name: `Desk ${at + 1}` }));
+  const hosts = Array.from({ length: 1_000 }, (_, index) =>
+    host(index + 1, { name: `Desk ${index + 1}` }),
+  );
   const { page } = await openHosts(context, hosts);
   const rows = page.locator(".data-row");
   await rows.first().waitFor();
@@ -141,6 +147,7 @@ test("a table of 1,000 hosts draws only its first rows", { skip }, async (contex
     await page.evaluate("document.body.offsetHeight");
     context.diagnostic(`${what}: ${Math.round((await usedMs()) - beforeMs)} ms of processor time`);
   };
+
   await measure("sorting", `document.querySelector("[aria-sort] button").click()`);
   await waitForText(rows.first(), /^Desk 1000 /);
   assert.equal(await rows.count(), 100);
@@ -154,7 +161,7 @@ test("a table of 1,000 hosts draws only its first rows", { skip }, async (contex
   await waitForText(rows.first(), /^Desk 999 /);
   assert.equal(await rows.count(), 100);
 
-  // Opening the view and typing the name are two interactions.
+  // Any host can be found in two interactions: opening the view, and typing the host's name.
   await page.getByRole("searchbox").fill("desk 777");
   await waitForText(rows.first(), /^Desk 777 .*10\.0\.3\.9/);
 });

@@ -1,5 +1,5 @@
-// Five everyday tasks in the large demo. Each starts at the first page, and may take at most three
-// interactions: a click, a choice from a list, or typing a text.
+// Performs five everyday tasks in the large demo. Each task starts on the home page, and may take
+// at most three interactions. An interaction is a click, a choice from a list, or typing a text.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -13,7 +13,9 @@ import { browser } from "./shared-browser.ts";
 
 const INTERACTIONS_MAX = 3;
 
-test("everyday tasks in an office of 60 rooms", { skip }, async (context) => {
+test("everyday tasks take at most three interactions in an office of 60 rooms", {
+  skip,
+}, async (context) => {
   const { url } = await startLargeDemo(context);
   const page = await browser.newPage({ viewport: SCREENS.laptop, locale: "en-GB" });
   context.after(() => page.close());
@@ -26,32 +28,32 @@ test("everyday tasks in an office of 60 rooms", { skip }, async (context) => {
     await until("all rooms are listed", async () => (await rows.count()) === 60);
     for (const interact of interactions) await interact();
 
-    // The rows keep their order while the pointer is over them.
+    // Move the pointer away, because the rows aren't sorted again while it is over them.
     await page.mouse.move(0, 0);
   };
 
-  await context.test("find a free room on floor 2", async () => {
+  await context.test("a user finds a free room on floor 2", async () => {
     await perform(
       () => page.getByRole("combobox", { name: "Floors" }).selectOption("Floor 2"),
       () => page.locator('.counts a[href*="show=free"][href*="floor="]').click(),
     );
 
     await until("only free rooms of that floor are listed", async () => {
-      const all = (await (await fetch(`${url}v1/rooms`)).json()) as RoomDocument[];
-      const free = all.filter(({ floor, state }) => floor === "2" && state === "free");
+      const rooms = (await (await fetch(`${url}v1/rooms`)).json()) as RoomDocument[];
+      const free = rooms.filter(({ floor, state }) => floor === "2" && state === "free");
       const names = await rows.locator(".room-name > a").allTextContents();
       const wanted = free.map(({ name }) => name);
       return names.length > 0 && names.sort().join() === wanted.sort().join();
     });
   });
 
-  await context.test("find the warmest room", async () => {
+  await context.test("a user finds the warmest room", async () => {
     await perform(() => page.getByRole("button", { name: "Temperature" }).click());
 
     await waitForText(rows.first(), /Server room/);
   });
 
-  await context.test("see whether the heating ran last night", async () => {
+  await context.test("a user sees whether the heating ran last night", async () => {
     await perform(
       () => page.getByRole("searchbox").fill("oslo"),
       () => page.getByRole("link", { name: "Oslo", exact: true }).click(),
@@ -60,7 +62,7 @@ test("everyday tasks in an office of 60 rooms", { skip }, async (context) => {
     await waitForText(page.locator(".band-heating"), /(Ran for .*|Didn't run) last night/);
   });
 
-  await context.test("find a host's IP address by its name", async () => {
+  await context.test("a user finds a host's IP address by its name", async () => {
     let printer: HostDocument | undefined;
     await until("the Pis know the printer", async () => {
       const reply = await fetch(`${url}v1/network?name=printer`);
@@ -77,7 +79,7 @@ test("everyday tasks in an office of 60 rooms", { skip }, async (context) => {
     await waitForText(tableRow(page, printer?.ip ?? "").first(), /printer/i);
   });
 
-  await context.test("find the devices with a low battery", async () => {
+  await context.test("a user finds the devices with a low battery", async () => {
     await perform(
       () => openView(page, "Devices"),
       () => page.getByRole("link", { name: /^Low battery/ }).click(),

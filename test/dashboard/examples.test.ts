@@ -5,7 +5,7 @@ import { textsIn } from "#base/language/translate";
 import { answerQuestion } from "#office/ask/ask";
 import { OFFICE } from "../office/ask/office.ts";
 
-test("the Pi understands each question that the search offers", async () => {
+test("the Pi understands every example question that the search box suggests", async () => {
   const questions = LANGUAGE_CODES.flatMap((code) =>
     textsIn(code, "common")("askExamples", { returnObjects: true }),
   );

@@ -8,27 +8,29 @@ import { chartAction } from "./room-page.ts";
 import { browser } from "./shared-browser.ts";
 import { openSignedIn } from "./sign-in.ts";
 
-test("wrong readings are excluded on the dashboard, and those of a removed sensor by command", {
+test("readings can be excluded on the dashboard, and by command after their sensor is removed", {
   skip,
 }, async (context) => {
   const office = await RealOffice.start(context, ["lab", "hall"]);
   const [lab, hall] = office.nodes;
   assert.ok(lab && hall);
   const olivia = await office.addAdministrator();
+
   const cli = async (...words: string[]) => {
     const { code, stdout, stderr } = await lab.cli(...words);
     assert.equal(code, 0, stderr);
     return stdout;
   };
-  const highestIs = (wanted: number | undefined) =>
+  const waitForHighest = (wanted: number | undefined) =>
     until(`the highest value on the other Pi is ${wanted}`, async () => {
       const path = "/v1/history?room=lab&kind=temperature&from=-1h&step=1h";
       const points = (await hall.get<HistoryDocument>(path))?.points;
-      const values = points?.map(([, , , max]) => max).sort((one, other) => other - one);
+      const values = points?.map(([, , , max]) => max).sort((left, right) => right - left);
       return values !== undefined && values[0] === wanted;
     });
+
   await cli("send", "lab", "temperature", "38");
-  await highestIs(38);
+  await waitForHighest(38);
 
   const page = await browser.newPage({ viewport: PHONE, locale: "en-GB" });
   context.after(() => page.close());
@@ -45,19 +47,20 @@ test("wrong readings are excluded on the dashboard, and those of a removed senso
   await panel.getByLabel("Note").fill("It lay on the radiator");
   await panel.getByRole("button", { name: "Exclude readings" }).click();
   await panel.getByRole("listitem").getByText("It lay on the radiator").waitFor();
-  await highestIs(undefined);
+  await waitForHighest(undefined);
   assert.deepEqual(await accessibilityIssues(page), []);
   await screenshot(page, "exclusions-device");
+
   await panel.getByRole("button", { name: "Restore" }).click();
-  await highestIs(38);
+  await waitForHighest(38);
 
   await cli("device", "remove", "script-lab");
   const added = await cli("device", "exclude", "script-lab", "--from", "-1h", "--json");
   const { id } = JSON.parse(added) as ExclusionDocument;
-  await highestIs(undefined);
+  await waitForHighest(undefined);
 
   assert.match(await cli("device", "exclusions"), new RegExp(`script-lab .*${id}`));
   await cli("device", "restore", id);
-  await highestIs(38);
+  await waitForHighest(38);
   assert.match(await cli("audit-log"), /restored the readings from .* between \d{4}-/);
 });

@@ -21,8 +21,8 @@ async function openOffice(context: TestContext) {
   return { office, lab, hall, page };
 }
 
-/** Answers at a Pi's former address like a Pi of the office. Returns the requests that it gets. */
-function takeAddress(context: TestContext, api: string, office: string) {
+/** Impersonates a Pi of the office at a dead Pi's address. Returns the requests that arrive. */
+function impersonatePi(context: TestContext, api: string, office: string) {
   const requests: IncomingMessage[] = [];
   const server = createServer((request, response) => {
     requests.push(request);
@@ -33,14 +33,14 @@ function takeAddress(context: TestContext, api: string, office: string) {
   return requests;
 }
 
-test("a session survives a reload, one 401 and a failover, and avoids a dead Pi's address", {
+test("a session survives a reload, one 401 and a failover, and isn't sent to a dead Pi's address", {
   skip,
 }, async (context) => {
   const { office, lab, hall, page } = await openOffice(context);
   await page.reload();
   await signedIn(page);
 
-  // A Pi that is behind refuses the session at first.
+  // A Pi that hasn't received the session from the other Pis yet refuses it at first.
   await page.route("**/v1/tokens", (route) => route.fulfill({ status: 401 }), { times: 1 });
   await page.evaluate("location.hash = '#/access'");
   await page.getByText("You were signed out").waitFor();
@@ -55,14 +55,14 @@ test("a session survives a reload, one 401 and a failover, and avoids a dead Pi'
   await page.evaluate("location.hash = '#/access'");
   await page.getByRole("rowheader", { name: "After the failover", exact: true }).waitFor();
 
-  const requests = takeAddress(context, address, office.root.id);
+  const requests = impersonatePi(context, address, office.root.id);
   await hall.end("SIGKILL");
   const sockets = () => requests.filter(({ url }) => url === "/v1/live");
   await until("the page has tried the old address twice", () => sockets().length >= 2);
   assert.doesNotMatch(JSON.stringify(requests.map(({ headers }) => headers)), /wcs_/);
 });
 
-test("a stolen Pi is removed with all open join codes and the ticked items", {
+test("removing a stolen Pi also revokes all open join codes and the ticked accounts and tokens", {
   skip,
 }, async (context) => {
   const { office, lab, hall, page } = await openOffice(context);
@@ -80,6 +80,7 @@ test("a stolen Pi is removed with all open join codes and the ticked items", {
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Yes", { exact: true }).click();
   await dialog.getByRole("alert").waitFor();
+
   await page.unroute("**/v1/full-access?*");
   await dialog.getByRole("button", { name: "Try again" }).click();
   for (const name of [/^Mallory/, /^Backdoor/]) {
@@ -90,7 +91,7 @@ test("a stolen Pi is removed with all open join codes and the ticked items", {
   await page.getByText(/hall was removed.*Change every administrator/).waitFor();
 
   const listed = async (path: string, field: string) =>
-    (await lab.get<Record<string, string>[]>(path))?.map((one) => one[field]);
+    (await lab.get<Record<string, string>[]>(path))?.map((item) => item[field]);
   assert.deepEqual(await listed("/v1/administrators", "name"), ["Olivia"]);
   assert.deepEqual(await listed("/v1/tokens", "name"), ["Wall screen"]);
   assert.deepEqual(await listed("/v1/join-codes", "state"), ["revoked"]);

@@ -30,9 +30,9 @@ function launchOn({ space }: Device, { folder }: Lan): Promise<Browser> {
 /** Sends requests from a page. Returns whether each one got an answer that the page can read. */
 const tryFrom = (page: Page, requests: readonly (readonly [url: string, init: object])[]) =>
   page.evaluate(
-    (all) =>
+    (pending) =>
       Promise.all(
-        all.map(([url, init]) =>
+        pending.map(([url, init]) =>
           fetch(url, init).then(
             ({ ok }) => ok,
             () => false,
@@ -42,13 +42,17 @@ const tryFrom = (page: Page, requests: readonly (readonly [url: string, init: ob
     requests,
   );
 
-/** Opens pages on devices, each in its own browser. They close at the end of the test. */
-function pages(t: TestContext, lan: Lan) {
+/**
+ * Returns a function that opens a page in a new browser on a device. The browsers and the LAN are
+ * cleaned up when the test ends.
+ */
+function pageOpener(t: TestContext, lan: Lan) {
   const browsers: Browser[] = [];
   t.after(async () => {
     await Promise.all(browsers.map((browser) => browser.close()));
     await lan.remove();
   });
+
   return async (device: Device, url: string, viewport = { width: 1_280, height: 860 }) => {
     const browser = await launchOn(device, lan);
     browsers.push(browser);
@@ -64,25 +68,27 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
 }, async (t) => {
   const lan = new Lan([undefined, undefined]);
   const [pi, second] = lan.hosts as [Host, Host];
-  const open = pages(t, lan);
+  const open = pageOpener(t, lan);
   const laptop = new Device("laptop", "3c:22:fb:01:02:04");
   const phone = new Device("phone", "3c:22:fb:01:02:03");
   laptop.join("br0", ["10.77.0.51/24"]);
   phone.join("br0", ["10.77.0.50/24"]);
-  const at = `http://${pi.address}:8080`;
+  const piUrl = `http://${pi.address}:8080`;
 
   pi.membership = "own";
   pi.start();
   await until("the first Pi answers", () => pi.get("/v1/node") !== undefined, MS_MAX);
   const setupLink = () => pi.get<AccessDocument>("/v1/access")?.setup_link;
   await until("it has a setup link", () => setupLink() !== undefined, MS_MAX);
-  const desk = await open(laptop, `${at}/${new URL(setupLink() ?? "").hash}`);
+
+  const desk = await open(laptop, `${piUrl}/${new URL(setupLink() ?? "").hash}`);
   await sendPassword(desk, "Rui", "gravel otter plum sonnet kiosk");
   await signedIn(desk);
 
   await desk.getByText("Add a Pi").click();
   await desk.getByRole("button", { name: "Create a join code" }).click();
   const code = (await desk.locator(".copyable code").textContent())?.split(" ").at(-1) ?? "";
+
   second.membership = "own";
   second.start();
   await until("it sees the office", () => second.log.includes("To join the office at"), MS_MAX);
@@ -91,7 +97,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await desk.getByText("pi-1 has joined").waitFor({ timeout: MS_MAX });
   await until("it answers", () => second.get("/v1/rooms") !== undefined, MS_MAX);
 
-  // Two taps, with any settings.
+  // Registering a phone takes two taps.
   const mobile = await open(phone, `http://${second.address}:8080`, PHONE);
   await mobile.getByRole("link", { name: "Register my phone" }).click();
   await mobile.locator("#my-name:focus").waitFor();
@@ -120,7 +126,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await room.getByRole("button", { name: "Undo: back to 21.0°" }).click();
   await until("the change is undone", () => target() === 21, MS_MAX);
 
-  // No press is lost, also if the answer to an earlier one arrives in between.
+  // No press is lost, even if the response to an earlier press arrives in between.
   await waitForText(room, /Target 21\.0°/);
   const raise = () => room.getByRole("button", { name: "Raise the target" }).click();
   const sent = mobile.waitForRequest((request) => request.url().endsWith(TARGET));
@@ -152,18 +158,20 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await desk.getByLabel("Name").fill("図書室");
   await desk.getByRole("button", { name: "Add", exact: true }).click();
   await card(mobile, "図書室").waitFor();
+
   await desk.getByRole("link", { name: "図書室" }).click();
   await editRoom(desk);
   await desk.getByLabel("Name").fill("Library");
   await desk.getByRole("button", { name: "Save" }).click();
   await card(mobile, "Library").waitFor();
+
   await editRoom(desk);
   desk.once("dialog", (dialog) => dialog.accept());
   await desk.getByRole("button", { name: "Delete" }).click();
   await card(mobile, "Library").waitFor({ state: "detached" });
   await desk.getByRole("button", { name: "Add a room" }).waitFor();
 
-  await desk.goto(`${at}/#/settings/rules/presence`);
+  await desk.goto(`${piUrl}/#/settings/rules/presence`);
   await desk.getByLabel("Away after", { exact: true }).fill("20");
   await desk.getByRole("button", { name: "Save" }).click();
   const settings = () => second.get<SettingsDocument>("/v1/settings");
@@ -174,30 +182,31 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   );
   assert.deepEqual(settings()?.values.presence, { away_after: "20min" });
   assert.deepEqual(settings()?.values.office, { time_zone: "Europe/Lisbon" });
+
   await mobile.goto(`http://${second.address}:8080/#/settings`);
   await mobile.getByText("Only administrators can do this.").waitFor();
 
   // Share links lead to the office, not to one Pi.
   const office = /http:\/\/watercooler\.local(?::8080)?\/#token=/;
-  await desk.goto(`${at}/#/access`);
+  await desk.goto(`${piUrl}/#/access`);
   await desk.getByRole("button", { name: "Create an API token" }).click();
   await desk.getByLabel("Who or what is it for?").fill("Eva");
   await desk.getByRole("button", { name: "Create token" }).click();
   assert.match((await desk.locator("code", { hasText: "#token=" }).textContent()) ?? "", office);
   assert.match(pi.cli("token", "create", "Wall", "--role", "view").stdout, office);
 
-  // The page of another website in a colleague's browser.
+  // Another website that is open in Rui's browser can't change anything.
   await desk.route("http://evil.example/", (route) => route.fulfill({ body: "<p>Hello" }));
   await desk.goto("http://evil.example/");
   const json = { "content-type": "application/json" };
   const attempts = [
-    [at + TARGET, { method: "PUT", headers: json, body: '{"value":25}' }],
-    [at + TARGET, { method: "PUT", mode: "no-cors", body: '{"value":25}' }],
-    [`${at}/v1/people/Eve/devices/3c:22:fb:01:02:04`, { method: "PUT" }],
+    [piUrl + TARGET, { method: "PUT", headers: json, body: '{"value":25}' }],
+    [piUrl + TARGET, { method: "PUT", mode: "no-cors", body: '{"value":25}' }],
+    [`${piUrl}/v1/people/Eve/devices/3c:22:fb:01:02:04`, { method: "PUT" }],
   ] as const;
   assert.deepEqual(await tryFrom(desk, attempts), [false, false, false]);
 
-  // Guests in another network read how to get the permission.
+  // Guests on another network can't change anything either, and are told why.
   await Promise.all([mobile.close(), desk.close()]);
   makeSegment("guests");
   plugIntoSegment(second, "guests", ["10.99.0.1/24"]);
@@ -206,8 +215,9 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   execFileSync("ip", ["-n", pi.name, "route", "add", "default", "via", second.address]);
   phone.join("guests", ["10.99.0.2/24"]);
   phone.route("10.99.0.1");
-  // A browser that runs already would cancel its requests when it notices the new network.
-  const guest = await open(phone, `${at}/#/room/room-0`, PHONE);
+
+  // Start a new browser, because a running one cancels its requests when the network changes.
+  const guest = await open(phone, `${piUrl}/#/room/room-0`, PHONE);
   await guest.getByText("You're not on the office network.").waitFor();
   assert.equal(await guest.getByRole("button", { name: /target/ }).count(), 0);
   assert.deepEqual(await tryFrom(guest, attempts), [false, false, false]);

@@ -26,7 +26,7 @@ test("a host is found by its names, maker and addresses", () => {
   assert.deepEqual(found("kitchen fd00::"), ["10.0.0.2"]);
 });
 
-test("a MAC address is found in each usual spelling", () => {
+test("a MAC address is found in every common format", () => {
   for (const text of ["3c:22:fb:00:00:64", "3C-22-FB-00-00-64", "3c22.fb00.0064", "fb000064"]) {
     assert.deepEqual(found(text), ["10.0.0.100"], text);
   }
@@ -37,11 +37,11 @@ test("the host with exactly the wanted IP address comes first", () => {
   assert.deepEqual(found("10.0.0.1"), ["10.0.0.1", "10.0.0.100", "10.0.0.10"]);
 });
 
-test("hosts are sorted by the numbers of their addresses", () => {
+test("hosts are sorted numerically by IP address", () => {
   const last = sortedHosts(HOSTS).map(({ ip }) => ip?.split(".").at(-1));
   assert.deepEqual(last, ["1", "2", "4", "10", "100", undefined]);
 });
 
-test("an unknown device is here, and has no name of any kind", () => {
+test("a host counts as unknown if it is online and has no name of any kind", () => {
   assert.deepEqual(HOSTS.filter(isUnknownHost), [host(4)]);
 });

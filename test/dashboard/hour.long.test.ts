@@ -20,6 +20,7 @@ test("the dashboard's memory grows by at most 10 MB in an hour of changes", {
   const { page, tools, close } = await tab(browser);
   await page.goto(url);
   await waitForText(tableRow(page, "Room 0"), /°C/);
+
   const heap = async () => {
     await tools.send("HeapProfiler.collectGarbage");
     return (await tools.send("Runtime.getHeapUsage")).usedSize;
@@ -31,10 +32,12 @@ test("the dashboard's memory grows by at most 10 MB in an hour of changes", {
       await new Promise((done) => setTimeout(done, 105));
     }
   };
+
   await update(1, 200);
   const before = await heap();
   await update(200, 200 + UPDATES_AN_HOUR);
   const growth = (await heap()) - before;
+
   console.log(`${UPDATES_AN_HOUR} changes: ${(growth / 1e6).toFixed(1)} MB more`);
   assert.ok(growth < GROWTH_BYTES_MAX, `${growth} bytes`);
   await close();

@@ -55,12 +55,13 @@ test("a browser that trusts the certificate can use HTTPS, and others can't", {
     sensors: [],
     more: { api: { listen: "127.0.0.1:0", https: { listen: `127.0.0.1:${port}`, ...files } } },
   });
-  // Replaces DNS, which resolves this name in an office.
+
+  // This flag stands in for the office's DNS server.
   const flags = ["--host-resolver-rules=MAP pi.office.example 127.0.0.1"];
-  const [trusting, strange] = ["trusting", "strange"].map((name) => join(folder, name));
+  const [trusting, untrusting] = ["trusting", "strange"].map((name) => join(folder, name));
   const opened: { close(): Promise<void> }[] = [];
   context.after(async () => {
-    for (const one of opened) await one.close();
+    for (const resource of opened) await resource.close();
     await node.end("SIGKILL");
     rmSync(folder, { recursive: true, force: true });
   });
@@ -70,12 +71,13 @@ test("a browser that trusts the certificate can use HTTPS, and others can't", {
     opened.push(browser);
     return await (await browser.newContext()).newPage();
   };
+
   node.start();
   await until("the node answers", () => node.api !== undefined);
   trustCertificate(trusting ?? "", readFileSync(files.certificate_file, "utf8"));
   const url = `https://pi.office.example:${port}/`;
 
-  const warned = await pageIn(strange);
+  const warned = await pageIn(untrusting);
   await assert.rejects(warned.goto(url), /ERR_CERT_AUTHORITY_INVALID/);
 
   const page = await pageIn(trusting);
@@ -85,7 +87,9 @@ test("a browser that trusts the certificate can use HTTPS, and others can't", {
   await page.getByRole("status").filter({ hasText: "live" }).waitFor();
   assert.deepEqual([...new Set(sockets)], [`wss://pi.office.example:${port}/v1/live`]);
   assert.equal(await page.evaluate("isSecureContext"), true);
-  // Chromium shows its error page a moment later, which would interrupt this tab's next address.
+
+  // Use a separate tab, because Chromium shows its error page a moment later, which would interrupt
+  // the next navigation.
   const otherTab = await page.context().newPage();
   const wrong = otherTab.goto(`https://localhost:${port}/`);
   await assert.rejects(

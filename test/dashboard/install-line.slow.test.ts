@@ -10,15 +10,17 @@ import { openSignedIn } from "./sign-in.ts";
 
 const skip = skipWithoutBrowser || skipWithoutDpkg;
 
-test("the administrator chooses the Pi that gives its package", { skip }, async (context) => {
+test("an administrator chooses the Pi from which the install command downloads the package", {
+  skip,
+}, async (context) => {
   const office = RealOffice.empty(context);
-  const kept = join(office.folder, "update");
+  const updateFolder = join(office.folder, "update");
   const hash = createHash("sha256")
-    .update(readFileSync(keepPackage(kept)))
+    .update(readFileSync(keepPackage(updateFolder)))
     .digest("hex");
   const [lab, hall] = await office.add(
     { name: "lab-pi" },
-    { name: "hall-pi", prefix: withUpdateFolder(kept) },
+    { name: "hall-pi", prefix: withUpdateFolder(updateFolder) },
   );
   await Promise.all([lab.up(), hall.up()]);
   const olivia = await office.addAdministrator();

@@ -25,7 +25,7 @@ function isBroken(link: string, from = "/"): boolean {
   return !PAGES.get(path)?.includes(` id="${decodeURIComponent(hash.slice(1))}"`);
 }
 
-test("every page of the dashboard and every type of problem links to a section", () => {
+test("every dashboard page and every type of problem links to a section of the manual", () => {
   const topics = [...SETTINGS_PAGES, ...(Object.keys(HELP_PAGES) as HelpTopic[])];
   const links = [...topics.map(helpHref), ...Object.keys(PROBLEM_TYPES).map(problemHelpHref)];
 
@@ -48,14 +48,14 @@ test("every link, anchor and image in the manual works", () => {
   assert.ok(links.length > 1_000, String(links.length));
 });
 
-test("the sidebar lists and marks every page", () => {
+test("every page of the manual is marked as the current page in its own sidebar", () => {
   const unmarked = [...PAGES]
     .filter(([page, html]) => !html.includes(`href="${page}" aria-current="page"`))
     .map(([page]) => page);
   assert.deepEqual(unmarked, ["/manual/index.html"]);
 });
 
-test("a Pi serves the manual, with and without the slash", async (context) => {
+test("a Pi serves the manual with and without a trailing slash", async (context) => {
   const { port } = await serve(context, { staticDir });
   const get = (path: string) => ask(port, path, { as: "visitor" });
 

@@ -2,20 +2,21 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { RING_PIS_MAX, ringLayout, workingConnections } from "#dashboard/mesh/mesh-layout";
 
-test("each Pi has a seat of its own on the ring, and a cell of its own for its label", () => {
+test("each Pi gets its own position on the ring, and its own cell for its label", () => {
   for (let count = 0; count <= RING_PIS_MAX; count += 1) {
     const { seats, rows } = ringLayout(count);
     assert.equal(seats.length, count);
     assert.equal(new Set(seats.map(({ side, row }) => `${side} ${row}`)).size, count);
-    for (const [at, { x, y, row }] of seats.entries()) {
+
+    for (const [index, { x, y, row }] of seats.entries()) {
       assert.ok(Math.min(x, y) >= 0 && Math.max(x, y) <= 100 && row <= rows + 1);
-      const gaps = seats.slice(at + 1).map((other) => Math.hypot(other.x - x, other.y - y));
+      const gaps = seats.slice(index + 1).map((other) => Math.hypot(other.x - x, other.y - y));
       assert.ok(Math.min(...gaps) > 15, `${count} Pis`);
     }
   }
 });
 
-test("the seats go round clockwise, so the Tab key does too", () => {
+test("the positions on the ring are in clockwise order, so that the Tab key follows the ring", () => {
   for (let count = 3; count <= RING_PIS_MAX; count += 1) {
     const angles = ringLayout(count).seats.map(
       ({ x, y }) => (Math.atan2(x - 50, 50 - y) + 2 * Math.PI) % (2 * Math.PI),
@@ -24,7 +25,11 @@ test("the seats go round clockwise, so the Tab key does too", () => {
   }
 });
 
-/** Each letter is a Pi. A capital letter is an offline one. */
+/**
+ * Returns the connections that the dashboard of the Pi `self` draws. Each letter is a Pi, and a
+ * capital letter is an offline Pi. `active` lists the Pis that `self` is connected to now, and
+ * `reports` has the connections that each Pi last reported.
+ */
 function connectionsSeenBy(self: string, active: string, reports: Record<string, string>) {
   const pis = Object.entries(reports).map(([name, connections]) => {
     const id = name.toLowerCase();
@@ -41,7 +46,7 @@ test("each connection is drawn once, whichever Pi serves the page", () => {
   }
 });
 
-test("the serving Pi knows its own connections better than any report", () => {
+test("the serving Pi's current connections override the reported ones", () => {
   assert.deepEqual(connectionsSeenBy("b", "c", { a: "bc", b: "a", c: "a" }), ["ac", "bc"]);
 });
 
@@ -53,6 +58,6 @@ test("an offline Pi has no connections", () => {
   assert.deepEqual(connectionsSeenBy("a", "bc", { a: "bc", b: "ac", C: "ab" }), ["ab"]);
 });
 
-test("connections behind a partition are not claimed, also before their Pis count as offline", () => {
+test("connections beyond a partition aren't drawn, even while their Pis still count as online", () => {
   assert.deepEqual(connectionsSeenBy("a", "b", { a: "b", b: "a", c: "abd", d: "abc" }), ["ab"]);
 });

@@ -24,27 +24,33 @@ import { openPage } from "./six-rooms.ts";
 const ROOMS = ["open-space", "kitchen", "meeting-room", "lab", "hall", "library", "shop", "studio"];
 
 const roomsOf = (count: number) =>
-  Array.from({ length: count }, (_, at) => (count <= ROOMS.length && ROOMS[at]) || `room-${at}`);
+  Array.from(
+    { length: count },
+    (_, index) => (count <= ROOMS.length && ROOMS[index]) || `room-${index}`,
+  );
 
 /**
- * Views of Pis that each have connections to two near and two far ones. The first serves the page.
+ * Builds views of `count` Pis, each connected to its two neighbours in the list and to two distant
+ * Pis. The first Pi serves the dashboard.
  */
 function connectedNodes(pi: MemoryPi, count: number): readonly NodeView[] {
   const nodes = nodesIn(pi, roomsOf(count));
   const steps = [1, count > 8 ? 67 : 3].flatMap((step) => [step, count * step - step]);
-  return nodes.map((one, at) => {
-    const others = new Set(steps.map((step) => (at + step) % count).filter((to) => to !== at));
-    return { ...one, connections: [...others].flatMap((to) => nodes[to]?.id ?? []) };
+  return nodes.map((view, index) => {
+    const others = new Set(
+      steps.map((step) => (index + step) % count).filter((to) => to !== index),
+    );
+    return { ...view, connections: [...others].flatMap((to) => nodes[to]?.id ?? []) };
   });
 }
 
-/** Makes `pi` list a problem of another Pi that visitors see too. */
+/** Makes `pi` list a problem of the Pi with this name. Visitors can see the problem too. */
 function mockProblem(context: TestContext, pi: MemoryPi, name: string): void {
   const troubled =
     pi
       .use(nodesFeature)
       .list()
-      .find((one) => one.name === name) ?? assert.fail(name);
+      .find((view) => view.name === name) ?? assert.fail(name);
   const problem = problemAt(troubled, fault("store-full", { entries: 9 }));
   context.mock.method(pi.use(alertsFeature), "list", () => [{ ...problem, audience: "everybody" }]);
 }
@@ -56,6 +62,7 @@ function mockNodes(context: TestContext, pi: MemoryPi, nodes: readonly NodeView[
   const shared = agreeing === nodes.length ? "all-agree" : "online-agree";
   const agreement = { state: agreeing === 1 ? "alone" : shared, agreeing } as const;
   const mesh = { ...feature.status.view(), active: nodes[0]?.connections ?? [], agreement };
+
   context.mock.method(feature, "list", () => nodes);
   context.mock.method(feature.status, "view", () => mesh);
 }
@@ -80,7 +87,10 @@ function boxesOf(page: Page, selector: string): Promise<readonly Box[]> {
     .map((one) => one.getBoundingClientRect().toJSON())`);
 }
 
-/** On a phone in the dark and on a laptop, all is inside the frame and nothing overlaps. */
+/**
+ * Asserts that everything is inside the picture's frame and that nothing overlaps, both on a phone
+ * with the dark theme and on a large screen with the light theme.
+ */
 async function assertTidy(page: Page, name: string): Promise<void> {
   for (const [colorScheme, viewport] of [
     ["dark", PHONE],
@@ -91,13 +101,14 @@ async function assertTidy(page: Page, name: string): Promise<void> {
     const [frame] = await boxesOf(page, ".mesh-picture");
     const boxes = await boxesOf(page, ".mesh-ring .pi-label, .mesh-ring .pi-disc, .pi-dot");
     await screenshot(page, `picture-${name}-${colorScheme}`);
+
     assert.ok(frame && frame.right <= viewport.width);
-    for (const [at, box] of boxes.entries()) {
-      assert.ok(box.left >= frame.left && box.right <= frame.right, `${name}: ${at} is inside`);
+    for (const [index, box] of boxes.entries()) {
+      assert.ok(box.left >= frame.left && box.right <= frame.right, `${name}: ${index} is inside`);
       const covers = (other: Box) =>
         Math.min(box.right, other.right) - Math.max(box.left, other.left) > 1 &&
         Math.min(box.bottom, other.bottom) - Math.max(box.top, other.top) > 1;
-      assert.ok(!boxes.slice(at + 1).some(covers), `${name}, ${colorScheme}: ${at} is free`);
+      assert.ok(!boxes.slice(index + 1).some(covers), `${name}, ${colorScheme}: ${index} is free`);
     }
   }
 }
@@ -135,7 +146,7 @@ test("an offline Pi keeps its place and loses its connections", { skip }, async 
   assert.deepEqual(problems, []);
 });
 
-test("the summary and the counts agree with the rows before there is an alert", {
+test("the summary and the counts include offline Pis even before there is an alert", {
   skip,
 }, async (context) => {
   const [pi] = await startOffice(context, roomsOf(1));
@@ -144,8 +155,8 @@ test("the summary and the counts agree with the rows before there is an alert", 
   const summary = page.locator(".page-summary");
   await waitForText(summary, /^All Pis are working$/);
 
-  const nodes = connectedNodes(pi, 5).map((one, at) =>
-    at > 2 ? { ...one, state: "offline" as const, connections: [] } : one,
+  const nodes = connectedNodes(pi, 5).map((view, index) =>
+    index > 2 ? { ...view, state: "offline" as const, connections: [] } : view,
   );
   mockNodes(context, pi, nodes);
   refresh("nodes", "mesh");
@@ -156,10 +167,13 @@ test("the summary and the counts agree with the rows before there is an alert", 
   assert.equal(await tableRow(page, "Offline").count(), 2);
 });
 
-test("the picture claims no agreement while no Pi answers", { skip }, async (context) => {
+test("the picture doesn't claim that the Pis are in sync while none is responding", {
+  skip,
+}, async (context) => {
   const [pi] = await startOffice(context, roomsOf(2));
   const { page, stop } = await openPicture(context, pi);
   await page.getByRole("heading", { name: "Both Pis are in sync" }).waitFor();
+
   await stop();
   await page
     .locator(".mesh-picture")
@@ -169,12 +183,15 @@ test("the picture claims no agreement while no Pi answers", { skip }, async (con
   assert.equal(await page.getByText("All Pis are working").count(), 0);
 });
 
-test("1 to 10 Pis fit on a phone, also with a long name", { skip }, async (context) => {
+test("a ring of 1 to 10 Pis fits on a phone, even with a long name", { skip }, async (context) => {
   const [pi] = await startOffice(context, roomsOf(1));
   const { page, refresh } = await openPicture(context, pi);
+
   for (const count of [1, 2, 3, 8, 9, 10]) {
     const name = "second-floor-east-wing-meeting-room-pi";
-    const nodes = connectedNodes(pi, count).map((one, at) => (at === 8 ? { ...one, name } : one));
+    const nodes = connectedNodes(pi, count).map((view, index) =>
+      index === 8 ? { ...view, name } : view,
+    );
     mockNodes(context, pi, nodes);
     refresh("nodes", "mesh");
     await page.locator(`.mesh-ring[data-pis="${count}"]`).waitFor();
@@ -182,13 +199,13 @@ test("1 to 10 Pis fit on a phone, also with a long name", { skip }, async (conte
   }
 });
 
-test("200 Pis are dots on their floors, and the keyboard chooses one", {
+test("200 Pis are drawn as dots by floor, and can be selected with the keyboard", {
   skip,
 }, async (context) => {
   const [pi] = await startOffice(context, ["room-0"]);
   await assignFloors(pi, roomsOf(200));
-  const nodes = connectedNodes(pi, 200).map((one, at) =>
-    at === 120 ? { ...one, state: "offline" as const, connections: [] } : one,
+  const nodes = connectedNodes(pi, 200).map((view, index) =>
+    index === 120 ? { ...view, state: "offline" as const, connections: [] } : view,
   );
   mockNodes(context, pi, nodes);
   mockProblem(context, pi, "room-121-pi");

@@ -31,7 +31,7 @@ import { browser } from "./shared-browser.ts";
 import { signedIn } from "./sign-in.ts";
 
 /** Time for nodes to start, separate or reconnect on a busy machine. */
-const MEET_MS_MAX = 60_000;
+const SETTLE_MS_MAX = 60_000;
 /** How many delays to measure. */
 const MEASUREMENTS = 15;
 
@@ -51,15 +51,17 @@ async function startDemo(context: TestContext): Promise<Demo> {
     const ended = once(child, "exit");
     if (child.exitCode === null && child.kill("SIGTERM")) await ended;
   });
+
   let output = "";
   for await (const chunk of child.stdout) {
     output += chunk;
     if (output.trimEnd().endsWith("}")) break;
   }
+
   const { nodes } = JSON.parse(output) as { nodes: readonly { api: string }[] };
   const urls = nodes.map(({ api }) => api);
   const areConnected = async () => (await mesh(urls[0] ?? "")).active.length === 2;
-  await until("all three are connected", areConnected, MEET_MS_MAX);
+  await until("all three are connected", areConnected, SETTLE_MS_MAX);
 
   const reply = await fetch(`${urls[0]}/v1/sessions`, {
     method: "POST",
@@ -79,8 +81,8 @@ async function targetOn(url: string): Promise<RoomTargetDocument> {
   return (await reply.json()) as RoomTargetDocument;
 }
 
-/** Gives a Pi a device that takes values for any room. Returns the function that sends one. */
-async function addScript(administrator: TokenHolder, url: string, room: string) {
+/** Adds a push sensor to a Pi. Returns a function that sends a light reading for `room`. */
+async function addPushSensor(administrator: TokenHolder, url: string, room: string) {
   const { id: pi, name } = (await (await fetch(`${url}/v1/node`)).json()) as NodeDocument;
   await administrator.change(url, [deviceTable.change(name, { platform: "push", name, pi })]);
   return async (value: number) => {
@@ -90,7 +92,7 @@ async function addScript(administrator: TokenHolder, url: string, room: string) 
   };
 }
 
-/** The process of one node of the demo. */
+/** Returns the process ID of the demo's node with this name. */
 function pidOf({ child }: Demo, name: string): number {
   const children = readdirSync("/proc").filter((entry) => {
     try {
@@ -111,14 +113,14 @@ async function measureDelays(
   url: string,
   administrator: TokenHolder,
 ): Promise<readonly number[]> {
-  const push = await addScript(administrator, url, "desk");
+  const push = await addPushSensor(administrator, url, "desk");
   const delays: number[] = [];
   for (let index = 0; index < MEASUREMENTS; index++) {
-    // The difference is larger than the deadband for light.
+    // Alternate between two distant values, so that the deadband for light never drops one.
     const value = (index % 2 === 0 ? 1_000 : 5_000) + index;
     const text = value.toLocaleString("en");
     const shown = page.evaluate(`new Promise((done, fail) => {
-      setTimeout(() => fail(new Error("${text} is not on the page")), ${MEET_MS_MAX});
+      setTimeout(() => fail(new Error("${text} is not on the page")), ${SETTLE_MS_MAX});
       const timer = setInterval(() => {
         const all = [...document.querySelectorAll(".room .value")];
         if (!all.some((one) => one.textContent === "${text}")) return;
@@ -126,6 +128,7 @@ async function measureDelays(
         done();
       }, 5);
     })`);
+
     const startMs = performance.now();
     await push(value);
     await shown;
@@ -134,7 +137,7 @@ async function measureDelays(
   return delays.sort((left, right) => left - right);
 }
 
-test("the page works with a real mesh: a target, a split network, and a node that dies", {
+test("the dashboard follows a real mesh through changes, a partition and the loss of its node", {
   skip,
 }, async (context) => {
   const demo = await startDemo(context);
@@ -142,17 +145,19 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   const session = await browser.newContext({ viewport: WALL });
   context.after(() => session.close());
   const page = await session.newPage();
-  page.setDefaultTimeout(MEET_MS_MAX);
+  page.setDefaultTimeout(SETTLE_MS_MAX);
+
   const problems: string[] = [];
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("console", (message) => {
     if (/Content.Security.Policy|Refused to/i.test(message.text())) problems.push(message.text());
   });
+
   await page.goto(home);
   await waitForText(card(page, "Kitchen"), /°C/);
 
-  // Only a room in which something follows the target offers one.
-  // After hours, the open space saves until it gets a target.
+  // A room only offers a target if something in it follows the target. Set one for the open space
+  // first, because outside working hours it would otherwise be at its eco temperature.
   await demo.administrator.change(home, [targetChange("open-space", "temperature", 21, null)]);
   await card(page, "Open space").getByRole("button", { name: "Raise the target" }).waitFor();
   assert.equal(await card(page, "Kitchen").getByRole("button").count(), 0);
@@ -166,17 +171,17 @@ test("the page works with a real mesh: a target, a split network, and a node tha
     .getByText(/above target|below target|on target/)
     .waitFor();
   const hasTarget = async () => (await targetOn(third)).value !== undefined;
-  await until("the third node knows the target", hasTarget, MEET_MS_MAX);
+  await until("the third node knows the target", hasTarget, SETTLE_MS_MAX);
 
   // The demo's window contact is a Bluetooth sensor, whose values are not marked as simulated.
   const hasContact = async () => {
     const readings = await (await fetch(`${home}/v1/readings`)).text();
     return readings.includes('"contact"');
   };
-  await until("the window contact is heard", hasContact, MEET_MS_MAX);
+  await until("the window contact is heard", hasContact, SETTLE_MS_MAX);
   await page.getByRole("link", { name: "Simulate failure" }).waitFor();
 
-  // The page shows floor plan changes from another node, and can move another Pi.
+  // The page shows a floor plan change from another node, and its own change reaches a third.
   await demo.administrator.change(second, [placeTable.change("kitchen", { x: 0.25, y: 0.5 })]);
   await page.getByRole("radio", { name: "Floor plan" }).check();
   const pin = page.locator(".plan .pin", { hasText: "Kitchen" });
@@ -189,13 +194,14 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await page.getByText("the name and password are already filled in").waitFor();
   await page.keyboard.press("Enter");
   await signedIn(page);
+
   const placed = async () => {
     const known = (await (await fetch(`${third}/v1/plan`)).json()) as PlanDocument;
     return known.places.kitchen?.x === 0.27;
   };
-  await until("the third node knows where the kitchen is", placed, MEET_MS_MAX);
+  await until("the third node knows where the kitchen is", placed, SETTLE_MS_MAX);
 
-  // An administrator says whether a room can be booked.
+  // An administrator chooses whether a room can be booked.
   await page.goto(`${home}/#/room/meeting-room`);
   for (const wanted of [false, true]) {
     await editRoom(page);
@@ -205,11 +211,11 @@ test("the page works with a real mesh: a target, a split network, and a node tha
       const known = (await (await fetch(`${third}/v1/rooms/meeting-room`)).json()) as RoomDocument;
       return known.bookable === wanted && known.floor !== null;
     };
-    await until("the third node knows it, and the floor stays", isKnown, MEET_MS_MAX);
+    await until("the third node knows it, and the floor stays", isKnown, SETTLE_MS_MAX);
     await screenshot(page, "bookable");
   }
 
-  // An administrator tries a thermostat on the past 30 days.
+  // An administrator tests a thermostat's settings against the past 30 days.
   await page.goto(`${home}/#/room/open-space`);
   const preview = page.locator(".rule-preview");
   await preview.getByText("Test on past data").click();
@@ -218,6 +224,8 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await preview.getByRole("button", { name: "Run test" }).click();
   await waitForText(preview, /on for 7\d\d hours, including \d+ h while the room was empty/);
   await screenshot(page, "preview");
+
+  // An administrator moves another Pi to a new room.
   await openView(page, "Pis");
   await page.getByRole("link", { name: "meeting-room-pi", exact: true }).click();
   await waitForText(page.locator(".pi-checks"), /Storage.* free space for /);
@@ -230,7 +238,7 @@ test("the page works with a real mesh: a target, a split network, and a node tha
     const known = (await (await fetch(`${third}/v1/nodes`)).json()) as NodeDocument[];
     return known.some(({ room }) => room === "entrance-hall");
   };
-  await until("the third node knows the new room", named, MEET_MS_MAX);
+  await until("the third node knows the new room", named, SETTLE_MS_MAX);
   await openView(page, "Rooms");
 
   const delays = await measureDelays(page, home, demo.administrator);
@@ -252,11 +260,13 @@ test("the page works with a real mesh: a target, a split network, and a node tha
   await page.getByText("3 Pis, 3 connections").waitFor();
   await page.getByRole("button", { name: "Split the network in two" }).click();
   await page.getByText(/^3 Pis, 1 connection/).waitFor();
-  await until("the cut", async () => (await mesh(third)).active.length === 0, MEET_MS_MAX);
+  await until("the cut", async () => (await mesh(third)).active.length === 0, SETTLE_MS_MAX);
+
   const alone = await session.newPage();
   await alone.goto(third);
   await alone.getByText("1 of 3 Pis online").waitFor();
   await alone.close();
+
   await page.getByRole("button", { name: "Repair the network" }).click();
   await page.getByText(/^All 3 running Pis were in sync/).waitFor();
   await page.getByText("3 Pis, 3 connections").waitFor();
@@ -264,14 +274,15 @@ test("the page works with a real mesh: a target, a split network, and a node tha
     const digests = await Promise.all(demo.urls.map(async (url) => (await mesh(url)).digest));
     return new Set(digests).size === 1;
   };
-  await until("all have the same state again", agreed, MEET_MS_MAX);
+  await until("all have the same state again", agreed, SETTLE_MS_MAX);
 
   // The node that served this page dies. The page continues with another one, without a reload.
   await page.evaluate("window.sameDocument = true");
   await openView(page, "Rooms");
   process.kill(pidOf(demo, "open-space-pi"), "SIGKILL");
-  // In a room of its own: the last value of the dead node still counts for a while in the others.
-  const push = await addScript(demo.administrator, second, "Bench 2");
+
+  // Use a new room, because in the existing ones the dead node's last reading counts for a while.
+  const push = await addPushSensor(demo.administrator, second, "Bench 2");
   await push(4_321);
   await waitForText(card(page, "Bench 2"), /4,321/);
   assert.equal(await page.evaluate("window.sameDocument"), true);

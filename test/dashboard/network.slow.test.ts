@@ -32,10 +32,12 @@ const KNOWN = [
   }),
 ];
 
-test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, async (context) => {
+test("a visitor finds one of 1,000 hosts on a phone, and sees it go offline", {
+  skip,
+}, async (context) => {
   const { port, pi, refresh } = await serveKitchen(context);
   const network = pi.use(networkFeature);
-  let hosts = [...KNOWN, ...Array.from({ length: 996 }, (_, at) => host(at + 4))];
+  let hosts = [...KNOWN, ...Array.from({ length: 996 }, (_, index) => host(index + 4))];
   const subnet = { partly: false, pis: ["kitchen-pi"] };
   const subnets: readonly SubnetDocument[] = [
     { ...subnet, subnet: "10.0.0.0/22", state: "scanned", scanned_by: "kitchen-pi" },
@@ -43,6 +45,7 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   ];
   context.mock.method(network, "list", () => hosts);
   context.mock.method(network, "subnets", () => subnets);
+
   const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
   const rows = page.locator(".data-row");
   await page.getByRole("link", { name: "996 unnamed hosts" }).click();
@@ -60,12 +63,14 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   assert.doesNotMatch(`${await tableRow(page, "Router").textContent()}`, /shares its address/);
   assert.deepEqual(await accessibilityIssues(page), []);
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), PHONE.width);
+
   await page.getByRole("button", { name: "Actions for kitchen-pi" }).click();
   await page.locator(".menu-item").first().waitFor();
   assert.deepEqual(await page.locator(".menu-item").allTextContents(), ["Show details"]);
   await page.locator(".menu-item").click();
   await waitForText(page.getByRole("dialog"), /10\.0\.0\.2.*fd00:1234/);
   await page.keyboard.press("Escape");
+
   await page.getByRole("button", { name: "Show more" }).click();
   await rows.nth(199).waitFor();
 
@@ -75,7 +80,8 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   await page.getByRole("searchbox").fill("brother");
   await waitForText(tableRow(page, "Printer"), /Alerts if offline.*Online.*10\.0\.3\.232/);
   assert.equal(await rows.count(), 1);
-  hosts = hosts.map((one) => (one.watched ? { ...one, state: "gone" } : one));
+
+  hosts = hosts.map((entry) => (entry.watched ? { ...entry, state: "gone" } : entry));
   refresh("network");
   await waitForText(tableRow(page, "Printer"), /Offline · last seen/);
   await screenshot(page, "network-search");
@@ -90,7 +96,9 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go", { skip }, 
   assert.deepEqual(problems, []);
 });
 
-test("a subnet that is only partly scanned is not folded away", { skip }, async (context) => {
+test("the note about a partly scanned subnet is visible without expanding anything", {
+  skip,
+}, async (context) => {
   const { port, pi } = await serveKitchen(context);
   const large = { subnet: "10.0.0.0/16", partly: true, pis: ["pi"], scanned_by: "pi" };
   context.mock.method(pi.use(networkFeature), "subnets", () => [{ ...large, state: "scanned" }]);
@@ -99,14 +107,14 @@ test("a subnet that is only partly scanned is not folded away", { skip }, async 
   await page.getByText("The subnet is too large to scan completely").waitFor();
 });
 
-test("an administrator names and watches a host, and gives others to people", {
+test("an administrator names and watches a host, and assigns other hosts to people", {
   skip,
 }, async (context) => {
   const { pi, registered, openAsAdministrator } = await servePeople(context, ["Ana"]);
-  for (const at of [2, 3, 4]) pi.see(macOf(at), `192.0.2.10${at}`);
+  for (const number of [2, 3, 4]) pi.see(macOf(number), `192.0.2.10${number}`);
   const { page, problems } = await openAsAdministrator(browser);
   await openView(page, "Network");
-  const row = (at: number) => tableRow(page, macOf(at));
+  const row = (number: number) => tableRow(page, macOf(number));
   const dialog = page.getByRole("dialog");
   const press = (name: string) => dialog.getByRole("button", { name }).click();
 
@@ -119,19 +127,20 @@ test("an administrator names and watches a host, and gives others to people", {
   await waitForText(row(2), /^Printer\s+Alerts if offline/);
   const [printer] = await pi.call<HostDocument[]>(`GET /v1/network?mac=${macOf(2)}`);
   assert.deepEqual([printer?.name, printer?.watched], ["Printer", true]);
+
   await row(2).getByRole("button", { name: "Actions for Printer" }).click();
   await row(2).getByText("Name and alerts").waitFor();
   assert.equal(await row(2).getByText("Assign to a person").count(), 0);
   await page.keyboard.press("Escape");
 
-  for (const [at, typed, name] of [
+  for (const [number, typed, name] of [
     [3, "ana", "Ana"],
     [4, "Rui", "Rui"],
   ] as const) {
-    await chooseInRow(row(at), "Assign to a person");
+    await chooseInRow(row(number), "Assign to a person");
     await dialog.getByLabel("Person").fill(typed);
     await press("Assign to this person");
-    await row(at).getByRole("rowheader", { name, exact: true }).waitFor();
+    await row(number).getByRole("rowheader", { name, exact: true }).waitFor();
   }
   const [phone] = await pi.call<RegistrationDocument[]>("GET /v1/people/Rui/devices");
   assert.match(phone?.code ?? "", /^\d{8}$/);
@@ -140,6 +149,7 @@ test("an administrator names and watches a host, and gives others to people", {
   await dialog.getByText("Offline alerts aren't available").waitFor();
   assert.equal(await dialog.getByRole("checkbox").count(), 0);
   await press("Close");
+
   await chooseInRow(row(4), "Unassign from Rui");
   await press("Unassign from Rui");
   await row(4).getByRole("rowheader", { name: "Unnamed" }).waitFor();
@@ -150,7 +160,9 @@ test("an administrator names and watches a host, and gives others to people", {
   assert.deepEqual(problems, []);
 });
 
-test("an administrator sees what a router reports, and removes it", { skip }, async (context) => {
+test("an administrator sees the hosts that a router reports, and removes the reporter", {
+  skip,
+}, async (context) => {
   const { pi, openAsAdministrator } = await servePeople(context, ["Ana"]);
   const report = (query: string, ...sightings: string[]) =>
     pi.call(`POST /v1/network/sightings?${query}`, { sightings });

@@ -13,7 +13,7 @@ import { signIn } from "./sign-in.ts";
 
 const START_MS_MAX = 60_000;
 
-/** Too long for one rule. */
+/** A message of this length makes a rule exceed its limit of 4,096 bytes. */
 const TEXT_LENGTH = 4_090;
 
 const VARIANTS = [
@@ -22,24 +22,26 @@ const VARIANTS = [
   { width: 1_920, language: "en", theme: "light" },
 ];
 
-const openPage = (page: Page, name: string) =>
+const openSettingsPage = (page: Page, name: string) =>
   page.locator(".settings-links").getByRole("link", { name }).click();
 
-/** Sends wrong settings from the Portuguese page, which explains them in Portuguese. */
+/** Enters invalid settings on the Portuguese page, and checks that the errors are in Portuguese. */
 async function makeMistakes(page: Page): Promise<void> {
   const save = () => page.getByRole("button", { name: "Guardar", exact: true }).click();
   const field = (label: string) => page.getByLabel(label, { exact: true });
+
   await field("Ausente após").fill("5");
   await field("Ausente após: unidade").selectOption("s");
   await save();
   await page.getByText("Indique uma duração entre 10s e 24d.").waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
+
   await field("dizer").fill("a".repeat(TEXT_LENGTH));
   await save();
   await page.getByText(/O limite é de 4096 bytes/).waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
 
-  await openPage(page, "Acesso");
+  await openSettingsPage(page, "Acesso");
   await page.getByRole("heading", { name: "Redes e nomes adicionais" }).click();
   await field("Redes adicionais").pressSequentially("10.8.0.0/24, 0.0.0.0/0");
   await save();
@@ -50,17 +52,19 @@ async function makeMistakes(page: Page): Promise<void> {
 
 async function setWeek(page: Page): Promise<void> {
   const field = (label: string) => page.getByLabel(label, { exact: true });
-  await openPage(page, "Hours and temperatures");
+  await openSettingsPage(page, "Hours and temperatures");
   await field("Friday").uncheck();
   await field("Saturday").check();
   await field("Saturday: from").fill("09:30");
   await field("Saturday: until").fill("00:00");
+
   await field("From").fill("2027-03-26");
   await page.getByRole("button", { name: "Add holiday" }).click();
   await field("From").fill("2026-12-24");
   await field("Until").fill("2027-01-01");
   await field("Every year").check();
   await page.getByRole("button", { name: "Add holiday" }).click();
+
   await page.getByRole("heading", { name: "Time zone, language" }).click();
   await field("Time zone").selectOption("America/New_York");
   await page.getByRole("button", { name: "Save", exact: true }).click();
@@ -73,7 +77,8 @@ async function testTeams(page: Page, context: TestContext): Promise<void> {
   const url = await teams.start();
   context.after(() => teams.stop());
   const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
-  await openPage(page, "Notifications");
+
+  await openSettingsPage(page, "Notifications");
   await press("Add Microsoft Teams");
   await page.locator(".item").getByLabel("URL").fill(`${url}/flow?sig=hush`);
   await page.getByLabel("weekly report").check();
@@ -81,12 +86,14 @@ async function testTeams(page: Page, context: TestContext): Promise<void> {
   await page.getByText("Save your changes first.").waitFor();
   await press("Save");
   await page.getByText("Saved. Your changes now apply on all Pis that are online.").waitFor();
+
   teams.busy.add("/flow?sig=hush");
   await press("Send a test");
   await page.getByText("The test failed: HTTP 503.").waitFor();
   await press("Send a test");
   await page.getByText("The test message was accepted (HTTP 200).").waitFor();
   await screenshot(page, "settings-test");
+
   const { type, attachments } = JSON.parse(teams.calls[1]?.body ?? "");
   const [{ contentType, content }] = attachments;
   assert.deepEqual(
@@ -96,7 +103,7 @@ async function testTeams(page: Page, context: TestContext): Promise<void> {
   assert.match(content.body[0].inlines[0].text, /^This is a test/);
 }
 
-test("an administrator writes a rule and takes a change back, without YAML", {
+test("an administrator edits rules and settings, undoes a change, and resolves a conflict", {
   skip,
 }, async (context) => {
   const sensors = [{ platform: "push", name: "air" }];
@@ -108,6 +115,7 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   );
   const browser = await launch();
   context.after(() => browser.close());
+
   node.start();
   const isUp = async () => (await node.push("air", 21)) === 202;
   await until("the node takes readings", isUp, START_MS_MAX);
@@ -122,7 +130,7 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   await page.goto(`${node.api}/`);
   await signIn(page, OLIVIA.name, OLIVIA.password);
   await openView(page, "Settings");
-  await openPage(page, "Rules");
+  await openSettingsPage(page, "Rules");
   const save = () => page.getByRole("button", { name: "Save", exact: true }).click();
   const field = (label: string) => page.getByLabel(label, { exact: true });
 
@@ -150,6 +158,7 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   await field("Mon").check();
   await save();
   await page.getByText("Enter a message for the alert, or choose a device to switch on.").waitFor();
+
   await field("say").fill("Open a window.");
   const devices = field("Device to switch on");
   await devices.selectOption("fan");
@@ -160,6 +169,7 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   ]);
   const when = "When the CO₂ in Lab is above 900 ppm during working hours on Mon and Fri";
   await item(`${when}, switch on fan and say “Open a window.”`).waitFor();
+
   // Somebody else adds a rule while the form is open. Saving and undoing leave it alone.
   const dry = { kind: "humidity", below: 30, say: "Water the plants." };
   await node.setOffice({ rules: { "0-dry": dry } });
@@ -171,9 +181,11 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   ];
   assert.deepEqual(await values(), { rules: [dry, ...rules] });
   await screenshot(page, "settings-rule");
+
   await page.getByRole("button", { name: "Undo" }).click();
   await page.getByText("Your change was undone.").waitFor();
   assert.deepEqual(await values(), { rules: [dry] });
+
   await page.getByRole("button", { name: "Undo" }).click();
   await until("the rule is back", async () => JSON.stringify(await values()).includes("window"));
   await page.locator(".item summary", { hasText: "Open a window." }).waitFor();
@@ -185,7 +197,9 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   await page.getByRole("heading", { name: "Presence" }).click();
   await field("Away after").fill("5");
   await field("Away after: unit").selectOption("s");
-  // The changes stay while the user looks elsewhere, and another page leads back to the mistake.
+
+  // Unsaved changes survive a visit to another view. Saving them from another settings page shows a
+  // link to the page that has the error.
   await openView(page, "Rooms");
   await page.getByRole("link", { name: "Settings not saved yet" }).click();
   await page.getByRole("link", { name: "Rules not saved yet" }).waitFor();
@@ -194,11 +208,13 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   await screenshot(page, "settings-mistake-elsewhere");
   await page.locator(".save").getByRole("link", { name: "Rules" }).click();
   await page.getByText("Enter a duration between 10s").waitFor();
+
   await field("Away after: unit").selectOption("h");
   await save();
   await page.getByText("Saved. Your changes now apply on all Pis that are online.").waitFor();
   const times = { presence: { away_after: "5h" }, occupancy: { half_life: "3min" } };
   assert.deepEqual(await values(), { rules, ...times });
+
   await setWeek(page);
   const { week, office: general } = await values();
   const holidays = ["12-24..01-01", "2027-03-26"];
@@ -216,24 +232,27 @@ test("an administrator writes a rule and takes a change back, without YAML", {
     if (language === "pt") await makeMistakes(page);
   }
 
-  // Another Pi, which was not connected, has other settings.
+  // Cause a conflict by changing the same setting on a second Pi while the first is stopped.
   await node.end("SIGTERM");
   other.start();
   await until("it runs", async () => (await other.push("air", 21)) === 202, START_MS_MAX);
   const presence = { away_after: "9min" };
   await other.setOffice({ presence });
+
   node.start();
-  const met = async () => {
+  const hasConflict = async () => {
     const lost = await other.send<ConflictDocument[]>("GET", "/v1/conflicts");
     return lost.length > 0;
   };
-  await until("both know both changes", met, START_MS_MAX);
+  await until("both know both changes", hasConflict, START_MS_MAX);
+
   await page.goto(`${other.api}/#/settings/rules`);
   await signIn(page, OLIVIA.name, OLIVIA.password);
   await page.goto(`${other.api}/#/problems`);
   const conflict = page.getByRole("article", { name: /Away after/ });
   await conflict.waitFor();
   await screenshot(page, "settings-conflict");
+
   const shown = async () => (await other.get<SettingsDocument>("/v1/settings"))?.values;
   const before = await shown();
   await conflict.getByRole("button", { name: "Apply this change instead" }).click();
@@ -251,6 +270,7 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   await field("Hysteresis").last().fill("3.6");
   await save();
   await page.getByText("Saved. Your changes now apply on all Pis that are online.").waitFor();
+
   const added = {
     kind: "temperature",
     above: 25.5556,
@@ -260,8 +280,10 @@ test("an administrator writes a rule and takes a change back, without YAML", {
   };
   const storedRules = (await values())?.rules as readonly unknown[];
   assert.deepEqual(storedRules.at(-1), added);
+
   await page.reload();
   await item("blinds").locator("summary").click();
   assert.equal(await field("Limit").last().inputValue(), "78");
+
   await testTeams(page, context);
 });

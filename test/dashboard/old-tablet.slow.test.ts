@@ -7,7 +7,7 @@ import { browser } from "./shared-browser.ts";
 
 const HOUR_MS = 3_600_000;
 
-test("a tablet of 2020 whose clock is two days ahead shows the same charts", {
+test("charts work on a tablet from 2020 whose clock is two days ahead", {
   skip,
 }, async (context) => {
   const { port, pi } = await serveKitchen(context);
@@ -16,6 +16,8 @@ test("a tablet of 2020 whose clock is two days ahead shows the same charts", {
   context.after(() => page.close());
   const errors: string[] = [];
   page.on("pageerror", ({ message }) => errors.push(message));
+
+  // Set the clock ahead, and remove the methods that a browser from 2020 lacks.
   await page.addInitScript(() => {
     const now = Date.now.bind(Date);
     Date.now = () => now() + 48 * 3_600_000;
@@ -24,8 +26,10 @@ test("a tablet of 2020 whose clock is two days ahead shows the same charts", {
     Reflect.deleteProperty(String.prototype, "replaceAll");
     Reflect.deleteProperty(Object, "hasOwn");
   });
+
   await page.goto(`http://127.0.0.1:${port}/#/room/kitchen`);
   await page.locator("canvas").waitFor();
+
   const asked = chart.mock.calls.map((call) => call.arguments[0]);
   assert.ok(asked.length > 0);
   for (const { toMs } of asked) assert.ok(Math.abs(toMs - Date.now()) < HOUR_MS);

@@ -24,13 +24,14 @@ import { openPage } from "./six-rooms.ts";
 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 
-test("a phone can be registered, keeps its name with a new address, and can be removed", {
+test("a phone can be registered, keeps its name when its MAC address changes, and can be removed", {
   skip,
 }, async (context) => {
   const { port, registered, browseAs } = await servePeople(context);
   browseAs(privateMacOf(1));
   const { page, problems } = await openPage(browser, context, port, { viewport: PHONE });
-  // Two taps: the field has the focus.
+
+  // Registering takes only two taps, because the name field already has the focus.
   const offer = page.getByRole("link", { name: "Register my phone" });
   await offer.click();
   await page.getByText("No one has registered a phone yet").waitFor();
@@ -42,6 +43,7 @@ test("a phone can be registered, keeps its name with a new address, and can be r
     .waitFor();
   assert.deepEqual(registered(), [[privateMacOf(1), "Ana Sá"]]);
   await waitForText(tableRow(page, "Ana Sá"), /In.*since \d\d:\d\d/);
+
   await page.getByText("How to stay registered").click();
   await page.getByText("Private Wi-Fi Address >").waitFor();
   await page.getByText("Add another phone or laptop").click();
@@ -52,7 +54,7 @@ test("a phone can be registered, keeps its name with a new address, and can be r
     /Ana|\d{8}/,
   );
 
-  // The cookie stays valid after a new name.
+  // Rename the person. The phone's cookie must stay valid afterwards.
   await button(page, "Actions for Ana Sá").click();
   await button(page, "Rename").waitFor();
   assert.equal(await button(page, "Remove").count(), 0);
@@ -61,6 +63,7 @@ test("a phone can be registered, keeps its name with a new address, and can be r
   await button(page, "Save").click();
   await page.getByText("registered to Ana", { exact: false }).waitFor();
   await tableRow(page, "Ana").waitFor();
+
   await openView(page, "Rooms");
   await page.locator(".whos-in").getByText("Ana").waitFor();
   assert.equal(await offer.count(), 0);
@@ -74,7 +77,8 @@ test("a phone can be registered, keeps its name with a new address, and can be r
   ]);
   await screenshot(page, "name-restored");
 
-  // An address that is not private may be a dock, which colleagues share.
+  // A MAC address that isn't private may belong to a shared docking station, so the page asks
+  // first.
   browseAs(macOf(3));
   await openView(page, "People");
   await page.reload();
@@ -134,7 +138,7 @@ test("a phone keeps its last eight addresses, and they are removed together", {
   assert.deepEqual(registered(), [[macOf(1), "Rui"]]);
 });
 
-test("without the code it takes an administrator two taps, who can also remove a person", {
+test("an administrator can approve a phone that lacks the code, and can remove a person", {
   skip,
 }, async (context) => {
   const { port, registered, browseAs, openAsAdministrator } = await servePeople(context, ["Ana"]);
@@ -145,6 +149,7 @@ test("without the code it takes an administrator two taps, who can also remove a
   await phone.getByLabel("Code").fill("12345678");
   await button(phone, "Register").click();
   await phone.getByText("The code was not accepted for Ana.").waitFor();
+
   await button(phone, "Ask an administrator").click();
   await phone.getByText("You've asked to be registered as Ana.").waitFor();
   assert.equal(await button(phone, "Assign to Ana").count(), 0);
@@ -158,6 +163,7 @@ test("without the code it takes an administrator two taps, who can also remove a
   );
   assert.deepEqual(await accessibilityIssues(page), []);
   await screenshot(page, "request");
+
   await button(page, "Assign to Ana").click();
   await page.locator(".name-requests").waitFor({ state: "detached" });
   await phone.getByText("registered to Ana").waitFor();
@@ -170,7 +176,9 @@ test("without the code it takes an administrator two taps, who can also remove a
   assert.deepEqual(problems, []);
 });
 
-test("people can remove their own phone, whatever visitors may do", { skip }, async (context) => {
+test("people can remove their own phone, even if visitors may not change anything", {
+  skip,
+}, async (context) => {
   const { pi, port, registered, browseAs } = await servePeople(context, ["Ana", "Rui"]);
   await pi.setOffice({ access: { visitors: "view" } });
   browseAs(macOf(1));
@@ -207,13 +215,16 @@ test("the cookie does not bring back a phone that was removed", { skip }, async 
   assert.deepEqual(registered(), [[macOf(1), "Rui"]]);
 });
 
-test("a device that can't be registered reads why, in its language", { skip }, async (context) => {
+test("the page explains in the user's language why their phone can't be registered", {
+  skip,
+}, async (context) => {
   const { port } = await serveKitchen(context);
   const { page } = await openPage(browser, context, port, { locale: "pt-PT" });
   let status = 404;
   await page.route("**/v1/me", (route) => route.fulfill({ status, json: { detail: "English" } }));
   await page.getByRole("link", { name: "Registar o meu telemóvel" }).click();
   await page.getByText("Nenhum Pi consegue ver o seu telemóvel.").waitFor();
+
   for (const [next, text] of [
     [403, "está noutra rede"],
     [409, "partilha o endereço"],
@@ -225,7 +236,9 @@ test("a device that can't be registered reads why, in its language", { skip }, a
   }
 });
 
-test("a person whom no Pi could see is never shown as away", { skip }, async (context) => {
+test("a person whom no Pi is able to see is shown as unknown, never as away", {
+  skip,
+}, async (context) => {
   const { port, pi, refresh } = await serveKitchen(context);
   const rui: PersonDocument = { person: "Rui", in: false, since: null, devices: [] };
   let ana: PersonDocument = { ...rui, person: "Ana", in: null, reason: "no-pi" };
@@ -244,12 +257,15 @@ test("a person whom no Pi could see is never shown as away", { skip }, async (co
   await page.goto(`http://127.0.0.1:${port}/wall`);
   await unknown.waitFor();
   assert.equal(await nobody.count(), 0);
+
   ana = { ...rui, person: "Ana" };
   refresh("people");
   await nobody.waitFor();
 });
 
-test("people are listed by building, and the counts filter them", { skip }, async (context) => {
+test("people are listed by building, and can be filtered by status and building", {
+  skip,
+}, async (context) => {
   const { port, pi } = await serveKitchen(context);
   const away = { in: false, since: null, devices: [] };
   context.mock.method(pi.use(peopleFeature), "list", () => [
@@ -268,7 +284,7 @@ test("people are listed by building, and the counts filter them", { skip }, asyn
   assert.match(page.url(), /#\/people\?show=in&building=Porto$/);
 });
 
-test("a person can be renamed, and back", { skip }, async (context) => {
+test("a person can be renamed, and the change can be undone", { skip }, async (context) => {
   const { registered, openAsAdministrator } = await servePeople(context, ["Ana", "Rui"]);
   const names = () =>
     registered()
@@ -276,6 +292,7 @@ test("a person can be renamed, and back", { skip }, async (context) => {
       .sort();
   const { page, problems } = await openAsAdministrator(browser);
   await openView(page, "People");
+
   await chooseInRow(tableRow(page, "Ana"), "Rename");
   await page.getByLabel("Name", { exact: true }).fill("Ana Silva ");
   await page.getByRole("button", { name: "Save" }).click();
@@ -283,6 +300,7 @@ test("a person can be renamed, and back", { skip }, async (context) => {
   await tableRow(page, "Ana Silva").waitFor();
   assert.deepEqual(names(), ["Ana Silva", "Rui"]);
   await screenshot(page, "renamed");
+
   await page.getByRole("button", { name: "Undo" }).click();
   await page.getByText("is now called").waitFor({ state: "detached" });
   await tableRow(page, "Ana").waitFor();
@@ -290,20 +308,25 @@ test("a person can be renamed, and back", { skip }, async (context) => {
   assert.deepEqual(problems, []);
 });
 
-test("unknown devices are only counted on the page of people", { skip }, async (context) => {
+test("the People page counts unnamed hosts without showing their MAC addresses", {
+  skip,
+}, async (context) => {
   const { port, pi } = await servePeople(context, ["Ana", "Rui"]);
   pi.measure(44, { kind: "humidity", sensor: "air" });
-  for (const at of [1, 2, 3]) pi.see(macOf(at), `192.0.2.10${at}`);
+  for (const number of [1, 2, 3]) pi.see(macOf(number), `192.0.2.10${number}`);
+
   const { page } = await openPage(browser, context, port);
   await page.getByText("1 unnamed host").waitFor();
   await openView(page, "People");
   await tableRow(page, "Ana").waitFor();
   assert.doesNotMatch((await page.locator("body").textContent()) ?? "", /3c:22:fb/);
+
   await toggleAccountMenu(page);
   await page.getByText("Português").click();
   await page.getByRole("heading", { name: "Pessoas" }).waitFor();
   await page.getByText("1 dispositivo sem nome").waitFor();
   assert.equal(await page.evaluate("document.documentElement.lang"), "pt");
+
   await page.getByText("°F", { exact: true }).click();
   await openView(page, "Salas");
   await waitForText(card(page, "Kitchen"), /70,7 °F/);
@@ -311,7 +334,7 @@ test("unknown devices are only counted on the page of people", { skip }, async (
   await waitForText(card(page, "Kitchen"), /70,7 °F.*Humidade/);
 });
 
-test("the page says that people are hidden, and still registers a phone", {
+test("when people are hidden, the page says so, and a phone can still be registered", {
   skip,
 }, async (context) => {
   const { pi, port, registered, browseAs } = await servePeople(context, ["Ana"]);

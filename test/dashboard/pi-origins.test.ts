@@ -7,7 +7,7 @@ const TAILNET = "http://100.87.3.4:8080";
 const WIREGUARD = "http://10.200.0.2:8080";
 const API = [LAN, WIREGUARD, TAILNET, "http://[fd7a:115c:a1e0::2]:8080"];
 
-test("the dashboard fails over to the address of a Pi in the network that it came through", () => {
+test("the dashboard fails over to a Pi's address on the network that the page was loaded from", () => {
   const expected = {
     "http://watercooler.local": [LAN],
     "http://192.168.1.11:8080": [LAN],

@@ -30,6 +30,7 @@ import { openPage } from "./six-rooms.ts";
 
 const FINE = "All rooms are fine";
 
+/** A browser script that exposes the live socket, so that a test can inject messages into it. */
 const KEEP_SOCKET = `window.WebSocket = class extends WebSocket {
   constructor(...args) {
     super(...args);
@@ -38,23 +39,32 @@ const KEEP_SOCKET = `window.WebSocket = class extends WebSocket {
   }
 }`;
 
-/** On a busy machine, the page may reconnect. Until its new snapshot arrives, it ignores changes. */
+/**
+ * A browser script that waits until the live socket has its snapshot. On a busy machine the page
+ * may reconnect, and it ignores changes until the new snapshot arrives.
+ */
 const CONNECTED = `(async () => {
   while (!(socket.hasSnapshot && socket.onmessage)) await new Promise((end) => setTimeout(end, 20));
 })()`;
 
-/** Preact draws a change before the next task. */
+/**
+ * A browser script that reads the headline and the badge. It first waits for the next task, by
+ * which time Preact has rendered any change.
+ */
 const SHOWN = `new Promise((resolve) => setTimeout(resolve)).then(() => [
   document.querySelector(".glance span")?.textContent,
   document.querySelector(".problem-badge")?.title ?? null,
 ])`;
 
-/** The start time and the silence of each row on the Alerts page. */
+/** A browser script that reads the start time and the silence of each row on the Alerts page. */
 const STATUSES = `new Promise((resolve) => setTimeout(resolve)).then(() =>
   [...document.querySelectorAll(".alerts .alert-status")].map((status) =>
     [...status.children].map((part) => part.textContent.trim()).join(" | ")))`;
 
-/** A page that gets changes of the list from the test, because a Pi sends only three a second. */
+/**
+ * Opens a page into which the test can inject changes with `show`. Going through the Pi would be
+ * too slow, because it only sends three changes a second.
+ */
 async function openReader(context: TestContext, role: "administrator" | "use", path: string) {
   const { port } = await serveKitchen(context);
   const extraHTTPHeaders = role === "administrator" ? AS_ADMINISTRATOR : {};
@@ -67,7 +77,7 @@ async function openReader(context: TestContext, role: "administrator" | "use", p
   await (await hasRole).finished();
   await page.getByText(FINE).waitFor();
 
-  /** By default, returns what the headline and the badge say after the change. */
+  /** Injects a change, and returns the result of the browser script `read`. */
   const show = (change: object, read = SHOWN) => {
     const data = JSON.stringify({ type: "change", ...change });
     const send = `socket.onmessage(${JSON.stringify({ data })})`;
@@ -95,7 +105,7 @@ const READERS = [
 ] as const;
 
 for (const { name, role, path, reads } of READERS) {
-  test(`${name} names each type of problem for its reader while it lasts`, {
+  test(`${name} shows each type of problem that is meant for it, until the problem ends`, {
     skip,
   }, async (context) => {
     const { show } = await openReader(context, role, path);
@@ -137,7 +147,10 @@ test("a rule's info alert is shown once, and its room looks fine", { skip }, asy
   assert.equal(await page.locator(".room.trouble").count(), 0);
 });
 
-/** A dead Pi with an effect, a weak battery, a broken setting, and the six rooms' own problems. */
+/**
+ * Serves an office with an offline Pi whose room has no data as a result, a low battery and a
+ * failing chat integration, in addition to the problems that the other rooms already have.
+ */
 async function serveTroubledOffice(context: TestContext) {
   const served = await serveSixRooms(context);
   const { pi, library, hall } = served;
@@ -147,6 +160,7 @@ async function serveTroubledOffice(context: TestContext) {
   );
   const subject = { kind: "device", id: "thermometer", name: "Thermometer" } as const;
   const chat = fault("chat-failing", { service: "slack", reason: "HTTP 500" });
+
   const alerts = pi.use(alertsFeature);
   const listed = [
     lost,
@@ -161,7 +175,7 @@ async function serveTroubledOffice(context: TestContext) {
 
 const rows = (page: Page) => page.locator(".alerts .data-row");
 
-test("one tap leads from every view to all problems, which say what to do", {
+test("one tap leads from any view to the list of alerts, which says what to do about each", {
   skip,
 }, async (context) => {
   const { port, listed, list, refresh } = await serveTroubledOffice(context);
@@ -179,10 +193,12 @@ test("one tap leads from every view to all problems, which say what to do", {
     await waitForText(rows(page).first(), /library-pi is offline.*Check its power.*Warning/);
     await waitForText(page.getByRole("list", { name: "Related alerts" }), /No data from/);
   }
+
   await waitForText(rows(page), /Thermometer.*Kitchen.*\(3%\)\. Replace it/);
   await waitForText(rows(page), /hall-pi.*can't connect to slack/);
   assert.deepEqual(await accessibilityIssues(page), []);
   await screenshot(page, "problems-laptop");
+
   await page.setViewportSize(PHONE);
   await screenshot(page, "problems-phone");
   await openView(page, "Rooms");
@@ -216,22 +232,22 @@ test("an alert links to its section of the manual, which can be searched", {
   assert.deepEqual(await accessibilityIssues(manual), []);
 });
 
-/** 300 devices, of which every 25th has a low battery, and the second does not heat. */
+/** Opens an office of 300 devices. Every 25th has a low battery, and the second isn't heating. */
 async function openManyDevices(context: TestContext) {
   const { port, pi } = await serveKitchen(context);
-  const devices = Array.from({ length: 300 }, (_, at) => ({
-    id: `sensor-${at}`,
-    name: `Sensor ${at}`,
+  const devices = Array.from({ length: 300 }, (_, index) => ({
+    id: `sensor-${index}`,
+    name: `Sensor ${index}`,
     platform: "bluetooth",
-    room: `room-${at % 60}`,
+    room: `room-${index % 60}`,
     pi: pi.host.id,
     state: "ok",
-    signal: -50 - (at % 45),
-    battery: at % 25 === 0 ? 1 + at / 25 : 80,
+    signal: -50 - (index % 45),
+    battery: index % 25 === 0 ? 1 + index / 25 : 80,
   }));
-  const problems = devices.flatMap(({ id, name, room, battery }, at) => {
+  const problems = devices.flatMap(({ id, name, room, battery }, index) => {
     const place = { subject: { kind: "device", id, name }, room } as const;
-    if (at === 1) return problemOf(fault("valve-off"), { ...place, severity: "critical" });
+    if (index === 1) return problemOf(fault("valve-off"), { ...place, severity: "critical" });
     return battery < 80 ? problemOf(fault("battery-low", { percent: battery }), place) : [];
   });
   context.mock.method(pi.use(alertsFeature), "list", () => problems.map(asAlert));
@@ -255,7 +271,9 @@ test("two clicks find the low batteries among 300 devices", { skip }, async (con
   assert.match(page.url(), /#\/devices\?show=low-battery$/);
 });
 
-test("many equal alerts are one row that unfolds", { skip }, async (context) => {
+test("many alerts of the same type are grouped into one expandable row", {
+  skip,
+}, async (context) => {
   const page = await openManyDevices(context);
   await openView(page, "Alerts");
   await page.getByRole("link", { name: "All alerts 13" }).waitFor();
@@ -274,7 +292,9 @@ test("many equal alerts are one row that unfolds", { skip }, async (context) => 
   await tableRow(page, "Critical").waitFor({ state: "detached" });
 });
 
-test("a visitor reads problems in her language, without the chores", { skip }, async (context) => {
+test("a visitor sees alerts in their own language, but no maintenance alerts", {
+  skip,
+}, async (context) => {
   const { port } = await serveTroubledOffice(context);
   const { page } = await openPage(browser, context, port, { locale: "pt-PT", viewport: WALL });
   await page.getByRole("link", { name: "library-pi está offline" }).click();
@@ -306,7 +326,7 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   await waitForText(kitchen, /kitchen-pi is offline/);
   assert.equal(await kitchen.locator(".temperature.stale").count(), 1);
 
-  // The page of new devices has the broker's problem from the list too.
+  // The section for discovered devices shows the broker's problem too.
   await openView(page, "Devices");
   await waitForText(
     page.locator(".discovered-devices .problem"),
@@ -320,7 +340,9 @@ test("a value is grey as soon as its card says that its Pi is offline", {
   await page.getByText("can't reach many of the other Pis").waitFor();
 });
 
-test("the headline names a type with the name of an object's method", { skip }, async (context) => {
+test('the headline shows an unknown type of problem, even if it is called "constructor"', {
+  skip,
+}, async (context) => {
   const { show } = await openReader(context, "administrator", "/");
   const odd = { type: "constructor", figures: {}, text: "it is odd" };
   const alerts = [problemAt(node(1, "a"), odd), problemAt(node(2, "b"), odd)];

@@ -9,7 +9,10 @@ import { until } from "../support/until.ts";
 import { card, launch, screenshot, skip, waitForText } from "./chromium.ts";
 import { openSignInDialog, sendPassword, signedIn } from "./sign-in.ts";
 
-/** After changing the configuration of one of these, run this test with its name in `PROXY`. */
+/**
+ * Only nginx is tested by default. After changing the documented configuration of one of these
+ * proxies, run this test with the proxy's name in the environment variable `PROXY`.
+ */
 const OTHER_PROGRAMS = ["caddy", "apache2", "haproxy"] as const;
 const PROGRAM = OTHER_PROGRAMS.find((name) => name === process.env.PROXY) ?? "nginx";
 const HEADINGS = {
@@ -21,7 +24,7 @@ const HEADINGS = {
 const LOGIN = { name: "Nora", password: "gravity pencil walnut orbit ladder syrup" };
 const TARGET = "/v1/targets/hall/temperature";
 
-test(`through ${PROGRAM}, an administrator sets targets, also after a Pi has died`, {
+test(`an administrator can set targets through ${PROGRAM}, even after a Pi goes offline`, {
   skip: skip || missing(PROGRAM),
 }, async (context) => {
   const office = await RealOffice.start(context, ["lab", "hall"]);
@@ -62,7 +65,7 @@ test(`through ${PROGRAM}, an administrator sets targets, also after a Pi has die
   await screenshot(page, `through-${PROGRAM}`);
 });
 
-test("through a plain proxy_pass on a Pi without an administrator, everybody is a visitor", {
+test("requests through a plain proxy_pass get visitor access if there is no administrator", {
   skip: missing("nginx"),
 }, async (context) => {
   const office = RealOffice.empty(context);
@@ -85,7 +88,7 @@ test("through a plain proxy_pass on a Pi without an administrator, everybody is 
   assert.equal(await statusOf("GET", "/v1/rooms"), 401);
 });
 
-test("the dashboard tells a proxy without WebSockets from a Pi that is off", {
+test("the dashboard distinguishes a proxy that blocks WebSockets from an offline Pi", {
   skip: skip || missing("nginx"),
 }, async (context) => {
   const office = await RealOffice.start(context, ["hall"]);

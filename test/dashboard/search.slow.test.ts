@@ -16,19 +16,19 @@ const PEOPLE = ["Ana Sousa", "José Silva", "Zoë Ek"];
 
 /** Serves six floors with 50 rooms each. Of the 200 Pis that it lists, one is offline. */
 async function serveTallOffice(context: TestContext) {
-  const rooms = Array.from({ length: ROOMS }, (_, at) => `office-${at + 1}`);
+  const rooms = Array.from({ length: ROOMS }, (_, index) => `office-${index + 1}`);
   const [pi] = await startOffice(context, ["office-1"]);
-  const nodes = nodesIn(pi, rooms.slice(0, 200)).map((one) =>
-    one.room === "office-77" ? { ...one, state: "offline" as const } : one,
+  const nodes = nodesIn(pi, rooms.slice(0, 200)).map((node) =>
+    node.room === "office-77" ? { ...node, state: "offline" as const } : node,
   );
   context.mock.method(pi.use(nodesFeature), "list", () => nodes);
-  // A lost Pi only becomes a problem after a while.
+  // An offline Pi is only reported once the fault no longer counts as transient.
   await pi.office.run(2 * TRANSIENT_MS);
 
   await assignFloors(pi, rooms);
   await pi.change([
     roomChange({ room: "office-212" }, { name: "Sala de reuniões", floor: "5" }),
-    ...PEOPLE.map((name, at) => phoneChange(macOf(at + 1), name)),
+    ...PEOPLE.map((name, index) => phoneChange(macOf(index + 1), name)),
   ]);
   const measure = (degrees: number) => {
     for (const room of rooms) pi.measure(degrees, { room, sensor: room });
@@ -38,7 +38,7 @@ async function serveTallOffice(context: TestContext) {
   return { ...(await serveDashboard(context, pi)), pi, measure };
 }
 
-test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
+test("search finds a room, a person and an offline Pi in an office with 300 rooms", {
   skip,
 }, async (context) => {
   const { port } = await serveTallOffice(context);
@@ -76,7 +76,7 @@ test("any of 300 rooms, a person and a faulty Pi are found with a few keys", {
   await screenshot(page, "attention-phone");
 });
 
-test("a room has its newest value when somebody scrolls to it, sorts by it or opens it", {
+test("off-screen rooms catch up when someone scrolls, sorts the list or opens a room", {
   skip,
 }, async (context) => {
   const { port, pi, measure, refresh } = await serveTallOffice(context);
@@ -85,6 +85,7 @@ test("a room has its newest value when somebody scrolls to it, sorts by it or op
   await page.goto(`http://127.0.0.1:${port}/`);
   const rows = page.locator(".data-row");
   await page.getByText(`Showing 100 of ${ROOMS}`).waitFor();
+
   // The node sends all rooms until it has heard which of them the page shows.
   let degrees = 21.5;
   let newest = "";
@@ -111,20 +112,21 @@ test("a room has its newest value when somebody scrolls to it, sorts by it or op
   await page.getByText(newest).first().waitFor();
 });
 
-test("two choices find the free rooms of a floor, and the counts follow the floor", {
+test("choosing a floor narrows the list of free rooms and their count", {
   skip,
 }, async (context) => {
-  const rooms = Array.from({ length: 60 }, (_, at) => `office-${at + 1}`);
+  const rooms = Array.from({ length: 60 }, (_, index) => `office-${index + 1}`);
   const [pi] = await startOffice(context, ["office-1"]);
   await assignFloors(pi, rooms);
   for (const room of rooms) pi.measure(21.5, { room, sensor: room });
   const overview = pi.use(overviewFeature).rooms;
   const free = ["office-3", "office-52", "office-57"];
-  const listed = overview.list().map((one) => {
-    const state = free.includes(one.room) ? ("empty" as const) : ("taken" as const);
-    return { ...one, occupancy: { state, count: undefined, sources: [] } };
+  const listed = overview.list().map((room) => {
+    const state = free.includes(room.room) ? ("empty" as const) : ("taken" as const);
+    return { ...room, occupancy: { state, count: undefined, sources: [] } };
   });
   context.mock.method(overview, "list", () => listed);
+
   const { port } = await serveDashboard(context, pi);
   const page = await browser.newPage();
   context.after(() => page.close());

@@ -44,7 +44,10 @@ async function openTunnel(context: TestContext, laptop: Host, pi: Host) {
   return tunnel;
 }
 
-/** Pastes the line on a new Pi. The package's installer only prints the code, so this starts it. */
+/**
+ * Runs the dashboard's install command on a new Pi. The test package's installer only prints the
+ * join code, so this function then starts the Pi with that code.
+ */
 function install(pi: Host, line: string): void {
   writeFileSync(join(pi.folder, "sudo"), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
   const printed = String(
@@ -64,9 +67,9 @@ test("through an ssh tunnel, an administrator signs in and adds a Pi", {
   const lan = new Lan([undefined, undefined, undefined]);
   context.after(() => lan.remove());
   const [pi, newPi, laptop] = lan.hosts as [Host, Host, Host];
-  const kept = join(lan.folder, "update");
-  keepPackage(kept);
-  pi.env = { WATERCOOLER_UPDATE_DATA: kept };
+  const updateFolder = join(lan.folder, "update");
+  keepPackage(updateFolder);
+  pi.env = { WATERCOOLER_UPDATE_DATA: updateFolder };
   pi.start();
 
   await until("the Pi answers", () => pi.get("/v1/node") !== undefined);
@@ -84,9 +87,9 @@ test("through an ssh tunnel, an administrator signs in and adds a Pi", {
   page.setDefaultTimeout(WAIT_MS_MAX);
   const click = (name: string) => page.getByRole("button", { name }).first().click();
 
-  const asked = new Set<string>();
-  page.on("request", (request) => asked.add(new URL(request.url()).host));
-  page.on("websocket", (socket) => asked.add(new URL(socket.url()).host));
+  const requestedHosts = new Set<string>();
+  page.on("request", (request) => requestedHosts.add(new URL(request.url()).host));
+  page.on("websocket", (socket) => requestedHosts.add(new URL(socket.url()).host));
   await page.goto(`http://${TUNNEL}`);
   await click("Sign in");
   await sendPassword(page, NORA.name, NORA.password);
@@ -100,15 +103,17 @@ test("through an ssh tunnel, an administrator signs in and adds a Pi", {
     pi.text("/v1/nodes").includes(`${newPi.address}:8080`),
   );
 
-  // A stranger could answer for the other Pi, with the hash of their own package.
+  // The page must not contact the other Pi outside the tunnel, because an attacker could respond
+  // with the hash of their own package.
   await source.selectOption({ label: "pi-1" });
   await page.getByText("Your browser can't reach “pi-1”").waitFor();
   await screenshot(page, "through-ssh");
 
-  // They can also cut the tunnel, and wait for the page at a Pi's address.
+  // An attacker could also cut the tunnel and impersonate a Pi, so the page must not fall back to a
+  // Pi's direct address.
   tunnel.kill();
   await page.locator(".connection.lost").waitFor();
-  assert.deepEqual([...asked], [TUNNEL]);
+  assert.deepEqual([...requestedHosts], [TUNNEL]);
 
   const url = `http://${pi.address}:8080/foreign.js`;
   await assert.rejects(page.addScriptTag({ url }), /Content Security Policy/);

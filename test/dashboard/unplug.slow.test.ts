@@ -12,7 +12,7 @@ import { processesWith, run, start } from "../support/cli-harness.ts";
 import { until, WAIT_MS_MAX } from "../support/until.ts";
 import { launch, PHONE, screenshot, skip, WALL, waitForText } from "./chromium.ts";
 
-/** Not the default port, which another demo may use. */
+/** Avoids the default port, which another demo may be using. */
 const PORT = "18680";
 
 interface Office {
@@ -51,7 +51,9 @@ async function step(context: TestContext, name: string, run: () => Promise<void>
   assert.ok(hasPassed, name);
 }
 
-test("a visitor breaks the demo, and the office goes on", { skip }, async (context) => {
+test("the demo office keeps working while a visitor simulates failures", {
+  skip,
+}, async (context) => {
   const cli = start(context, ["demo", "--port", PORT, "--json"]);
   await until("the office", () => cli.stdout.endsWith("}\n"));
   const { dashboard, nodes, data } = JSON.parse(cli.stdout) as Office;
@@ -123,9 +125,9 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
     await page.evaluate("window.sameDocument = true");
     await button(phone, "Unplug open-space-pi").click();
     await page.locator(".mesh-connections [data-new]").first().waitFor({ state: "attached" });
-    for (const one of [page, phone]) {
-      await caption(one, textPattern("demo", "serving", { pi: "meeting-room-pi" }));
-      await caption(one, textPattern("demo", "agreed", { count: 4 }));
+    for (const openPage of [page, phone]) {
+      await caption(openPage, textPattern("demo", "serving", { pi: "meeting-room-pi" }));
+      await caption(openPage, textPattern("demo", "agreed", { count: 4 }));
     }
     assert.equal(await page.evaluate("window.sameDocument"), true);
     assert.deepEqual(processesWith(`${data}/open-space-pi.yaml`), []);
@@ -172,7 +174,7 @@ test("a visitor breaks the demo, and the office goes on", { skip }, async (conte
     }
   });
 
-  // This comes late, because the others wait a few seconds for the heater's Pi.
+  // This step comes late, because the other Pis wait a few seconds before they take over.
   await step(context, "another Pi has taken the heater over", async () => {
     await page
       .getByText(/(meeting-room|kitchen|lab|reception)-pi is controlling the lab's/)

@@ -27,7 +27,7 @@ const WITHOUT_SOURCE: UpdaterStatus = {
   result: null,
 };
 const NOW_S = Math.floor(Date.now() / 1_000);
-/** A release has failed, and a newer one is too young for the office to take it by itself. */
+/** An update has failed, and the next release is still too recent to be installed automatically. */
 const AFTER_FAILURE: UpdaterStatus = {
   has_source: true,
   failed_polls: 0,
@@ -55,7 +55,7 @@ function piWith(office: RealOffice, name: string, status: UpdaterStatus) {
 const panel = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 
-test("updates on the page of the Pis", { skip }, async (context) => {
+test("an administrator manages updates on the Pis page", { skip }, async (context) => {
   const office = RealOffice.empty(context);
   const [lab, hall] = await office.add(
     piWith(office, "lab-pi", AFTER_FAILURE),
@@ -70,7 +70,7 @@ test("updates on the page of the Pis", { skip }, async (context) => {
   page.setDefaultTimeout(MS_MAX);
   const stopped = panel(page, "The update to 98.0.0 has stopped");
 
-  await context.test("without an answer, the page says that it does not know", async () => {
+  await context.test("the update status is shown as unknown if it can't be loaded", async () => {
     await page.route("**/v1/updates", (route) => route.abort());
     await page.goto(`${lab.api}/#/pis`);
     await waitForText(panel(page, "Updates"), textPattern("updates", "unknown"));
@@ -124,7 +124,7 @@ test("updates on the page of the Pis", { skip }, async (context) => {
     await until("the other Pi has the setting", isOff);
   });
 
-  await context.test("for the Pi without a source, Olivia chooses a Pi for the line", async () => {
+  await context.test("Olivia can choose the source for a command-line update", async () => {
     await page.getByText("Update a Pi from the command line").click();
     await page.getByLabel("Download Watercooler from").waitFor();
   });

@@ -16,13 +16,13 @@ import { staticDir } from "./six-rooms.ts";
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
-/** Garbage that is not collected yet, and compiled code. */
+/** The permitted growth of the heap, which allows for uncollected garbage and compiled code. */
 const GROWTH_BYTES_MAX = 2e6;
 const LINE_STEP_MS = 20 * MINUTE_MS;
 const FIRST_SKIP_MS = 2_000;
 const SCREENS = [WALL, { width: 1_920, height: 1_080 }];
 
-/** Measures in the meeting rooms 1 to `rooms`. By default, their temperatures differ. */
+/** Reports readings for the meeting rooms 1 to `rooms`. By default, their temperatures differ. */
 function measureRooms(pi: MemoryPi, rooms: number, degrees?: number): void {
   for (let number = 1; number <= rooms; number++) {
     const room = `meeting-room-${number}`;
@@ -41,20 +41,23 @@ async function open(context: TestContext, viewport = WALL): Promise<Page> {
   return page;
 }
 
-/** Texts that are cut off, and whether the page scrolls. */
+/** A page script that lists the texts that are cut off, and reports if the page scrolls. */
 const CUT_OFF = `[...document.querySelectorAll(".wall h2, .wall .temperature, .wall-state, .glance")]
   .filter((one) => one.scrollWidth > one.clientWidth + 1 ||
     one.getBoundingClientRect().bottom > one.parentElement.getBoundingClientRect().bottom + 1)
   .map((one) => one.textContent)
   .concat(document.documentElement.scrollHeight > innerHeight ? ["the page scrolls"] : [])`;
 
-/** The temperature of each tile, and the lowest one of its line. A line of old data has a gap. */
+/**
+ * A page script that returns each tile's temperature and the lowest value of its sparkline. The
+ * latter is false if the sparkline has a gap, which happens when its data is old.
+ */
 const SHOWN = `[...document.querySelectorAll(".wall-tile")].map((tile) => [
   tile.querySelector(".value").textContent,
   tile.querySelectorAll(".line").length === 1 && Number(/: ([\\d.]+) °/.exec(tile.querySelector("svg")?.getAttribute("aria-label") ?? "")?.[1]),
 ])`;
 
-test("the wall page shows 5 and 300 rooms without scrolling or cut texts", {
+test("the wall screen fits up to 300 rooms without scrolling or cutting off text", {
   skip,
 }, async (context) => {
   const [pi] = await startOffice(context, ["meeting-room-1"]);
@@ -81,7 +84,7 @@ test("a tile says that its room is too cold", { skip }, async (context) => {
   await screenshot(page, "wall-cold");
 });
 
-test("after two days, the wall page shows current values and lines and uses no more memory", {
+test("the wall screen stays up to date for two days without leaking memory", {
   skip,
 }, async (context) => {
   let aheadMs = 0;
@@ -91,17 +94,19 @@ test("after two days, the wall page shows current values and lines and uses no m
   };
   const [pi] = await startOffice(context, ["meeting-room-1"], Date.now());
   measureRooms(pi, 5);
+
   const firstDay = Math.floor(Date.now() / DAY_MS);
   // Each day is a degree warmer.
   const degrees = (atMs: number) => 18 + atMs / DAY_MS - firstDay;
   context.mock.method(pi.use(historyFeature), "chart", async (query: HistoryQuery) => {
     const steps = Math.floor((query.toMs - query.fromMs) / query.stepMs);
-    const points = Array.from({ length: steps }, (_, at) => {
-      const atMs = query.fromMs + at * query.stepMs;
+    const points = Array.from({ length: steps }, (_, index) => {
+      const atMs = query.fromMs + index * query.stepMs;
       return { atMs, mean: degrees(atMs), min: degrees(atMs), max: degrees(atMs) };
     });
     return { ...query, points };
   });
+
   let server = await serve(context, { pi, staticDir, clock });
   const { port } = server;
   const page = await open(context);
@@ -116,6 +121,7 @@ test("after two days, the wall page shows current values and lines and uses no m
     // The page may close while a request is on its way.
     await route.fulfill({ response, headers: { ...response.headers(), date } }).catch(() => {});
   });
+
   await page.goto(`http://127.0.0.1:${port}/wall`);
   const lines = page.locator(".wall-tile .sparkline svg");
   await lines.nth(4).waitFor();
@@ -124,8 +130,9 @@ test("after two days, the wall page shows current values and lines and uses no m
     await tools.send("HeapProfiler.collectGarbage");
     return (await tools.send("Runtime.getHeapUsage")).usedSize;
   };
+
   /** Waits until all tiles show the temperature, and lines that begin a day ago. */
-  const isCurrent = async (value: number) => {
+  const waitUntilCurrent = async (value: number) => {
     const lowest = degrees(clock.wallMs() - DAY_MS);
     let shown: readonly (readonly [string, number])[] = [];
     const startMs = Date.now();
@@ -139,13 +146,15 @@ test("after two days, the wall page shows current values and lines and uses no m
       await page.waitForTimeout(100);
       if (Date.now() - startMs < skipAfterMs) continue;
 
-      // A request may have failed in the restart, or crossed a skipped hour. The page then asks
-      // again within one step. But a skip also ends the requests under way, so the pauses grow.
+      // A request may have failed during the restart, or overlapped a skipped hour. The page
+      // retries within one step, so skip ahead. Skipping also times out pending requests, so wait
+      // longer before each further skip.
       await page.clock.fastForward(LINE_STEP_MS);
       skipAfterMs = 2 * (Date.now() - startMs);
     }
     assert.fail(`${shown.join("; ")} instead of ${value}, ${lowest}`);
   };
+
   let before = 0;
   for (let hour = 1; hour <= 48; hour++) {
     aheadMs += HOUR_MS;
@@ -160,16 +169,17 @@ test("after two days, the wall page shows current values and lines and uses no m
       continue;
     }
     server.refresh("rooms");
-    await isCurrent(value);
+    await waitUntilCurrent(value);
     if (hour === 12) before = await heap();
   }
+
   const growth = (await heap()) - before;
   console.log(`36 hours of the wall page: ${(growth / 1e6).toFixed(2)} MB more`);
   assert.ok(growth < GROWTH_BYTES_MAX, `${growth} bytes`);
   assert.deepEqual(errors, []);
 });
 
-test("a wall reloads by itself if a file did not come, and after an update", {
+test("the wall screen reloads itself after a failed download and after an update", {
   skip,
 }, async (context) => {
   const { port } = await serveKitchen(context);
@@ -193,19 +203,19 @@ test("a wall reloads by itself if a file did not come, and after an update", {
     await page.locator(".wall-tile").waitFor();
   };
 
-  // A short list spares the test the other files.
+  // List only the page's own scripts, so that the test doesn't have to load the other files.
   files = await page.evaluate<string[]>(
     '[...document.scripts].map((one) => one.getAttribute("src").slice(1))',
   );
   await page.unroute("**/assets/wall-view-*");
   await reloads();
 
-  // Another version has other scripts.
+  // Simulate an update: the new version's list no longer contains the page's scripts.
   files = [];
   await reloads();
 });
 
-/** The parts of a door sign that reach out of their place. */
+/** A page script that lists the parts of a door sign that overflow their container. */
 const SIGN_CUT_OFF = `[...document.querySelectorAll(".door-top > *, .door-state > *, .door-details > *")]
   .filter((one) => {
     const [box, around] = [one, one.parentElement].map((part) => part.getBoundingClientRect());
@@ -229,7 +239,7 @@ const SIGNS = {
   nowhere: /^Unknown There's no room called “nowhere”/,
 };
 
-test("a door sign shows each state on phones and tablets, and none without a Pi", {
+test("a door sign shows each state, fits phones and tablets, and says when no Pi responds", {
   skip,
 }, async (context) => {
   const { port, stop } = await serveDashboard(context, await startBookedOffice(context));
@@ -240,11 +250,13 @@ test("a door sign shows each state on phones and tablets, and none without a Pi"
     (await page.locator(".door-state, .door-details").allInnerTexts())
       .join(" ")
       .replace(/\s+/g, " ");
+
   for (const [room, wanted] of Object.entries(SIGNS)) {
     await page.goto(`http://127.0.0.1:${port}/sign?room=${room}`);
     await page.locator(".door-top", { hasText: /1[01]:\d\d$/ }).waitFor();
     assert.match(await text(), wanted);
   }
+
   await page.goto(`http://127.0.0.1:${port}/#/room/long`);
   await page.locator(".bookings li", { hasText: "16:00–17:00" }).waitFor();
   await page.getByRole("button", { name: "Room actions" }).click();
@@ -253,6 +265,7 @@ test("a door sign shows each state on phones and tablets, and none without a Pi"
   await page.goto(`http://127.0.0.1:${port}${await sign.getAttribute("href")}`);
   await page.getByRole("heading", { name: LONG_NAME, level: 1 }).waitFor();
   await page.waitForFunction("window.awake === 'screen'");
+
   for (const { width, height } of [PHONE, WALL]) {
     for (const viewport of [
       { width, height },
@@ -262,6 +275,7 @@ test("a door sign shows each state on phones and tablets, and none without a Pi"
       assert.deepEqual(await page.evaluate(SIGN_CUT_OFF), [], `${viewport.width} px`);
     }
   }
+
   await page.goto(`http://127.0.0.1:${port}/sign?room=porto`);
   await page.locator(".door-sign.free").waitFor();
   await stop();
@@ -279,9 +293,11 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
   await floors.selectOption("Floor 3");
   await page.locator(".pin", { hasText: "Only motion" }).waitFor();
   assert.equal(await page.locator(".pin").count(), 1);
+
   await page.getByRole("radio", { name: "Cards" }).check();
   await floors.selectOption("Floor 1");
   await card(page, "Lisbon").getByText("Booked until 13:00").waitFor();
+
   await page.getByRole("button", { name: "More views" }).click();
   const wall = page.getByRole("link", { name: "Wall screen for this floor" });
   assert.equal(await wall.getAttribute("target"), "_blank");
@@ -293,6 +309,7 @@ test("each floor has its own wall page and plan, and rooms show their bookings",
   assert.deepEqual(names, ["Floor 1", "Braga", "Evora", "Kitchen", "Lisbon", "Porto"]);
   assert.equal(await page.locator(".glance").textContent(), "2 rooms are stuffy1 room free");
   assert.deepEqual(await page.evaluate(CUT_OFF), []);
+
   await page.goto(`http://127.0.0.1:${port}/wall`);
   const tile = await card(page, "Only calendar").textContent();
   await screenshot(page, "wall-booked");
@@ -316,7 +333,7 @@ for (const [path, text] of [
   ["/wall?floor=3", "Salas sem problemas"],
   ["/sign?room=porto", "Livre"],
 ] as const) {
-  test(`when the Pi that served ${path} is gone, the page moves to another one`, {
+  test(`${path} moves to another Pi when its own Pi goes offline`, {
     skip,
   }, async (context) => {
     const pi = await startBookedOffice(context);
@@ -325,13 +342,13 @@ for (const [path, text] of [
     clock.step(pi.context.clock.wallMs() - clock.wallMs());
     const first = await serveDashboard(context, pi);
     const second = await serveDashboard(context, other);
-    pi.office.urlsOf = (one) => [`http://127.0.0.1:${(one === pi ? first : second).port}`];
+    pi.office.urlsOf = (member) => [`http://127.0.0.1:${(member === pi ? first : second).port}`];
     await pi.office.run(20_000);
 
     const page = await open(context);
     await page.clock.install();
-    const whole = `${path}&language=pt&theme=dark`;
-    await page.goto(`http://127.0.0.1:${first.port}${whole}`);
+    const fullPath = `${path}&language=pt&theme=dark`;
+    await page.goto(`http://127.0.0.1:${first.port}${fullPath}`);
     await page.getByText(text).waitFor();
     await first.stop();
     await until("the page has moved", async () => {
@@ -339,7 +356,7 @@ for (const [path, text] of [
       await page.clock.fastForward(MINUTE_MS).catch(() => {});
       return false;
     });
-    await page.waitForURL((url) => url.href === `http://127.0.0.1:${second.port}${whole}`);
+    await page.waitForURL((url) => url.href === `http://127.0.0.1:${second.port}${fullPath}`);
     await page.reload();
     await page.getByText(text).waitFor();
     assert.equal(await page.locator("html").getAttribute("data-theme"), "dark");

@@ -18,24 +18,27 @@ const CATALOGUES = [
   "week",
 ];
 /** The page says Pi, office, administrator, API token and join code instead. */
-const OTHER_WORDS =
+const INTERNAL_TERMS =
   /(?<!\p{L})(?:nodes?|mesh(?:es)?|grants?|invit\p{L}*|admins?|nós?|malhas?|convites?)(?!\p{L})/giu;
 /** A command has to be quoted as it is typed. */
 const COMMAND = /sudo watercooler \w+/g;
 
-for (const name of CATALOGUES.flatMap((one) => [`en/${one}.json`, `pt-PT/${one}.json`])) {
-  test(`${name} has one word for each thing`, () => {
+for (const name of CATALOGUES.flatMap((catalogue) => [
+  `en/${catalogue}.json`,
+  `pt-PT/${catalogue}.json`,
+])) {
+  test(`${name} avoids internal terms such as node and mesh`, () => {
     const texts = [...catalogueTexts(name).values()].join(" ");
     assert.ok(texts.length > 300);
-    assert.deepEqual(texts.replace(COMMAND, "").match(OTHER_WORDS), null);
+    assert.deepEqual(texts.replace(COMMAND, "").match(INTERNAL_TERMS), null);
   });
 }
 
-test("the descriptions of the settings, which the page shows, use the same words", () => {
-  assert.deepEqual(JSON.stringify(officeJsonSchema()).match(OTHER_WORDS), null);
+test("the descriptions of the settings avoid internal terms", () => {
+  assert.deepEqual(JSON.stringify(officeJsonSchema()).match(INTERNAL_TERMS), null);
 });
 
-test("the page has a sentence for each reason of the updater", () => {
+test("the dashboard has a message for each reason that the updater can report", () => {
   const reasons = textsIn("en", "updates")("reasons", { returnObjects: true });
   const missing = UPDATE_REASONS.filter((reason) => !(reason in reasons));
   assert.deepEqual(missing, []);

@@ -9,7 +9,7 @@ import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
 import { until } from "../support/until.ts";
 import { startLargeDemo } from "./large-demo.ts";
 
-test("the large demo has 60 lived-in rooms, and only staged problems", async (context) => {
+test("the large demo has 60 active rooms, and only the problems that it stages on purpose", async (context) => {
   const { url } = await startLargeDemo(context);
   const get = async <T>(path: string) => (await (await fetch(`${url}v1/${path}`)).json()) as T;
 
@@ -53,13 +53,13 @@ test("the large demo has 60 lived-in rooms, and only staged problems", async (co
     .map((room) => `${room}-window battery-low`)
     .concat("security-desk cold", "support-centre stuffy");
   await until("the staged problems", async () => {
-    const all = await problems();
-    return staged.every((one) => all.includes(one));
+    const reported = await problems();
+    return staged.every((problem) => reported.includes(problem));
   });
   // These two depend on the time of day.
   const possible = [...staged, "server-room warm", "meeting-room stuffy"];
   assert.deepEqual(
-    (await problems()).filter((one) => !possible.includes(one)),
+    (await problems()).filter((problem) => !possible.includes(problem)),
     [],
   );
 });

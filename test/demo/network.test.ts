@@ -17,7 +17,7 @@ test("the demo's phones answer while their owners are in the office", async () =
     nowMs = startMs + hours * HOUR_MS;
     for (const { ip } of PHONES) networks.ask(ip);
     const table = await networks.neighbours();
-    const answering = PHONES.filter(({ mac }) => table.some((one) => one.mac === mac));
+    const answering = PHONES.filter(({ mac }) => table.some((neighbour) => neighbour.mac === mac));
     return answering.map(({ person }) => person);
   };
 

@@ -5,7 +5,7 @@ import { demoParameters } from "#demo/overlay-parameters";
 import { World } from "../simulator/world.ts";
 
 const PIS = 5;
-/** `DEMO_SEEDS=100` makes a long run. */
+/** Set `DEMO_SEEDS=100` for a longer, more thorough run. */
 const SEEDS = Number(process.env.DEMO_SEEDS ?? 3);
 
 function connectionsOf({ hosts }: World): readonly string[] {
@@ -16,7 +16,10 @@ function connectionsOf({ hosts }: World): readonly string[] {
   return [...new Set(connections)].sort();
 }
 
-/** Five Pis can't have seven connections without forming one mesh. */
+/**
+ * Asserts that the overlay settles on seven connections. Five Pis can only have that many if they
+ * form a single mesh.
+ */
 function assertSettles(world: World, what: string): void {
   world.run(15 * SECOND_MS);
   const connections = connectionsOf(world).join();
@@ -27,7 +30,7 @@ function assertSettles(world: World, what: string): void {
 }
 
 for (let seed = 1; seed <= SEEDS; seed++) {
-  test(`seed ${seed}: unplugging any Pi of the demo makes a new connection, and then they rest`, () => {
+  test(`the demo's overlay repairs itself and settles after any Pi is unplugged (seed ${seed})`, () => {
     const world = new World({ seed, parameters: demoParameters(PIS), protocol: "unchecked" });
     const hosts = world.startHosts(PIS);
     assertSettles(world, "the start");

@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from "#base/time/time";
 import { daysToShift, shiftTrack } from "#demo/recording/shift";
 import { tracksOf, valueAt } from "#demo/recording/tracks";
 
-/** Counts from a Monday, in local time. */
+/** Returns the time that is `hour` hours after the start of a Monday, in local time. */
 function hourMs(hour: number): number {
   return new Date(2026, 0, 5, hour).getTime();
 }
@@ -19,10 +19,10 @@ function row(hour: number, fields: Partial<SeriesPart> & { value?: number } = {}
 }
 
 function hourly(from: number, to: number): readonly SeriesPart[] {
-  return Array.from({ length: to - from }, (_, at) => row(from + at));
+  return Array.from({ length: to - from }, (_, index) => row(from + index));
 }
 
-test("recorded sensors stay apart by name, and are combined without one", () => {
+test("named sensors get separate tracks, and a room's unnamed sensors are combined", () => {
   const unnamed = [20, 29, 21].map((value) => row(1, { value }));
   const named = ["lab", "hall"].map((room) => row(1, { room, sensor: "Desk" }));
   const tracks = tracksOf([...unnamed, row(0, { room: "Lab" }), ...named]);
@@ -36,15 +36,17 @@ test("recorded sensors stay apart by name, and are combined without one", () => 
   );
 });
 
-test("hourly rows and logged changes last, and a gap has no value", () => {
-  const changes = [0, 1, 2, 3, 20].map((hour, at) => row(hour, { kind: "motion", value: at % 2 }));
+test("a recorded value holds until the next row, except across a gap in regular readings", () => {
+  const changes = [0, 1, 2, 3, 20].map((hour, index) =>
+    row(hour, { kind: "motion", value: index % 2 }),
+  );
   const tracks = tracksOf([...hourly(0, 6), ...hourly(20, 24), ...changes]);
   const valuesAt = (atMs: number) => tracks.map((track) => valueAt(track, atMs));
   assert.deepEqual(valuesAt(hourMs(2) + 59 * MINUTE_MS), [20, 0]);
   assert.deepEqual(valuesAt(hourMs(12)), [undefined, 1]);
 });
 
-test("a recording is shifted to its last day that runs now, and a long one by whole weeks", () => {
+test("a recording is shifted by days to cover the present, or by weeks if it is long", () => {
   const nowMs = hourMs(70 * 24 + 12);
   const shiftOf = (rows: readonly SeriesPart[]) => daysToShift(tracksOf(rows), nowMs);
   assert.equal(shiftOf(hourly(0, 72)), 68);

@@ -19,7 +19,10 @@ afterEach(() => Object.assign(process.env, { TZ: timeZone }));
 function weekIn(zone: string, stepMs: number): readonly Date[] {
   process.env.TZ = zone;
   const mondayMs = new Date(2027, 2, 22).getTime();
-  return Array.from({ length: (7 * DAY_MS) / stepMs }, (_, at) => new Date(mondayMs + at * stepMs));
+  return Array.from(
+    { length: (7 * DAY_MS) / stepMs },
+    (_, index) => new Date(mondayMs + index * stepMs),
+  );
 }
 
 test("whenever the demo starts, people are in, the lab needs heating and all rooms are fine", () => {
@@ -69,7 +72,7 @@ for (const zone of ZONES) {
     assert.ok(bookedHours > 10 && bookedHours < 25, `${bookedHours} of 50 hours`);
   });
 
-  test(`${zone}: at each start, a person's last stay fits the week`, () => {
+  test(`${zone}: a person's last stay matches their schedule, whenever the demo starts`, () => {
     for (const date of weekIn(zone, HOUR_MS)) {
       const startMs = date.getTime();
       const day = new OfficeDay(startMs);
@@ -82,7 +85,7 @@ for (const zone of ZONES) {
     }
   });
 
-  test(`${zone}: actuators run only around work, and a target of 23 °C always heats the lab`, () => {
+  test(`${zone}: actuators run only for work or occupancy, and the lab stays below 22.5 °C`, () => {
     const week = weekIn(zone, STEP_MS);
     const day = new OfficeDay(week[0]?.getTime() ?? 0);
     for (const [seed, name] of ["open-space", "meeting-room", "lab"].entries()) {

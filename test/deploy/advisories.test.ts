@@ -36,7 +36,7 @@ function check({
   return { status: run.status, lines: run.stdout.trimEnd().split("\n") };
 }
 
-test("faults of our tools, and fixes that our Node.js has or does not need, are no findings", () => {
+test("the check ignores advisories for build tools and irrelevant Node.js releases", () => {
   const index = [
     { version: "v999.0.1", security: true },
     { version: `${MAJOR}.999.0`, security: false },
@@ -47,7 +47,7 @@ test("faults of our tools, and fixes that our Node.js has or does not need, are 
   assert.equal(check({ audit: auditOf("vite", "knip"), index }).status, 0);
 });
 
-test("a fault of a shipped package fails the check, also if it is a devDependency", () => {
+test("an advisory for a shipped package fails the check, even for a devDependency", () => {
   const shipped = ["ws", "mqtt-packet", "preact", "better-sqlite3-prebuilt"];
 
   assert.deepEqual(check({ audit: auditOf(...shipped) }), {
@@ -56,7 +56,7 @@ test("a fault of a shipped package fails the check, also if it is a devDependenc
   });
 });
 
-test("a newer security release of Node.js fails the check, and so does the end of its line", () => {
+test("the check fails if Node.js lacks a security release or has reached its end of life", () => {
   const index = [`${MAJOR}.999.0`, SHIPPED].map((version) => ({ version, security: true }));
 
   assert.deepEqual(check({ index, end: "2020-04-30" }), {
@@ -68,7 +68,7 @@ test("a newer security release of Node.js fails the check, and so does the end o
   });
 });
 
-test("a source that tells nothing fails the check", () => {
+test("the check fails if the audit report or the list of releases is unavailable", () => {
   assert.deepEqual(check({ audit: { message: "503 Service Unavailable" }, index: [] }), {
     status: 1,
     lines: [
@@ -78,7 +78,7 @@ test("a source that tells nothing fails the check", () => {
   });
 });
 
-test("the workflow runs the check weekly, without a secret or a right to write", () => {
+test("the workflow runs the check weekly, without secrets or write permission", () => {
   const text = readFileSync(join(ROOT, ".github/workflows/advisories.yml"), "utf8");
   const { on, permissions, jobs } = parse(text);
 

@@ -10,8 +10,8 @@ import { RealOffice } from "../support/real-office.ts";
 import { inRepository } from "../support/repository.ts";
 
 const FOLDER = inRepository("deploy/ansible/");
-const has = spawnSync("ansible-playbook", ["--version"]).error === undefined;
-const skip = has ? false : "needs ansible-core";
+const hasAnsible = spawnSync("ansible-playbook", ["--version"]).error === undefined;
+const skip = hasAnsible ? false : "needs ansible-core";
 
 /**
  * A folder for Ansible's files, and a function that runs Ansible with the programs in it first on
@@ -36,12 +36,12 @@ function ansible(context: TestContext) {
   return { folder, play };
 }
 
-test("ansible: the example inventory and the playbook are valid", { skip }, (context) => {
+test("the example inventory and the playbook are valid", { skip }, (context) => {
   const { status, stderr } = ansible(context).play("inventory.example.yml", "--syntax-check");
   assert.equal(status, 0, stderr);
 });
 
-test("ansible: writes a configuration and reloads the node; an invalid one is not written", {
+test("the playbook applies a valid configuration and refuses an invalid one", {
   skip,
 }, (context) => {
   const { folder, play } = ansible(context);
@@ -53,6 +53,7 @@ test("ansible: writes a configuration and reloads the node; an invalid one is no
     `[ $1 = show ] || echo "$*" >>${folder}/asked
 printf 'Id=watercooler.service\\nLoadState=loaded\\nActiveState=active\\n'`,
   );
+
   const here = {
     ansible_connection: "local",
     ansible_become: false,
@@ -75,6 +76,7 @@ printf 'Id=watercooler.service\\nLoadState=loaded\\nActiveState=active\\n'`,
   const inventory = join(folder, "inventory.yml");
   const hosts = { "lab-pi.local": good, "bad-pi.local": bad };
   writeFileSync(inventory, JSON.stringify({ watercooler: { hosts } }));
+
   const { status, stdout } = play(inventory, "--tags", "configuration");
   assert.equal(status, 2, stdout);
   assert.match(stdout, /bad-pi\.local\]: FAILED!.*did you mean auto/);
@@ -89,7 +91,7 @@ printf 'Id=watercooler.service\\nLoadState=loaded\\nActiveState=active\\n'`,
   assert.equal(readFileSync(join(folder, "asked"), "utf8"), "reload watercooler\n");
 });
 
-test("ansible: goes on past Pis that are off, and imports the office's file only once", {
+test("the playbook skips offline Pis, and imports the office file only once", {
   skip,
 }, async (context) => {
   const { folder, play } = ansible(context);
@@ -98,6 +100,7 @@ test("ansible: goes on past Pis that are off, and imports the office's file only
   await pi.up();
   const program = `exec ${process.execPath} ${PROGRAM} "$@" --data ${pi.plan.data}`;
   writeFileSync(join(folder, "watercooler"), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
+
   const heater = { platform: "tasmota", pi: "lab-pi", address: "127.0.0.1:9", kind: "heating" };
   const host = {
     ansible_connection: "local",
@@ -110,6 +113,7 @@ test("ansible: goes on past Pis that are off, and imports the office's file only
   const off = { ansible_host: "127.0.0.1", ansible_port: 9 };
   const hosts = { "a-pi": off, "b-pi": off, "lab-pi": host, "z-pi": off };
   writeFileSync(inventory, JSON.stringify({ watercooler: { hosts } }));
+
   for (const changed of [1, 0]) {
     const { status, stdout } = play(inventory, "--tags", "office");
     assert.match(stdout, new RegExp(`lab-pi +: ok=3 +changed=${changed} +unreachable=0 +failed=0`));

@@ -26,11 +26,12 @@ function userDataIn(folder: string): UserData {
   return parse(text) as UserData;
 }
 
-test("cards: each row gives a card with the node's name, room and join code", async (context) => {
+test("each row produces an SD card with the Pi's name, room and join code", async (context) => {
   const { out, make } = cardMaker(context);
   const made = make(EXAMPLE_TABLE, "--peer", "10.0.0.1:7946");
   assert.equal(made.status, 0, made.stderr);
   assert.deepEqual(readdirSync(out), ["hall-pi", "kitchen-pi", "meeting-room-pi"]);
+
   for (const [name, room] of [
     ["hall-pi", "hall"],
     ["kitchen-pi", "kitchen"],
@@ -39,26 +40,30 @@ test("cards: each row gives a card with the node's name, room and join code", as
     const { hostname, write_files: files, runcmd, user } = userDataIn(join(out, name));
     assert.equal(hostname, name);
     assert.equal(user.name, "pi");
+
     const [{ path, content } = { path: "", content: "" }] = files;
     assert.equal(path, "/etc/watercooler/watercooler.yaml");
     const checked = await checkConfig(path, content);
     assert.ok(checked.ok, JSON.stringify(checked));
     assert.deepEqual(checked.value.node, { name, room });
     assert.deepEqual(checked.value.mesh, { peers: ["10.0.0.1:7946"] });
+
     assert.equal(readFileSync(join(out, name, "watercooler/join-code"), "utf8"), `${JOIN_CODE}\n`);
     assert.ok(!readFileSync(join(out, name, "user-data"), "utf8").includes(JOIN_CODE));
+
     const [ssh, [shell, script = "", deb = ""] = []] = runcmd;
     assert.deepEqual(ssh, ["systemctl", "enable", "--now", "ssh"]);
     assert.equal(shell, "sh");
     for (const file of [script, deb]) {
       assert.ok(existsSync(join(out, name, file.replace("/boot/firmware/", ""))), file);
     }
+
     const meta = parse(readFileSync(join(out, name, "meta-data"), "utf8")) as object;
     assert.deepEqual(meta, { "instance-id": `watercooler-${name}`, "local-hostname": name });
   }
 });
 
-test("cards: the Wi-Fi and the SSH key are copied exactly, with special characters", (context) => {
+test("special characters in the Wi-Fi settings and the SSH key are preserved", (context) => {
   const { put, out, make } = cardMaker(context);
   const key = "ssh-ed25519 AAAAC3Nz ana@desk";
   const password = " \"p:a#s\\s' é";
@@ -68,9 +73,11 @@ test("cards: the Wi-Fi and the SSH key are copied exactly, with special characte
     ...["--wifi", "Office: 1", "--wifi-password", put("wifi", `${password}\n`)],
   );
   assert.equal(made.status, 0, made.stderr);
+
   const { user, write_files: files } = userDataIn(join(out, "lab-pi"));
   assert.equal(user.name, "ana");
   assert.deepEqual(user.ssh_authorized_keys, [key]);
+
   const network = parse(readFileSync(join(out, "lab-pi/network-config"), "utf8")) as {
     network: { version: number; wifis: { wlan0: Record<string, unknown> } };
   };
@@ -86,7 +93,7 @@ test("cards: the Wi-Fi and the SSH key are copied exactly, with special characte
   assert.ok(lines.includes("psk=\\s\"p:a#s\\\\s'\\sé"));
 });
 
-test("cards: the Pis get this computer's time zone, unless another one is chosen", (context) => {
+test("the Pis get this computer's time zone, unless another one is chosen", (context) => {
   const { out, make } = cardMaker(context);
   const zoneWith = (...args: readonly string[]) => {
     assert.equal(make(EXAMPLE_TABLE, ...args).status, 0);
@@ -111,7 +118,7 @@ function checkSchema(file: string, type: "cloud-config" | "network-config"): str
   return stdout + stderr;
 }
 
-test("cards: cloud-init's own schema accepts them", { skip }, (context) => {
+test("the generated files pass cloud-init's schema check", { skip }, (context) => {
   const { put, out, make } = cardMaker(context);
   // Without Wi-Fi, because cloud-init leaves that part to netplan.
   const made = make(EXAMPLE_TABLE, "--peer", "10.0.0.1:7946");
@@ -128,7 +135,7 @@ test("cards: cloud-init's own schema accepts them", { skip }, (context) => {
   assert.match(checkSchema(unknownKey, "cloud-config"), /'enable_ssh' was unexpected/);
 });
 
-test("cards: a mistake in the table is an error of one line, and nothing is written", (context) => {
+test("an invalid table or option gives a one-line error, and nothing is written", (context) => {
   const { put, out, make } = cardMaker(context);
   const mistakes: readonly (readonly [text: string, expected: RegExp])[] = [
     ["room\nlab\n", /The first line must be "name,room"/],
@@ -145,6 +152,7 @@ test("cards: a mistake in the table is an error of one line, and nothing is writ
     assert.match(stderr, /^make-cards: [^\n]+\n$/);
     assert.match(stderr, expected);
   }
+
   const table = put("table.csv", "name\nlab\n");
   const wrong: readonly (readonly [args: readonly string[], expected: RegExp])[] = [
     [["--join", "01234"], /eight groups of five/],

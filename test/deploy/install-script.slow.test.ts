@@ -29,14 +29,14 @@ interface Machine {
   /** The answer of "pinctrl get 4". If it is given, 1-Wire is off. */
   readonly gpio4?: string;
   readonly root?: "root" | "somebody";
-  /** The answers of systemd, one per question. The last one repeats. */
+  /** The service states that systemctl reports, one per call. The last one repeats. */
   readonly service?: readonly string[];
-  /** The text of a service that waits for an office. */
+  /** The service's status text while it waits to join an office. */
   readonly waiting?: string;
   readonly freeMb?: number;
 }
 
-interface Tried {
+interface ScriptResult {
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -45,17 +45,18 @@ interface Tried {
 }
 
 /** Creates the fake programs of such a machine, and puts them first on the path. */
-function machine(context: TestContext, how: Machine) {
+function fakeMachine(context: TestContext, options: Machine) {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-install-"));
   context.after(() => rmSync(folder, { recursive: true }));
-  const { arch = "arm64", model = "Raspberry Pi 4 Model B Rev 1.5", i2c = "on" } = how;
-  const { root = "root", service = ["active"] } = how;
+  const { arch = "arm64", model = "Raspberry Pi 4 Model B Rev 1.5", i2c = "on" } = options;
+  const { root = "root", service = ["active"] } = options;
   const done = join(folder, "done");
   const states = join(folder, "states");
   const program = (name: string, ...lines: readonly string[]) => {
     writeFileSync(join(folder, name), ["#!/bin/sh", ...lines, ""].join("\n"));
     chmodSync(join(folder, name), 0o755);
   };
+
   writeFileSync(states, `${service.join("\n")}\n`);
   program("dpkg", `echo ${arch}`);
   program("dpkg-deb", `basename "$4" .deb | sed 's/_.*_/ /'`);
@@ -68,30 +69,31 @@ grep -qx active ${states} && echo "the answer of watercooler $*"`,
   );
   program("sleep");
   for (const name of ["lslocks", "dpkg-query", "timedatectl", "udevadm"]) program(name);
-  program("df", `echo ${how.freeMb ?? 9_000}`);
+  program("df", `echo ${options.freeMb ?? 9_000}`);
   // The exit code says whether the service is active. Each call uses up one answer, except for the
   // last.
   program(
     "systemctl",
-    `[ $1 != show ] || { echo "${how.waiting ?? ""}"; exit; }`,
+    `[ $1 != show ] || { echo "${options.waiting ?? ""}"; exit; }`,
     `read -r state <${states}`,
     `[ $(wc -l <${states}) = 1 ] || sed -i 1d ${states}`,
     "echo $state",
     "[ $state = active ]",
   );
   program("env", `echo "env $*" >>${done}`);
-  program("pinctrl", `echo '${how.gpio4}'`);
+  program("pinctrl", `echo '${options.gpio4}'`);
   program("dtoverlay", `echo "dtoverlay $*" >>${done}`);
   if (i2c !== "no raspi-config") {
     program(
       "raspi-config",
       `[ "$2" != get_i2c ] || { echo ${i2c === "on" ? 0 : 1}; exit; }`,
-      `[ "$2" != get_onewire ] || { echo ${how.gpio4 === undefined ? 0 : 1}; exit; }`,
+      `[ "$2" != get_onewire ] || { echo ${options.gpio4 === undefined ? 0 : 1}; exit; }`,
       `echo "raspi-config $*" >>${done}`,
     );
   }
+
   const path = `${folder}:${process.env.PATH}`;
-  const shell = (...args: readonly string[]): Tried => {
+  const shell = (...args: readonly string[]): ScriptResult => {
     const { status, stdout, stderr } = spawnSync("/bin/sh", args, {
       encoding: "utf8",
       cwd: folder,
@@ -106,19 +108,20 @@ grep -qx active ${states} && echo "the answer of watercooler $*"`,
   return { folder, run, put, turnOnBuses };
 }
 
-function assertStopped({ status, stderr, done }: Tried, expected: RegExp): void {
+function assertStopped({ status, stderr, done }: ScriptResult, expected: RegExp): void {
   assert.equal(status, 1);
   assert.match(stderr, /^install\.sh: [^\n]+\n$/);
   assert.match(stderr, expected);
   assert.equal(done, "", "nothing was changed");
 }
 
-test("install.sh: installs the newest package next to it, and prints the status", (context) => {
-  const { folder, run, put } = machine(context, {
+test("install.sh installs the newest package next to it, and prints the status", (context) => {
+  const { folder, run, put } = fakeMachine(context, {
     service: ["inactive", "activating", "active"],
   });
   for (const name of ["watercooler_0.9.0_arm64.deb", "watercooler_0.10.0_arm64.deb"]) put(name);
   put("watercooler_0.11.0_amd64.deb");
+
   const { status, stdout, stderr, done } = run();
   assert.equal(status, 0, stderr);
   assert.equal(INSTALLS.exec(done)?.[1], join(folder, "watercooler_0.10.0_arm64.deb"));
@@ -126,17 +129,17 @@ test("install.sh: installs the newest package next to it, and prints the status"
   assert.match(stdout, /^the answer of watercooler status\n\nWarning: ports are blocked\n$/m);
 });
 
-test("install.sh: accepts a file name", (context) => {
-  const { run, put } = machine(context, {});
+test("install.sh accepts the file name of a package", (context) => {
+  const { run, put } = fakeMachine(context, {});
   put(PACKAGE);
   const { status, done } = run(PACKAGE);
   assert.equal(status, 0);
   assert.equal(INSTALLS.exec(done)?.[1], `./${PACKAGE}`);
 });
 
-test("the package turns I2C on if it is off, and needs no raspi-config", (context) => {
+test("the package turns I2C on if it is off, and tolerates a missing raspi-config", (context) => {
   const doneWith = (i2c: NonNullable<Machine["i2c"]>) => {
-    const { status, done } = machine(context, { i2c }).turnOnBuses();
+    const { status, done } = fakeMachine(context, { i2c }).turnOnBuses();
     assert.equal(status, 0);
     return done;
   };
@@ -147,7 +150,7 @@ test("the package turns I2C on if it is off, and needs no raspi-config", (contex
 
 test("the package turns 1-Wire on only on a new Pi whose GPIO4 is free", (context) => {
   const turnsOn = (gpio4: string, ...files: readonly string[]) => {
-    const { folder, turnOnBuses, put } = machine(context, { gpio4 });
+    const { folder, turnOnBuses, put } = fakeMachine(context, { gpio4 });
     mkdirSync(join(folder, "data"));
     for (const name of files) put(name);
     const { status, done } = turnOnBuses();
@@ -164,8 +167,8 @@ test("the package turns 1-Wire on only on a new Pi whose GPIO4 is free", (contex
   assert.ok(!turnsOn(free, "data/membership.json"), "a device of the office may use it");
 });
 
-test("install.sh: a dry run prints all steps and changes nothing, also without root", (context) => {
-  const { run, put } = machine(context, { root: "somebody" });
+test("a dry run prints the steps and changes nothing, even without root", (context) => {
+  const { run, put } = fakeMachine(context, { root: "somebody" });
   put(PACKAGE);
   const { status, stdout, done } = run("--dry-run");
   assert.equal(status, 0);
@@ -174,16 +177,16 @@ test("install.sh: a dry run prints all steps and changes nothing, also without r
   assertStopped(run(), /The installer needs root/);
 });
 
-test("install.sh: a 32-bit system gets an error that suits its board", (context) => {
-  const zero = machine(context, { arch: "armhf", model: "Raspberry Pi Zero W Rev 1.1" });
+test("install.sh refuses a 32-bit system, with advice that suits the board", (context) => {
+  const zero = fakeMachine(context, { arch: "armhf", model: "Raspberry Pi Zero W Rev 1.1" });
   assertStopped(zero.run("--dry-run"), /over the network \(push sensor\) or over USB/);
-  const old = machine(context, { arch: "armhf", model: "Raspberry Pi Zero 2 W Rev 1.0" });
+  const old = fakeMachine(context, { arch: "armhf", model: "Raspberry Pi Zero 2 W Rev 1.0" });
   assertStopped(old.run(), /64-bit Raspberry Pi OS/);
-  assertStopped(machine(context, { arch: "riscv64" }).run(), /only for arm64 and amd64/);
+  assertStopped(fakeMachine(context, { arch: "riscv64" }).run(), /only for arm64 and amd64/);
 });
 
-test("install.sh: a missing package or one for another system is an error of one line", (context) => {
-  const { run, put } = machine(context, {});
+test("a missing or incompatible package gives a one-line error", (context) => {
+  const { run, put } = fakeMachine(context, {});
   assertStopped(run(), /no watercooler_\*_arm64\.deb next to this script/);
   assertStopped(run("elsewhere_arm64.deb"), /can't be read/);
   put("watercooler_0.1.0_amd64.deb");
@@ -192,14 +195,14 @@ test("install.sh: a missing package or one for another system is an error of one
   assertStopped(run("--dry"), /no option --dry/);
 });
 
-test("install.sh: a full SD card is an error before anything is unpacked", (context) => {
-  const { run, put } = machine(context, { freeMb: 80 });
+test("install.sh reports a full SD card before it unpacks anything", (context) => {
+  const { run, put } = fakeMachine(context, { freeMb: 80 });
   put(PACKAGE);
   assertStopped(run(), /SD card has only 80 MB free, but the installation needs 400 MB/);
 });
 
-test("install.sh: a Pi that waits for an office says so, one that fails is not", (context) => {
-  const waits = machine(context, {
+test("install.sh distinguishes a service that waits to join from one that failed", (context) => {
+  const waits = fakeMachine(context, {
     service: ["activating"],
     waiting: "This Pi has not joined an office yet",
   });
@@ -207,7 +210,8 @@ test("install.sh: a Pi that waits for an office says so, one that fails is not",
   const waiting = waits.run();
   assert.equal(waiting.status, 0, waiting.stderr);
   assert.match(waiting.stdout, /isn't ready yet\. This Pi has not joined an office yet/);
-  const fails = machine(context, { service: ["activating", "failed"] });
+
+  const fails = fakeMachine(context, { service: ["activating", "failed"] });
   fails.put(PACKAGE);
   const failed = fails.run();
   assert.equal(failed.status, 1);
@@ -217,8 +221,8 @@ test("install.sh: a Pi that waits for an office says so, one that fails is not",
   );
 });
 
-test("install.sh: a service that keeps restarting is a failure", (context) => {
-  const { run, put } = machine(context, { service: ["activating"] });
+test("install.sh fails if the service keeps restarting", (context) => {
+  const { run, put } = fakeMachine(context, { service: ["activating"] });
   put(PACKAGE);
 
   const { status, stderr } = run();
@@ -226,24 +230,31 @@ test("install.sh: a service that keeps restarting is a failure", (context) => {
   assert.match(stderr, /failed to start/);
 });
 
-test("install.sh: hands a join code to the service, and deletes it from an SD card", (context) => {
-  const { folder, run, put } = machine(context, {});
+test("install.sh passes a join code to the service, and deletes the SD card's copy", (context) => {
+  const { folder, run, put } = fakeMachine(context, {});
   put(PACKAGE);
-  const given = () => readFileSync(join(folder, "data/join-code"), "utf8").trim();
+  const storedJoinCode = () => readFileSync(join(folder, "data/join-code"), "utf8").trim();
+
   assert.doesNotMatch(run("--join", "THE-CODE", "--peer", "10.0.0.7").stdout, /THE-CODE/);
-  assert.equal(given(), "THE-CODE 10.0.0.7");
+  assert.equal(storedJoinCode(), "THE-CODE 10.0.0.7");
+
   run("--new");
-  assert.equal(given(), "new");
+  assert.equal(storedJoinCode(), "new");
+
   writeFileSync(join(folder, "join-code"), "OF-THE-CARD\n");
   run();
-  assert.deepEqual([given(), existsSync(join(folder, "join-code"))], ["OF-THE-CARD", false]);
+  assert.deepEqual(
+    [storedJoinCode(), existsSync(join(folder, "join-code"))],
+    ["OF-THE-CARD", false],
+  );
+
   put("data/membership.json");
   assert.match(run("--join", "ANOTHER").stdout, /already belongs to an office/);
-  assert.equal(given(), "OF-THE-CARD");
+  assert.equal(storedJoinCode(), "OF-THE-CARD");
 });
 
-test("install.sh: refuses the data of 0.4.0, and changes nothing", (context) => {
-  const { folder, run, put } = machine(context, {});
+test("install.sh refuses the data of version 0.4.0, and changes nothing", (context) => {
+  const { folder, run, put } = fakeMachine(context, {});
   put(PACKAGE);
   mkdirSync(join(folder, "data"));
   writeFileSync(join(folder, "data/membership.json"), '{ "credential": "AAAA" }');
@@ -255,8 +266,8 @@ test("install.sh: refuses the data of 0.4.0, and changes nothing", (context) => 
   assert.equal(run().status, 0);
 });
 
-test("install.sh: follows no link that the service has put into its folder", (context) => {
-  const { folder, run, put } = machine(context, {});
+test("install.sh doesn't follow symbolic links in the service's data folder", (context) => {
+  const { folder, run, put } = fakeMachine(context, {});
   put(PACKAGE);
   for (const name of ["data", "etc"]) mkdirSync(join(folder, name));
   symlinkSync(join(folder, "etc/shadow"), join(folder, "data/join-code.new"));
@@ -269,9 +280,13 @@ test("install.sh: follows no link that the service has put into its folder", (co
 const skip =
   spawnSync("shellcheck", ["--version"]).error === undefined ? false : "needs shellcheck";
 
-test("install.sh: shellcheck finds no problems", { skip }, () => {
-  const ofPackage = ["preinst", "postinst", "prerm", "postrm"].map((name) => `files/${name}`);
-  const others = ["from-clone.sh", "node.sh", ...ofPackage].map((path) => `deploy/deb/${path}`);
+test("shellcheck finds no problems in the installation scripts", { skip }, () => {
+  const maintainerScripts = ["preinst", "postinst", "prerm", "postrm"].map(
+    (name) => `files/${name}`,
+  );
+  const others = ["from-clone.sh", "node.sh", ...maintainerScripts].map(
+    (path) => `deploy/deb/${path}`,
+  );
   const examples = readdirSync("deploy/sightings").map((name) => `deploy/sightings/${name}`);
   const scripts = [SCRIPT, BUSES, ...others, ...examples];
   const { stdout } = spawnSync("shellcheck", ["-s", "sh", ...scripts], { encoding: "utf8" });

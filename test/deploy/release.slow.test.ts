@@ -42,7 +42,10 @@ function publish(owner: ReleaseOwner, version: string): string {
   return owner.run("sign");
 }
 
-/** A Pi with the real apt, which has all its files in this folder. It only notes what it installs. */
+/**
+ * Creates a fake Pi that runs the real apt, with all its files in this folder. Installations are
+ * only recorded, not carried out.
+ */
 function aptPi(folder: string) {
   const etc = ["apt.conf.d", "preferences.d", "sources.list.d"].map((name) => `etc/apt/${name}`);
   for (const path of [...etc, "var/lib/apt/lists", "var/cache/apt/archives", "bin"]) {
@@ -80,7 +83,7 @@ function aptPi(folder: string) {
   };
 }
 
-test("a release, from the owner's key to the Pi", { skip }, async (t) => {
+test("a release is signed, published and installed on a Pi", { skip }, async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-release-"));
   t.after(() => rmSync(folder, { recursive: true }));
   const owner = new ReleaseOwner(join(folder, "owner"));
@@ -100,7 +103,7 @@ test("a release, from the owner's key to the Pi", { skip }, async (t) => {
   t.after(() => server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-  await t.test("the owner sets an address, with HTTPS unless asked otherwise", () => {
+  await t.test("the release address must use HTTPS, unless HTTP is explicitly allowed", () => {
     assert.match(owner.attempt("sign").stderr, /not been set up.* set-up-releases --help\n$/);
     assert.match(owner.attempt("set-up", url).stderr, /doesn't use HTTPS.*--allow-http/);
     owner.run("set-up", "https://example.com/watercooler", ...FIRST_RUN);
@@ -115,19 +118,19 @@ test("a release, from the owner's key to the Pi", { skip }, async (t) => {
     assert.equal(ok || existsSync(pi.source), false);
   });
 
-  await t.test("the installer in a clone takes the published package", async () => {
+  await t.test("the installer in a clone uses the published package", async () => {
     assert.ok(publish(owner, "1").includes(`curl -fsSL ${url}/install.sh | sudo sh`));
     assert.notEqual(readFileSync(out(owner, "CHANGES.md"), "utf8"), "");
     const sums = spawnSync("sha256sum", ["-c", "../SHA256SUMS"], { cwd: out(owner, "pool") });
     assert.equal(sums.status, 0, String(sums.stderr));
     const { ok, text } = await pi.shell(`sh ${owner.folder}/deploy/install.sh`);
     assert.ok(ok && pi.has("1"), text);
-    // A real package brings these.
+    // A real package would have installed these files.
     copyFileSync(join(owner.folder, "deploy/watercooler.sources"), pi.source);
     copyFileSync("deploy/deb/root/usr/share/watercooler/apt-preferences", pi.pin);
   });
 
-  await t.test("the published installer upgrades, and apt takes no other package", async () => {
+  await t.test("the published installer upgrades, and apt ignores foreign packages", async () => {
     addPackage(out(owner, "pool"), "sudo", "99", "arm64");
     publish(owner, "2");
     assert.equal(readdirSync(out(owner, "pool")).length, 5, "older packages stay");

@@ -28,7 +28,9 @@ function copyTrackedFiles(target: string): readonly string[] {
   return paths;
 }
 
-test("set-up-releases, on a copy of the repository", { skip }, async (t) => {
+test("set-up-releases fills in the release addresses in a copy of the repository", {
+  skip,
+}, async (t) => {
   const owner = new ReleaseOwner(folder(t));
   const paths = [...new Set([...copyTrackedFiles(owner.folder), SOURCES, SAVED])];
   const read = (path: string) => readFileSync(join(owner.folder, path), "utf8");
@@ -57,7 +59,7 @@ test("set-up-releases, on a copy of the repository", { skip }, async (t) => {
     assert.match(owner.run("set-up", ...first), /nothing was changed/);
   });
 
-  await t.test("each address can be changed later, also in a reworded guide", () => {
+  await t.test("each address can be changed later, even in a reworded guide", () => {
     const { fingerprint } = owner;
     const guide = "1. Run:\n\n   <!-- install:start -->\n   Anything\n   <!-- install:end -->\n";
     writeFileSync(join(owner.folder, "docs/new.md"), `${guide}2. git clone REPOSITORY\n`);

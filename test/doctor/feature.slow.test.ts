@@ -9,7 +9,7 @@ import { nodesFeature } from "#office/nodes/feature";
 import { MemoryOffice, OFFICE_FEATURES } from "../support/memory-office.ts";
 import { sentencesOf } from "../support/problems.ts";
 
-test("any Pi knows the findings of another one, and a failure ends with its cause", async (context) => {
+test("a Pi's failed check is visible on other Pis until its cause is fixed", async (context) => {
   let found: Finding = failure("power", "The voltage is low.", "x".repeat(1_000));
   let runs = 0;
   const examine = async () => {
@@ -21,7 +21,7 @@ test("any Pi knows the findings of another one, and a failure ends with its caus
     create: (pi) => pi.run(new Doctor(pi, examine)),
   };
   const office = new MemoryOffice(context, {
-    features: [...OFFICE_FEATURES.filter((one) => one !== doctorFeature), doctor],
+    features: [...OFFICE_FEATURES.filter((feature) => feature !== doctorFeature), doctor],
   });
   await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
@@ -51,7 +51,7 @@ test("any Pi knows the findings of another one, and a failure ends with its caus
   assert.equal(runs, 0, "a Pi that works checks itself seldom");
 });
 
-test("a warning from the start ends soon, and early checks don't add up", async (context) => {
+test("a warning at startup is rechecked soon, and a manual check adds no second timer", async (context) => {
   let runs = 0;
   const examine = async () => {
     runs += 1;
@@ -62,7 +62,7 @@ test("a warning from the start ends soon, and early checks don't add up", async 
     create: (pi) => pi.run(new Doctor(pi, examine)),
   };
   const office = new MemoryOffice(context, {
-    features: [...OFFICE_FEATURES.filter((one) => one !== doctorFeature), doctor],
+    features: [...OFFICE_FEATURES.filter((feature) => feature !== doctorFeature), doctor],
   });
   const lab = await office.add("lab-pi", "lab");
 

@@ -95,11 +95,11 @@ test("doctor names the ports that a firewall really blocks, and its command open
     context.after(() => server.kill());
   }
 
-  const around = { env: { WATERCOOLER_INSTALLED: "yes" }, hostname: "lab-pi", homedir: "" };
+  const environment = { env: { WATERCOOLER_INSTALLED: "yes" }, hostname: "lab-pi", homedir: "" };
   const run = async (...words: readonly string[]) => shellOn(pi, words.join(" "));
   const networks = [{ device: "eth0", subnet: `${pi.address}/24` }];
   const warning = async () => {
-    const findings = await checkFirewall(completeConfig({}, around), run, networks);
+    const findings = await checkFirewall(completeConfig({}, environment), run, networks);
     return findings.find(({ state }) => state !== "ok");
   };
   const isOpen = (port: number) => {
@@ -129,7 +129,7 @@ test("doctor names the ports that a firewall really blocks, and its command open
     });
   }
 
-  await context.test("the command of the guide is the one for ufw's defaults", async () => {
+  await context.test("the guide shows the command that doctor suggests for ufw", async () => {
     shellOn(pi, "ufw --force reset; ufw --force enable");
     const command = commandOf((await warning()) ?? assert.fail());
     assert.ok(readFileSync("docs/networks.md", "utf8").includes(command), command);
@@ -141,7 +141,7 @@ test("doctor names the ports that a firewall really blocks, and its command open
   });
 });
 
-test("the command doctor warns of a firewall", { skip }, (context) => {
+test("the doctor command warns about a firewall that blocks ports", { skip }, (context) => {
   const lan = new Lan([undefined]);
   context.after(() => lan.remove());
   const [pi] = lan.hosts as [Host];

@@ -10,11 +10,14 @@ import { checkBluetooth, checkClock, checkI2c, checkWifi, machineChecks } from "
 import type { RunProgram } from "#doctor/run-program";
 import { MemoryFiles } from "../support/fakes/sysfs.ts";
 
-/** Programs with fixed output, found by the start of the command line. Others are missing. */
+/**
+ * Fakes programs whose output is looked up by the start of the command line. Any other program
+ * behaves as if it weren't installed.
+ */
 function programs(answers: Readonly<Record<string, string>>): RunProgram {
   return async (...words) => {
-    const asked = words.join(" ");
-    const known = Object.keys(answers).find((start) => asked.startsWith(start));
+    const commandLine = words.join(" ");
+    const known = Object.keys(answers).find((start) => commandLine.startsWith(start));
     return known === undefined ? "" : (answers[known] ?? "");
   };
 }
@@ -32,10 +35,11 @@ const lines = (findings: readonly Finding[]) =>
     ({ state, message, fix }) => `${state} ${message}${fix === undefined ? "" : ` ${fix}`}`,
   );
 
-test("a clock that was never set fails, one without a time server is a warning", async () => {
+test("a clock that was never set is a failure, and an unsynchronised clock is a warning", async () => {
   const [finding] = await checkClock(0, NONE);
   assert.equal(finding?.state, "fail");
   assert.match(finding?.message ?? "", /It shows the year 19/);
+
   const now = Date.UTC(2026, 10, 21);
   assert.match(String(lines(await checkClock(now, NONE))), /^warn Can't check/);
   const unset = await checkClock(now, programs({ timedatectl: "no" }));
@@ -43,7 +47,7 @@ test("a clock that was never set fails, one without a time server is a warning",
   assert.equal((await checkClock(now, programs({ timedatectl: "yes" })))[0]?.state, "ok");
 });
 
-test("a Pi reports its supply and an overlay file system, other machines don't", async (context) => {
+test("the power supply and the overlay file system are only checked on a Pi", async (context) => {
   const files = new MemoryFiles();
   const config = completeConfig({}, { env: {}, hostname: "pi", homedir: "" }, folder(context));
   const checks = machineChecks(config, { node: "runs", wallMs: 0 }, files);
@@ -65,7 +69,7 @@ test("a Pi reports its supply and an overlay file system, other machines don't",
   assert.doesNotMatch(await shown("disk"), /overlay/);
 });
 
-test("power saving of the Wi-Fi is a warning", async () => {
+test("Wi-Fi power saving causes a warning", async () => {
   const files = new MemoryFiles();
   files.put("/sys/class/net/eth0", { address: "" });
   files.put("/sys/class/net/wlan0/wireless", { status: "" });
@@ -75,13 +79,13 @@ test("power saving of the Wi-Fi is a warning", async () => {
 
   files.put("/sys/class/net/wlan0", { operstate: "up" });
   assert.match(String(await shown(NONE)), /^warn Can't check power saving on wlan0/);
-  const asked = "iw dev wlan0 get power_save";
-  assert.deepEqual(await shown(programs({ [asked]: "Power save: off" })), [
+  const commandLine = "iw dev wlan0 get power_save";
+  assert.deepEqual(await shown(programs({ [commandLine]: "Power save: off" })), [
     "ok Power saving is off for wlan0.",
   ]);
-  const [sleeps] = await shown(programs({ [asked]: "Power save: on" }));
+  const [warning] = await shown(programs({ [commandLine]: "Power save: on" }));
   assert.match(
-    sleeps ?? "",
+    warning ?? "",
     /^warn Power saving is on for wlan0, .* Run "sudo iw dev wlan0 set power_save off/,
   );
 });
@@ -101,10 +105,11 @@ async function serviceLines(unit: Readonly<Record<string, string>>): Promise<rea
   return lines(await checkService(run));
 }
 
-test("the service: nothing if it is not installed, else its problems", async () => {
+test("the state of the service is reported only if the service is installed", async () => {
   assert.deepEqual(await checkService(NONE), []);
   assert.deepEqual(await serviceLines({ LoadState: "not-found", ActiveState: "inactive" }), []);
   assert.deepEqual(await serviceLines({}), ["ok The service is running."]);
+
   const cases: readonly (readonly [Readonly<Record<string, string>>, RegExp])[] = [
     [{ NRestarts: "7" }, /^warn .* running and has restarted 7 times\. .*: sudo journalctl/],
     [{ ActiveState: "activating" }, /^warn .* is starting\. It may be waiting to join an office/],
@@ -120,11 +125,12 @@ test("the service: nothing if it is not installed, else its problems", async () 
     [{ ActiveState: "failed", ExecMainStatus: "1" }, /^fail .* has failed\. .*: sudo journalctl/],
   ];
   for (const [unit, message] of cases) assert.match((await serviceLines(unit))[0] ?? "", message);
+
   const [, disabled] = await serviceLines({ UnitFileState: "disabled" });
   assert.match(disabled ?? "", /^warn .* won't start .*: sudo systemctl enable watercooler$/);
 });
 
-test("the reason why I2C is off comes from the machine's own files", async () => {
+test("the I2C check explains why the bus is off, based on the machine's files", async () => {
   const reason = async (config: string | undefined, folder = "/", file = "") => {
     const files = new MemoryFiles();
     if (config !== undefined) files.put("/boot/firmware", { "config.txt": config });
@@ -143,7 +149,7 @@ test("the reason why I2C is off comes from the machine's own files", async () =>
   assert.equal(await reason(undefined), "", "this machine is no Pi");
 });
 
-test("Bluetooth: the radio's problem, or Wi-Fi that shares its band", async () => {
+test("the Bluetooth check warns about a radio problem or about 2.4 GHz Wi-Fi", async () => {
   const shown = async (problem: string | undefined, channel: string) =>
     lines(await checkBluetooth({ examine: async () => problem }, programs({ "iw dev": channel })));
   assert.deepEqual(await shown(undefined, "channel 36 (5180 MHz)"), [

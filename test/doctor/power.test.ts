@@ -6,8 +6,8 @@ import { MemoryFiles } from "../support/fakes/sysfs.ts";
 
 const VOLTAGE = "/sys/class/hwmon/hwmon3";
 
-/** A watch whose timer the test fires. */
-function watched(files: MemoryFiles) {
+/** Creates a `SupplyWatch` whose timer only fires when the test calls `samples`. */
+function createWatch(files: MemoryFiles) {
   const waiting = new Set<() => void>();
   const changes: SupplyState[] = [];
   const set = (afterMs: number, callback: () => void) => {
@@ -29,11 +29,11 @@ function watched(files: MemoryFiles) {
   return { watch, waiting, changes, samples };
 }
 
-test("one dip is remembered, and repeated ones are one failure until a good hour", async () => {
+test("a voltage dip is remembered, and repeated dips count as low until an hour has none", async () => {
   const files = new MemoryFiles();
   files.put("/sys/class/hwmon/hwmon0", { name: "cpu_thermal" });
   files.put(VOLTAGE, { name: "rpi_volt", in0_lcrit_alarm: "0" });
-  const { watch, waiting, changes, samples } = watched(files);
+  const { watch, waiting, changes, samples } = createWatch(files);
   assert.equal(await watch.read(), "good");
 
   await samples(1, "1");
@@ -56,8 +56,8 @@ test("one dip is remembered, and repeated ones are one failure until a good hour
   assert.equal(waiting.size, 0);
 });
 
-test("a machine without the alarm is not watched", async () => {
-  const { watch, waiting } = watched(new MemoryFiles());
+test("a machine without an under-voltage alarm is not polled", async () => {
+  const { watch, waiting } = createWatch(new MemoryFiles());
   assert.equal(await watch.read(), "unknown");
   assert.equal(waiting.size, 0);
 });

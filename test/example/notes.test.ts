@@ -37,7 +37,7 @@ test("the README shows the example's files", () => {
   assert.deepEqual(readmeBlocks("ts"), new Map(files));
 });
 
-test("an API token writes the note of its own room, and of no other", async (context) => {
+test("an API token for one room can only write that room's note", async (context) => {
   const { lab } = await officeWithNotes(context);
   const wanted = { name: "Rui", role: "use", room: "lab" };
   const { token: bearer } = await lab.call<NewTokenDocument>("POST /v1/tokens", wanted);
@@ -75,13 +75,13 @@ test("a note is not overwritten with the ETag of an older version", async (conte
   await assert.rejects(lab.call("PUT /v1/notes/lab", NOTE, sender), { status: 412 });
 });
 
-test("a visitor writes no note", async (context) => {
+test("a visitor can't write a note", async (context) => {
   const { lab } = await officeWithNotes(context);
 
   await assert.rejects(lab.call("PUT /v1/notes/lab", NOTE, { ip: "10.0.0.7" }), { status: 401 });
 });
 
-test("an administrator writes while visitors may only view, and another Pi sends it to pages", async (context) => {
+test("an administrator's note reaches another Pi's pages, even if visitors may only view", async (context) => {
   const { office, lab, kitchen } = await officeWithNotes(context);
   await lab.setOffice({ access: { visitors: "view" } });
 

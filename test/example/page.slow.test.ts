@@ -15,14 +15,17 @@ import test from "node:test";
 import { ROOT } from "../support/repository.ts";
 import { readmeBlocks } from "./readme-blocks.ts";
 
-/** Each part of a diff is one line of the file, and the lines to add below it. */
+/**
+ * Applies a diff from the README. Each part of the diff is one existing line of the file, followed
+ * by the lines to add below it.
+ */
 function addLines(file: string, diff: string): void {
   const lines = readFileSync(file, "utf8").split("\n");
   for (const part of diff.trimEnd().split("\n\n")) {
     const [above = "", ...added] = part.split("\n").map((line) => line.slice(1));
-    const at = lines.indexOf(above);
-    assert.notEqual(at, -1, `${file} lacks the line that the README shows: ${above}`);
-    lines.splice(at + 1, 0, ...added);
+    const index = lines.indexOf(above);
+    assert.notEqual(index, -1, `${file} lacks the line that the README shows: ${above}`);
+    lines.splice(index + 1, 0, ...added);
   }
   writeFileSync(file, lines.join("\n"));
 }

@@ -1,3 +1,6 @@
+// Tests which alert messages a destination receives, and when. An "effect" is a problem that is
+// caused by another one, such as a thermostat that pauses because its Pi has stopped.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Formats } from "#base/language/formats";
@@ -24,7 +27,10 @@ const ROOMS = [
 const STOPPED = problem(fault("pi-stopped"));
 const FAILING = fault("device-failing", { detail: "no answer" });
 
-/** Destinations never hear of these. The list is by hand, so that no type leaves it by accident. */
+/**
+ * The problem types that are never sent to a destination. They are listed by hand, so that the test
+ * fails if one of them starts being sent by accident.
+ */
 const WITHHELD = [
   "outside-office",
   "time-zone-differs",
@@ -49,11 +55,12 @@ function device(id: string, room: string, detail = "off"): Problem {
   return problemOf(fault("device-failing", { detail }), { subject, room });
 }
 
-/** One destination of an office whose problems the test decides. */
+/** Creates a destination in a fake office, whose problems and time the test controls. */
 function destination(to: Partial<Notifier> = {}, language = "en") {
   const office = { problems: [] as readonly Problem[], canTell: true, seen: [] as Problem[] };
   const alerts = {
-    list: () => office.problems.map((one) => ({ started_at: "", silenced_until: null, ...one })),
+    list: () =>
+      office.problems.map((alert) => ({ started_at: "", silenced_until: null, ...alert })),
     listRecent: () => [],
     findResolved: () => undefined,
     isStillWatched: () => true,
@@ -67,30 +74,35 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
     records: { self: "self" },
     services: { alerts, office: { knownRooms: () => ROOMS } },
   } as unknown as IntegrationContext;
+
   const notifier = { name: "slack #all", chat: "slack", rooms: [], ...to } as unknown as Notifier;
   const source = new AlertNews(context, notifier, "warning", alerts.list);
-  let told: readonly string[] = [];
+  let announcedTopics: readonly string[] = [];
   let nowMs = 0;
 
-  /** Returns the messages of a time with these problems. */
+  /** Lets `spanMs` pass while exactly these problems exist, and returns the messages sent. */
   const during = async (spanMs: Millis, ...problems: readonly Problem[]) => {
     office.problems = problems;
     office.seen.push(...problems);
     const texts: string[] = [];
     for (const endMs = nowMs + spanMs; nowMs < endMs; nowMs += STEP_MS) {
-      source.watch(told, nowMs, "announcer");
-      const news = source.next(told, nowMs);
+      source.watch(announcedTopics, nowMs, "announcer");
+      const news = source.next(announcedTopics, nowMs);
       if (news === undefined) continue;
       if (news.content) texts.push((await news.content()).text);
-      told = [...told.filter((topic) => !news.ended.includes(topic)), ...news.begun];
+      announcedTopics = [
+        ...announcedTopics.filter((topic) => !news.ended.includes(topic)),
+        ...news.begun,
+      ];
     }
     return texts;
   };
+
   const freeze = (spanMs: Millis) => {
     nowMs += spanMs;
   };
   const hearOf = (topic: string) => {
-    told = [...told, topic];
+    announcedTopics = [...announcedTopics, topic];
   };
   return { office, during, freeze, hearOf };
 }
@@ -98,20 +110,21 @@ function destination(to: Partial<Notifier> = {}, language = "en") {
 for (const language of ["en", "pt"] as const) {
   const t = textsIn(language, "alert-messages");
 
-  test(`each type is announced after its time, and then solved (${language})`, async () => {
+  test(`each problem type is announced after its delay, and later as solved (${language})`, async () => {
     for (const [type, { example, announceAfterMs }] of Object.entries(PROBLEM_TYPES)) {
-      const one = problem({ type, figures: example });
+      const sample = problem({ type, figures: example });
       const { during } = destination({ chat: "mattermost" }, language);
       const isNever = announceAfterMs === "never";
       assert.equal(isNever, WITHHELD.includes(type), type);
-      assert.deepEqual(await during(isNever ? 15 * MINUTE_MS : announceAfterMs, one), [], type);
+      assert.deepEqual(await during(isNever ? 15 * MINUTE_MS : announceAfterMs, sample), [], type);
       if (isNever) continue;
 
-      const [alert = "", ...more] = await during(MINUTE_MS, one);
+      const [alert = "", ...more] = await during(MINUTE_MS, sample);
       const reader = { formats: new Formats(language), degrees: (degC: number) => `${degC} °C` };
-      const sentence = problemSentence({ ...one, subject: undefined }, language, reader);
+      const sentence = problemSentence({ ...sample, subject: undefined }, language, reader);
       assert.ok(alert.endsWith(sanitiseLine(sentence)), `${type}: ${alert}`);
-      assert.ok(alert.includes(one.subject.kind === "office" ? t("office") : "Thing"), type);
+      assert.ok(alert.includes(sample.subject.kind === "office" ? t("office") : "Thing"), type);
+
       const [end = "", ...later] = await during(5 * MINUTE_MS);
       assert.ok(end.startsWith(`${t("solved")}: `), type);
       assert.ok(!end.includes(t("removed")), type);
@@ -120,16 +133,16 @@ for (const language of ["en", "pt"] as const) {
   });
 }
 
-test("a type of a newer Pi is announced with that Pi's sentence", async () => {
+test("an unknown problem type from a newer Pi is announced with that Pi's text", async () => {
   const newer = problem({ type: "fan-stuck", figures: {}, text: "its fan is stuck: clean it" });
   assert.deepEqual(await destination({}, "pt").during(4 * MINUTE_MS, newer), [
     `${textsIn("pt", "alert-messages")("alert")}: Thing (Lab): its fan is stuck: clean it`,
   ]);
 });
 
-test("a destination hears nothing about other rooms, or about its own failure", async () => {
-  const count = async (to: Partial<Notifier>, one: Problem) =>
-    (await destination(to).during(4 * MINUTE_MS, one)).length;
+test("a destination gets no alerts about other rooms, or about its own failure", async () => {
+  const count = async (to: Partial<Notifier>, alert: Problem) =>
+    (await destination(to).during(4 * MINUTE_MS, alert)).length;
   assert.equal(await count({ rooms: ["hall"] }, STOPPED), 0);
   assert.equal(await count({ rooms: ["lab"] }, STOPPED), 1);
 
@@ -142,17 +155,17 @@ test("a destination hears nothing about other rooms, or about its own failure", 
   assert.equal(await count({ chat: "mattermost" }, unconnected), 1);
 });
 
-test("short failures are one message, and solved after half an hour without one", async () => {
+test("repeated short failures cause one message, and are solved after 30 quiet minutes", async () => {
   const { during } = destination();
-  const heard: string[] = [];
+  const messages: string[] = [];
   for (let time = 0; time < 20; time++) {
-    heard.push(...(await during(MINUTE_MS, STOPPED)), ...(await during(10 * MINUTE_MS)));
+    messages.push(...(await during(MINUTE_MS, STOPPED)), ...(await during(10 * MINUTE_MS)));
   }
-  assert.equal(heard.length, 1);
+  assert.equal(messages.length, 1);
   assert.deepEqual(await during(21 * MINUTE_MS), [solvedMessage("Thing (Lab)", "contact")]);
 });
 
-test("a failure that lasts is told once more, whatever was said before", async () => {
+test("a lasting failure is announced once more, even after a series of earlier failures", async () => {
   for (const [failing, working] of [
     [1, 5],
     [4, 35],
@@ -177,7 +190,7 @@ test("failures that are far apart, or follow a long one, don't add up", async ()
   }
 });
 
-test("an effect is told with its cause, and alone only if it outlives that", async () => {
+test("an effect only gets its own message if it outlasts its cause", async () => {
   const { during } = destination();
   const paused = fault("thermostat-paused");
   assert.equal((await during(9 * MINUTE_MS, STOPPED, problem(paused, STOPPED.id))).length, 1);
@@ -209,12 +222,12 @@ test("a device that needs the broker is an effect, however late it fails", async
   assert.deepEqual(await during(9 * MINUTE_MS, broker, effect), []);
 });
 
-test("a device that fails just before its Pi is no effect, so it is named once", async () => {
+test("a device that fails just before its Pi is announced exactly once", async () => {
   const { during } = destination();
   await during(MINUTE_MS / 2, problem(FAILING));
-  const heard = await during(4 * MINUTE_MS, STOPPED, problem(FAILING, STOPPED.id));
-  heard.push(...(await during(4 * MINUTE_MS, problem(FAILING))));
-  assert.equal(heard.filter((text) => text.includes("no answer")).length, 1);
+  const messages = await during(4 * MINUTE_MS, STOPPED, problem(FAILING, STOPPED.id));
+  messages.push(...(await during(4 * MINUTE_MS, problem(FAILING))));
+  assert.equal(messages.filter((text) => text.includes("no answer")).length, 1);
 });
 
 test("a short gap counts as part of a problem, and does not solve it", async () => {
@@ -230,22 +243,24 @@ test("a short gap counts as part of a problem, and does not solve it", async () 
   }
 });
 
-test("a long gap does not count, nor does the time in which this Pi was frozen", async () => {
+test("long gaps and freezes of this Pi don't count towards a problem's duration", async () => {
   const { during, freeze } = destination();
   await during(MINUTE_MS, STOPPED);
   await during(5 * MINUTE_MS);
   assert.deepEqual(await during(MINUTE_MS, STOPPED), []);
+
   freeze(5 * MINUTE_MS);
   assert.deepEqual(await during(MINUTE_MS, STOPPED), []);
+
   await during(5 * MINUTE_MS);
   assert.equal((await during(2 * MINUTE_MS, STOPPED)).length, 1);
 });
 
-test("a Pi that saw only the end of an announced problem solves it soon", async () => {
+test("a Pi that saw only the end of an announced problem soon reports it as solved", async () => {
   const { during, freeze, hearOf } = destination();
   hearOf(STOPPED.id);
   await during(MINUTE_MS, STOPPED);
-  // The problem did not come and go.
+  // The freeze must not make the problem look as if it had ended and returned.
   freeze(5 * MINUTE_MS);
   await during(MINUTE_MS, STOPPED);
   assert.equal((await during(2 * MINUTE_MS)).length, 1);
@@ -259,58 +274,62 @@ test("however often a problem returns, it is solved after a day without it", asy
   }
 });
 
-test("a problem that returns must be gone for longer, until a day has passed", async () => {
+test("a problem that returns within a day takes longer to count as solved", async () => {
   const { during } = destination();
   const solvedAfter = async (spanMs: Millis) => {
     assert.equal((await during(4 * MINUTE_MS, STOPPED)).length, 1);
     return (await during(spanMs)).length;
   };
+
   assert.equal(await solvedAfter(2 * MINUTE_MS), 1);
   assert.equal(await solvedAfter(7 * MINUTE_MS), 0);
   assert.equal((await during(DAY_MS + 9 * MINUTE_MS)).length, 1);
   assert.equal(await solvedAfter(2 * MINUTE_MS), 1);
 });
 
-test("a message names the floor that several failures share, and notifies nobody", async () => {
-  const said = async (...all: readonly Problem[]) =>
-    (await destination().during(4 * MINUTE_MS, ...all)).join().replace(`${ALERT} `, "");
+test("a message names the floor that its failures share, and has no mentions or URLs", async () => {
+  const messageFor = async (...problems: readonly Problem[]) =>
+    (await destination().during(4 * MINUTE_MS, ...problems)).join().replace(`${ALERT} `, "");
   const first = device("a", "east");
-  assert.equal(await said(first), "a (East): off");
+  assert.equal(await messageFor(first), "a (East): off");
   assert.equal(
-    await said(first, device("b", "east")),
+    await messageFor(first, device("b", "east")),
     english("lineOnFloor", { names: "a (East), b (East)", floor: "1", text: "off" }),
   );
-  assert.equal(await said(first, device("b", "west")), "a (East), b (West): off");
-  assert.equal(await said(device("@all", "", "https://a/secret")), "@ all: (address)");
+  assert.equal(await messageFor(first, device("b", "west")), "a (East), b (West): off");
+  assert.equal(await messageFor(device("@all", "", "https://a/secret")), "@ all: (address)");
 });
 
-test("a problem that the record can't hold is not announced again and again", async () => {
+test("a problem whose ID is too long to be recorded isn't announced", async () => {
   assert.deepEqual(await destination().during(4 * MINUTE_MS, device("d".repeat(999), "")), []);
 });
 
-test("a removed subject is solved soon, also if its problem came and went", async () => {
+test("a problem is solved soon after its subject is removed, even if it was flapping", async () => {
   const { office, during } = destination();
   await during(2 * MINUTE_MS, STOPPED);
   await during(2 * MINUTE_MS);
   assert.equal((await during(2 * MINUTE_MS, STOPPED)).length, 1);
+
   office.seen = [];
   assert.deepEqual(await during(2 * MINUTE_MS), [solvedMessage("Thing (Lab)", "removed")]);
 });
 
 test("a long message is shortened", async () => {
   const devices = (details: readonly string[]) =>
-    details.map((detail, at) => device(`d${at}`, "", detail));
+    details.map((detail, index) => device(`d${index}`, "", detail));
   assert.deepEqual(await destination().during(4 * MINUTE_MS, ...devices(Array(8).fill("off"))), [
     alertMessage(`d0, d1, d2, d3, d4, ${english("more", { count: 3 })}`, "off"),
   ]);
+
   const [text = ""] = await destination().during(4 * MINUTE_MS, ...devices([..."abcdefghijkl"]));
   assert.match(text, pattern`^${ALERT}\n(d\d: \w\n){9}${english("more", { count: 3 })}$`);
 });
 
-test("nothing is solved while this Pi can't tell", async () => {
+test("a problem isn't reported as solved while this Pi can't tell whether it has ended", async () => {
   const { office, during } = destination();
   const diskLow = problem(fault("disk-low", { free_mb: 1 }));
   await during(4 * MINUTE_MS, diskLow);
+
   office.canTell = false;
   assert.deepEqual(await during(60 * MINUTE_MS), []);
   office.canTell = true;
@@ -319,7 +338,7 @@ test("nothing is solved while this Pi can't tell", async () => {
   assert.deepEqual(await during(2 * MINUTE_MS), [`${SOLVED} Thing (Lab): ${over}`]);
 });
 
-test("a row of new problems does not hold the first one back", async () => {
+test("a series of new problems doesn't keep delaying the first alert", async () => {
   const { during } = destination();
   const types = [
     "pi-offline",
@@ -328,11 +347,12 @@ test("a row of new problems does not hold the first one back", async () => {
     "sd-card-cloned",
     "configuration-refused",
   ] as const;
-  const all = types.map((type) => problem(fault(type)));
-  const heard: string[] = [];
-  for (const at of all.keys())
-    heard.push(...(await during(50 * SECOND_MS, ...all.slice(0, at + 1))));
-  assert.equal(heard.length, 1);
+  const problems = types.map((type) => problem(fault(type)));
+
+  const messages: string[] = [];
+  for (const index of problems.keys())
+    messages.push(...(await during(50 * SECOND_MS, ...problems.slice(0, index + 1))));
+  assert.equal(messages.length, 1);
 });
 
 test("no type is sent while it is silenced, and each is sent once its silence ends", async () => {

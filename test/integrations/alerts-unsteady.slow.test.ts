@@ -18,7 +18,10 @@ const HEATER = {
   room: "lab",
 };
 
-/** The first Pi is the announcer. The plug dies so many seconds after the first failure. */
+/**
+ * `unsteady` is the index of the Pi that keeps losing power, and `plugAt` that of the plug's Pi. Pi
+ * 0 sends the notifications. The plug fails `diesS` seconds after the first power cut.
+ */
 const CASES = [
   { unsteady: 0, plugAt: 1, diesS: 0 },
   { unsteady: 0, plugAt: 0, diesS: 200 },
@@ -27,7 +30,7 @@ const CASES = [
 ];
 
 for (const { unsteady, plugAt, diesS } of CASES) {
-  test(`Pi ${unsteady} is unsteady, and the plug of Pi ${plugAt} dies`, async (context) => {
+  test(`flapping Pi ${unsteady} and a failed plug on Pi ${plugAt} are each announced once`, async (context) => {
     const { office, nodes, texts, after } = await officeOf(context, 3);
     const weak = nodes[unsteady] ?? assert.fail();
     const plug = office.addPlug(ADDRESS, "shelly-plus");
@@ -42,6 +45,7 @@ for (const { unsteady, plugAt, diesS } of CASES) {
       if (second === diesS + 300) assert.equal(count("heater (Lab)"), 1, texts.join("|"));
       await office.run(10 * SECOND_MS);
     }
+
     const counts = [count(`${named(weak)}: ${LOST}`), count("heater (Lab)"), count(SOLVED)];
     assert.deepEqual(counts, [1, 1, 0], texts.join("|"));
   });
@@ -74,6 +78,7 @@ test("a Pi that was cut off sends what is still true when it is back", async (co
   first.sends = Array(100).fill({ outcome: "later", reason: "no answer" });
   first.pi.context.run({ faults: () => [fault("disk-low", { free_mb: 1 })] });
   assert.deepEqual(await after(15), []);
+
   for (const node of nodes) node.sends = [];
   heal();
   assert.match((await after(4)).join("|"), /only 1 MB of disk space/);
@@ -85,8 +90,10 @@ test("a destination that was down for all Pis gets each message once", async (co
   for (const node of nodes) node.sends = Array(999).fill({ outcome: "later", reason: "timeout" });
   dead.pi.kill("powerCut");
   assert.deepEqual(await after(15), []);
+
   for (const node of nodes) node.sends = [];
   assert.deepEqual(await after(12), [alertMessage(named(dead), LOST)]);
+
   await dead.pi.start();
   assert.deepEqual(await after(5), [solvedMessage(named(dead), "contact")]);
 });
@@ -104,15 +111,15 @@ test("a plug that dies long after its Pi is announced too", async (context) => {
   assert.match((await after(5)).join("|"), pattern`^${alertMessage("heater (Lab)", "")}[^|]*$`);
 });
 
-test("an announcer that restarts all the time holds no alert back", async (context) => {
+test("alerts aren't delayed if the announcing Pi keeps restarting", async (context) => {
   const { nodes, after } = await officeOf(context, 3);
   const [{ pi }, , dead] = nodes;
   dead.pi.kill();
-  const heard: string[] = [];
+  const messages: string[] = [];
   for (let minute = 0; minute < 5; minute++) {
     pi.kill();
     await pi.start();
-    heard.push(...(await after(1)));
+    messages.push(...(await after(1)));
   }
-  assert.deepEqual(heard, [alertMessage(named(dead), LOST)]);
+  assert.deepEqual(messages, [alertMessage(named(dead), LOST)]);
 });

@@ -18,19 +18,20 @@ import { floorLosesPower } from "./power-loss.ts";
 
 const remove = ({ pi }: Node, removed: Node) => pi.call(`DELETE /v1/members/${removed.pi.host.id}`);
 
-test("Pis that lose power together are one message, and one when they are back", (context) =>
+test("Pis that lose power together cause one alert and one recovery message", (context) =>
   floorLosesPower(context, 5, 2));
 
-test("a cut-off announcer that reaches the chat says what it sees, as the others do", async (context) => {
+test("each side of a network partition reports the other side as offline", async (context) => {
   const { office, nodes, after } = await officeOf(context, 3);
   const [first, ...others] = nodes;
   const heal = office.partition(
     [first.pi],
     others.map(({ pi }) => pi),
   );
-  const said = [named(first), others.map(named).join(", ")];
-  const expected = said.map((names) => alertMessage(names, LOST));
+  const sides = [named(first), others.map(named).join(", ")];
+  const expected = sides.map((names) => alertMessage(names, LOST));
   assert.deepEqual((await after(5)).sort(), expected.sort());
+
   heal();
   assert.match(
     (await after(5)).join("|"),
@@ -38,48 +39,53 @@ test("a cut-off announcer that reaches the chat says what it sees, as the others
   );
 });
 
-test("of two Pis, the one without a network has no old news when it is back", async (context) => {
+test("a Pi that lost its network sends no outdated alerts when it is back", async (context) => {
   const { office, nodes, after } = await officeOf(context, 2);
   const [first, second] = nodes;
   const heal = office.partition([first.pi], [second.pi]);
   first.sends = Array(100).fill({ outcome: "later", reason: "no answer" });
   assert.deepEqual(await after(4), [alertMessage(named(first), LOST)]);
-  // It reaches the chat before it reaches the other Pi.
+
+  // The isolated Pi can reach the chat again before it can reach the other Pi.
   first.sends = [];
   assert.deepEqual(await after(1.5), []);
+
   heal();
   assert.deepEqual(await after(4), [solvedMessage(named(first), "contact")]);
 });
 
-test("a power cut repeats nothing, and removing a Pi ends its alert", async (context) => {
+test("a power cut doesn't repeat an alert, and removing a Pi ends its alert", async (context) => {
   const { nodes, after, powerCut } = await officeOf(context, 3);
   const [first, , dead] = nodes;
   dead.pi.kill();
   assert.equal((await after(4)).length, 1);
+
   await powerCut();
   assert.deepEqual(await after(4), []);
+
   await remove(first, dead);
   assert.deepEqual(await after(2), [solvedMessage(named(dead), "removed")]);
 });
 
-test("an alert tells no secret, and removing the announcer repeats nothing", async (context) => {
+test("an alert reveals no secrets, and isn't repeated when the announcing Pi is removed", async (context) => {
   const { nodes, after } = await officeOf(context, 2);
   const [first, second] = nodes;
   second.pi.context.run({
     faults: () => [fault("store-failing", { reason: "@all https://a/b " })],
   });
   second.pi.context.run({ faults: () => [fault("answer-too-long", { address: "192.0.2.7" })] });
-  const said = alertMessage(
+  const expected = alertMessage(
     named(second),
     sentenceOf("store-failing", { reason: "@ all (address) " }),
   );
-  assert.deepEqual(await after(4), [said]);
+  assert.deepEqual(await after(4), [expected]);
+
   first.pi.kill();
   await remove(second, first);
   assert.deepEqual(await after(4), []);
 });
 
-test("a flapping device does not flood, and a dead broker is one cause", async (context) => {
+test("a flapping device causes few messages, and a broker outage causes only one", async (context) => {
   const { nodes, after } = await officeOf(context, 1);
   const [{ pi }] = nodes;
   const actuators = ["fan", "lamp"].map((name) => ({
@@ -90,38 +96,43 @@ test("a flapping device does not flood, and a dead broker is one cause", async (
   await pi.addDevices({ actuators });
   const faults = new Map<string, Fault>();
   context.mock.method(ServedActuators.prototype, "faultOf", (id: string) => faults.get(id));
-  const heard: string[] = [];
+
+  const messages: string[] = [];
   for (let time = 0; time < 4; time++) {
     faults.set("fan", fault("device-failing", { detail: "no answer: check it" }));
-    heard.push(...(await after(4)));
+    messages.push(...(await after(4)));
     faults.clear();
-    heard.push(...(await after(2)));
+    messages.push(...(await after(2)));
   }
   const begun = alertMessage("fan (Room 1)", "no answer: check it");
-  assert.deepEqual(heard, [begun, solvedMessage("fan (Room 1)", "working"), begun]);
+  assert.deepEqual(messages, [begun, solvedMessage("fan (Room 1)", "working"), begun]);
+
   await pi.change([deviceTable.change("fan")]);
   assert.deepEqual(await after(2), [solvedMessage("fan (Room 1)", "removed")]);
+
   pi.context.run({ faults: () => [fault("broker-unreachable", { reason: "no answer" })] });
   assert.equal((await after(4)).length, 1);
   faults.set("lamp", fault("device-without-broker", { reason: "no answer" }));
   assert.deepEqual(await after(4), []);
 });
 
-test("an announcer with a full disk repeats nothing, and says when it is over", async (context) => {
+test("a Pi whose disk is full announces that once, and also announces the recovery", async (context) => {
   const { nodes, after } = await officeOf(context, 1);
   const [{ pi }] = nodes;
   pi.host.disk.fail("full");
-  // Only the state file is on the failing disk here, and readings alone reach it seldom.
+  // Force a write. Only the state file is on the failing disk, and readings rarely cause writes to
+  // it.
   subnetTable.set(pi.context, "10.0.0.0/24", { role: "off", macs: [], sweptUpTo: 0 });
   assert.match(
     (await after(5)).join("|"),
     pattern`^${ALERT} [^|]*${problemPattern("store-failing", { reason: /[^|]*/ })}$`,
   );
+
   pi.host.disk.fail(undefined);
   assert.match((await after(3)).join("|"), pattern`^${SOLVED} [^|]*$`);
 });
 
-test("one failed fetch of a calendar is no alert, and a lasting failure is one line", async (context) => {
+test("a calendar causes an alert if it keeps failing, but not after one failed fetch", async (context) => {
   const { nodes, after } = await officeOf(context, 1);
   const [{ pi }] = nodes;
   pi.use(calendarsFeature).fetcher.readFeed = async () => err("it is gone");
@@ -132,23 +143,25 @@ test("one failed fetch of a calendar is no alert, and a lasting failure is one l
   ]);
 });
 
-test("the report is sent once a week, late if all Pis were off", async (context) => {
+test("the report is sent once a week, and is sent late if all Pis were off", async (context) => {
   // Virtual time begins on a Monday at 08:00.
   const { nodes, after, powerCut } = await officeOf(context, 2, ["report"]);
   assert.deepEqual(await after(4), [], "the office did not exist last week");
   await powerCut();
   assert.deepEqual(await after(4), []);
+
   const jump = (days: number) => {
     for (const { pi } of nodes) pi.host.parts.clock.step(days * DAY_MS);
   };
   jump(6.9);
   assert.deepEqual(await after(4), [], "before 08:00");
+
   jump(2);
   await powerCut();
   assert.equal((await after(4)).length, 1);
 });
 
-test("an office that begins at the weekend gets no report of that week", async (context) => {
+test("an office that is set up at the weekend gets no report for that week", async (context) => {
   const { office, nodes, texts } = await meshOf(context, 1, ["report"]);
   const reportsAfter = async (days: number) => {
     for (const { pi } of nodes) pi.host.parts.clock.step(days * DAY_MS);
@@ -161,21 +174,23 @@ test("an office that begins at the weekend gets no report of that week", async (
   assert.equal(await reportsAfter(7), 1, "the second Monday");
 });
 
-test("a record that a wrong clock has left can't cancel the reports of the future", async (context) => {
+test("a record that was written with a wrong clock can't suppress future reports", async (context) => {
   const { nodes, after } = await officeOf(context, 1, ["report"]);
   const [{ pi }] = nodes;
   await after(4);
   const [row] = announcedTable.rows(pi.context.replica);
   assert.ok(row);
+
   const monday = (week: number) => new Date(Date.UTC(2026, 0, 5 + 7 * week)).toJSON().slice(0, 10);
   const topics = Array.from({ length: 500 }, (_, week) => monday(week));
   announcedTable.set(pi.context, row.key, { ...row.value, topics });
   assert.deepEqual(await after(1), []);
+
   pi.host.parts.clock.step(14 * DAY_MS);
   assert.equal((await after(4)).length, 1);
 });
 
-test("only an administrator sends a test", async (context) => {
+test("only an administrator can send a test notification", async (context) => {
   const { nodes, after } = await officeOf(context, 1);
   const [{ pi }] = nodes;
   await pi.setOffice({ notifications: { town: { to: "mattermost", channel: "all" } } });

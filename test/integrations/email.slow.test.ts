@@ -38,7 +38,8 @@ const ACCOUNT = {
 async function officeOf(context: TestContext, count: number) {
   const server = await smtpServer(context, trusted);
   const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, integrationsFeature] });
-  for (let at = 1; at <= count; at++) await office.add(`pi-${at}`, `room-${at}`);
+  for (let number = 1; number <= count; number++)
+    await office.add(`pi-${number}`, `room-${number}`);
   const pis = office.pis as [MemoryPi, MemoryPi, MemoryPi];
 
   const { mock } = context.mock.method(Mailer.prototype, "sendMail");
@@ -50,7 +51,8 @@ async function officeOf(context: TestContext, count: number) {
       await settle();
     }
   };
-  /** Lets minutes pass, and returns the e-mails of that time, which must be `expected` many. */
+
+  /** Lets `minutes` pass, asserts that `expected` emails have arrived, and returns them. */
   const mailsIn = async (minutes: number, expected: number) => {
     for (let second = 0; second < minutes * 60; second++) {
       await office.run(SECOND_MS);
@@ -60,6 +62,7 @@ async function officeOf(context: TestContext, count: number) {
     assert.equal(server.mails.length, expected, JSON.stringify(server.mails));
     return server.mails.splice(0);
   };
+
   const set = (mail: object) => pis[0].setOffice({ notifications: { mail } });
   const sendTest = () => pis[0].call<TestResultDocument>("POST /v1/notifications/mail/test");
   return { server, pis, mailsIn, set, sendTest };
@@ -92,7 +95,9 @@ test("three Pis send an alert, its all-clear and the report once each", {
   assert.deepEqual(server.logins, [true, true, true]);
 });
 
-test("an alert outlasts a wrong password and a wrong recipient", { skip }, async (context) => {
+test("an alert is still delivered after a wrong password or recipient is corrected", {
+  skip,
+}, async (context) => {
   const { server, pis, mailsIn, set } = await officeOf(context, 3);
   const recipients = [ANA, "greylisted@example.com", "nobody@example.com"];
   await set({ ...ACCOUNT, port: server.ports.starttls, password: "wrong", recipients });
@@ -143,7 +148,9 @@ test("the test button explains each mistake in the settings", { skip }, async (c
   assert.deepEqual(untrusted.logins, []);
 });
 
-test("a password stays with its server and its encryption", { skip }, async (context) => {
+test("a saved password can't be reused with another server or without encryption", {
+  skip,
+}, async (context) => {
   const { pis, set } = await officeOf(context, 1);
   await set(ACCOUNT);
   assert.doesNotMatch(JSON.stringify(await pis[0].call("GET /v1/settings")), /much hidden/);
@@ -154,7 +161,7 @@ test("a password stays with its server and its encryption", { skip }, async (con
   await assert.rejects(set({ recipients: [`${ANA}, eve@example.com`] }));
 });
 
-test("a name can't add a header, and another Pi's all-clear joins the thread", () => {
+test("a message's text can't inject a header, and another Pi's all-clear joins the thread", () => {
   const composer = () => new Composer(ACCOUNT, (...words) => words.join("."));
   const message = { id: "1", node: "pi", atWallMs: 0, causes: ["lost"], text: "a\r\nBcc: eve" };
   const alert = composer().mail({ ...message, type: "alert" });

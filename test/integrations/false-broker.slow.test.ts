@@ -1,4 +1,5 @@
-// A false MQTT broker, or a real one that passes on whatever a stranger publishes.
+// Tests how a Pi copes with a malicious MQTT broker, or with a real broker that forwards whatever
+// an attacker publishes.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -10,7 +11,7 @@ import { brokerOpener } from "#integrations/home-assistant/broker";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
 import { until } from "../support/until.ts";
 
-/** Packets of MQTT 5, for sizes below 128. */
+/** Encodes an MQTT 5 packet. This only works for sizes below 128. */
 const packet = (header: number, ...body: number[]) => [header, body.length, ...body];
 const accepted = (...properties: number[]) => packet(0x20, 0, 0, properties.length, ...properties);
 const MESSAGE = packet(0x30, 0, 1, 97, 0, 49);
@@ -20,17 +21,23 @@ async function serve(context: TestContext, ...answer: (number[] | Buffer)[]) {
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket.on("close", () => open.delete(socket)).on("error", () => {}));
-    socket.once("data", () => socket.write(Buffer.concat(answer.map((one) => Buffer.from(one)))));
+    socket.once("data", () =>
+      socket.write(Buffer.concat(answer.map((bytes) => Buffer.from(bytes)))),
+    );
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   context.after(() => {
     for (const socket of open) socket.destroy();
     server.close();
   });
+
   const url = `mqtt://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const connect = async (hear = () => {}) => {
     const connection = new BrokerConnection(() => ({ url, username: "" }));
-    const broker = connection.open({ topics: () => new Set(), hear: (one) => one && hear() });
+    const broker = connection.open({
+      topics: () => new Set(),
+      hear: (message) => message && hear(),
+    });
     context.after(() => broker.close());
     await broker.connect().catch(() => {});
   };
@@ -61,7 +68,7 @@ test("an impossible keep-alive time does not crash a Pi", async (context) => {
   }
 });
 
-test("a Pi leaves after a broken packet (MQTT.js#1228), or one that it has to store", async (context) => {
+test("a Pi disconnects after a malformed packet (MQTT.js#1228) or a QoS 2 message", async (context) => {
   const broken = packet(0x30, 0, 9, 97);
   const withoutId = packet(0x32, 0, 1, 97);
   const qos2 = [...packet(0x34, 0, 1, 97, 0, 1, 0), ...packet(0x62, 0, 1)];
@@ -79,6 +86,7 @@ test("a flood of messages leaves time for other work", async (context) => {
   await connect(() => {
     if (heard++ === 0) setImmediate(() => (heardBeforeOtherWork = heard));
   });
+
   for (const socket of open) socket.write(Buffer.from(Array(1_000).fill(MESSAGE).flat()));
   await until("all have arrived", () => heard === 1_000);
   assert.ok(heardBeforeOtherWork > 10 && heardBeforeOtherWork < 100, `${heardBeforeOtherWork}`);
@@ -94,12 +102,12 @@ test("a Pi waits for an acknowledgement that queues behind messages", async (con
 
   const [socket] = open;
   assert.ok(socket);
-  const asked = once(socket, "data");
+  const subscribeRequest = once(socket, "data");
   topics = new Set(["a"]);
   const subscribed = broker.connect();
-  const [[, , idHigh = 0, idLow = 0]] = (await asked) as [Buffer];
+  const [[, , idHigh = 0, idLow = 0]] = (await subscribeRequest) as [Buffer];
 
-  // The messages take longer than the time for an answer.
+  // Together, these messages take longer than the timeout for an acknowledgement.
   for (let count = 0; count < 12; count++) {
     socket.write(Buffer.from(MESSAGE));
     await sleep(500);
@@ -108,7 +116,7 @@ test("a Pi waits for an acknowledgement that queues behind messages", async (con
   await subscribed;
 });
 
-test("a Pi stays, and goes on pinging, while answers queue behind messages", async (context) => {
+test("a Pi stays connected and keeps pinging while the replies queue behind messages", async (context) => {
   const keepAliveOf1S = [0x13, 0, 1];
   const { connect, open, isLeft } = await serve(context, accepted(...keepAliveOf1S));
   await connect();

@@ -1,4 +1,6 @@
-// A firm with its own certificate authority, whose only way out is a proxy.
+// Simulates a corporate network that has its own certificate authority, and can only reach the
+// internet through a proxy.
+
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -24,7 +26,10 @@ async function portOf(context: TestContext, server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A proxy with a login. Behind it, each name has TLS in front of a port of this machine. */
+/**
+ * Creates a proxy that requires a login. It terminates TLS for each host name in `ports`, and
+ * forwards the connection to that local port.
+ */
 function proxyTo(ports: ReadonlyMap<string, number>, tls: { key: Buffer; cert: Buffer }): Server {
   return createServer().on("connect", ({ url = "", headers }, client) => {
     const port = ports.get(url.replace(/:443$/, ""));
@@ -44,7 +49,7 @@ function proxyTo(ports: ReadonlyMap<string, number>, tls: { key: Buffer; cert: B
   });
 }
 
-test("calendars and integrations trust the system's authorities, and use the proxy", {
+test("calendars and integrations use the proxy and the system's certificate authorities", {
   skip,
 }, async (context) => {
   const office = RealOffice.empty(context);

@@ -72,11 +72,14 @@ interface Office {
 
 const skip = noMosquitto();
 
-test("Home Assistant gets the mesh over a real broker", { skip }, async (context) => {
+test("the office is published to Home Assistant through a real broker", {
+  skip,
+}, async (context) => {
   const broker = await Mosquitto.prepare();
   context.after(() => broker.end());
   await broker.start();
-  // As from a field of the page, without line breaks.
+
+  // Remove the line breaks, as pasting the certificate into a dashboard field does.
   const ca = readFileSync(broker.caFile, "utf8").replaceAll("\n", "");
   const password = readFileSync(broker.passwordFile, "utf8").trim();
   const mqtt = { url: broker.url, ca, username: USER, password, actuators: "write" };
@@ -89,26 +92,28 @@ test("Home Assistant gets the mesh over a real broker", { skip }, async (context
   const database = new InfluxSink();
   context.after(() => database.stop());
   const influx = { url: await database.start(), bucket: "office", interval: "1s" };
+
   const rooms = await threeRooms(context, {}, { mqtt, influx });
   const [, , kitchen] = rooms.nodes;
   const changes = await kitchen.devices({ actuators: [heater] });
   await kitchen.change(changes);
   const office: Office = { broker, database, rooms, listener: await Listener.on(broker) };
   context.after(() => office.listener.client.endAsync(true));
+
   const part = (name: string, run: (office: Office) => Promise<void>) =>
     context.test(name, () => run(office));
-  await part("rooms and Pis are valid devices", described);
-  await part("the database gets each reading once", pushed);
-  await part("Home Assistant can set a target, invalid ones are ignored", commanded);
-  await part("Home Assistant can switch an actuator", switched);
-  await part("everything is published again after Home Assistant has started", born);
-  await part("removed devices disappear, but not those of others", swept);
-  await part("a broker that lost its data gets everything again", restarted);
-  await part("after kill -9 of the publishing node, another one continues", killed);
-  await part("a stopped node is offline, and no log contains a secret", stopped);
+  await part("rooms and Pis are valid devices", checkDiscovery);
+  await part("the database gets each reading once", checkInfluxExport);
+  await part("Home Assistant can set a target, invalid ones are ignored", checkTargetCommands);
+  await part("Home Assistant can switch an actuator", checkActuatorCommands);
+  await part("everything is published again after Home Assistant has started", checkRepublishing);
+  await part("removed devices disappear, but not those of others", checkCleanup);
+  await part("a broker that lost its data gets everything again", checkBrokerRestart);
+  await part("after kill -9 of the publishing node, another one continues", checkFailover);
+  await part("a stopped node is offline, and no log contains a secret", checkShutdown);
 });
 
-async function described({ rooms, listener }: Office): Promise<void> {
+async function checkDiscovery({ rooms, listener }: Office): Promise<void> {
   const loud = { kind: "sound", above_target: 10, say: "It is loud." };
   await rooms.nodes[0]?.setOffice({ rules: { loud } });
   for (const [kind, value] of Object.entries(KITCHEN)) {
@@ -122,6 +127,7 @@ async function described({ rooms, listener }: Office): Promise<void> {
     if (target_sound === undefined) return false;
     return count === KITCHEN.count && occupancy === "ON" && listener.devices().size >= 7;
   });
+
   const { contact: _, motion: __, ...values } = KITCHEN;
   assert.deepEqual(listener.state("watercooler/room/kitchen"), {
     ...values,
@@ -137,28 +143,31 @@ async function described({ rooms, listener }: Office): Promise<void> {
     thermostat_preset: "none",
     thermostat_temperature: 21,
   });
-  const all = [...listener.devices().keys()].sort();
-  const names = all.filter((name) => !name.startsWith("Device "));
+
+  const deviceNames = [...listener.devices().keys()].sort();
+  const names = deviceNames.filter((name) => !name.startsWith("Device "));
   const box = [...listener.newest].find(([topic]) => topic.includes("_device_kitchen-box"));
   assert.match(JSON.stringify(box), /_device_kitchen-box_co2\b/);
   const nodes = ["Pi kitchen", "Pi meeting-room", "Pi open-space"];
   assert.deepEqual(names, [...nodes, "Room Kitchen", "Room Meeting room", "Room Open space"]);
+
   const kitchen = listener.devices().get("Room Kitchen");
   const platforms = Object.entries(kitchen?.components ?? {}).map(
-    ([key, one]) => `${key} ${one.platform}`,
+    ([key, component]) => `${key} ${component.platform}`,
   );
   assert.equal(platforms.length, 16, platforms.join());
   assert.deepEqual(
-    platforms.filter((one) => one.endsWith("number")).map((one) => one.split(" ")[0]),
+    platforms.filter((entry) => entry.endsWith("number")).map((entry) => entry.split(" ")[0]),
     ["target_temperature"],
   );
   assert.ok(platforms.includes("target_sound sensor"), "a visitor can't set a target for sound");
   assert.equal(kitchen?.device.suggested_area, "Kitchen");
-  await shared(rooms);
+
+  await waitForRoles(rooms);
   assert.equal(listener.newest.get("watercooler/bridge/1"), "online");
 }
 
-async function pushed({ database, rooms }: Office): Promise<void> {
+async function checkInfluxExport({ database, rooms }: Office): Promise<void> {
   const kinds = Object.keys(KITCHEN).sort();
   const kitchen = () =>
     database.points.filter(({ tags }) => tags.room === "kitchen" && tags.device === "kitchen-box");
@@ -170,6 +179,7 @@ async function pushed({ database, rooms }: Office): Promise<void> {
     const fields = kitchen().flatMap((point) => Object.keys(point.fields));
     return isDeepStrictEqual([...new Set(fields)].sort(), kinds);
   });
+
   const values = [22, 23, 24];
   const times = (value: number) =>
     kitchen().filter(({ fields }) => fields.temperature === value).length;
@@ -180,7 +190,7 @@ async function pushed({ database, rooms }: Office): Promise<void> {
   assert.deepEqual(values.map(times), [1, 1, 1]);
 }
 
-async function commanded({ rooms, listener }: Office): Promise<void> {
+async function checkTargetCommands({ rooms, listener }: Office): Promise<void> {
   const topic = "watercooler/room/kitchen/target/temperature/set";
   const { client } = listener;
   for (const text of ["", "warm", "NaN", "1e9", "99999", "9".repeat(50_000)]) {
@@ -189,25 +199,28 @@ async function commanded({ rooms, listener }: Office): Promise<void> {
   for (const other of ["kitchen/target/pressure", "nowhere/target/temperature", "kitchen/x/y"]) {
     await client.publishAsync(`watercooler/room/${other}/set`, "20", { qos: 1 });
   }
+
   await client.publishAsync(topic, "22.5", { qos: 1 });
   await until("all nodes have the target", async () => {
-    const all = await Promise.all(
+    const targets = await Promise.all(
       rooms.nodes.map((node) => node.get<{ value?: number }>("/v1/targets/kitchen/temperature")),
     );
-    return all.every((one) => one?.value === 22.5);
+    return targets.every((target) => target?.value === 22.5);
   });
   await until("the target is published", async () => {
     return listener.state("watercooler/room/kitchen").target_temperature === 22.5;
   });
+
   const [first] = rooms.nodes;
   assert.doesNotMatch(await first.text("/v1/rooms"), /nowhere|"pressure":\{"value":20/);
+
   await client.publishAsync(topic, "None", { qos: 1 });
   await until("the comfort temperature is the target again", async () => {
     return listener.state("watercooler/room/kitchen").target_temperature === 21;
   });
 }
 
-async function switched({ listener }: Office): Promise<void> {
+async function checkActuatorCommands({ listener }: Office): Promise<void> {
   const room = "watercooler/room/kitchen";
   const becomes = (state: string) =>
     until(`the heater is ${state}`, async () => listener.state(room).actuator_heater === state);
@@ -217,7 +230,7 @@ async function switched({ listener }: Office): Promise<void> {
   assert.equal(listener.state(room).thermostat_action, "heating");
 }
 
-async function born({ listener }: Office): Promise<void> {
+async function checkRepublishing({ listener }: Office): Promise<void> {
   const before = new Map(listener.times);
   await listener.client.publishAsync("homeassistant/status", "online", { qos: 1 });
   await until("everything is published again", async () =>
@@ -227,11 +240,12 @@ async function born({ listener }: Office): Promise<void> {
   );
 }
 
-async function swept({ listener }: Office): Promise<void> {
+async function checkCleanup({ listener }: Office): Promise<void> {
   const [config = ""] = listener.configs.filter((topic) => topic.includes("_room_kitchen"));
   const old = config.replace("_room_kitchen", "_room_attic");
   const others = config.replace(/watercooler_[0-9a-f]+_/, "watercooler_00000000_");
   const text = (listener.newest.get(config) ?? "").replaceAll("room/kitchen", "room/attic");
+
   const { client } = listener;
   for (const topic of [old, others, "watercooler/room/attic"]) {
     await client.publishAsync(topic, topic.endsWith("config") ? text : "{}", {
@@ -239,6 +253,7 @@ async function swept({ listener }: Office): Promise<void> {
       retain: true,
     });
   }
+
   await until("the attic is gone", async () => {
     return !listener.newest.has(old) && !listener.newest.has("watercooler/room/attic");
   });
@@ -246,31 +261,36 @@ async function swept({ listener }: Office): Promise<void> {
   await client.publishAsync(others, "", { qos: 1, retain: true });
 }
 
-async function killed({ rooms, listener }: Office): Promise<void> {
+async function checkFailover({ rooms, listener }: Office): Promise<void> {
   const ids = () => [...listener.newest.keys()].filter((topic) => topic.endsWith("/config")).sort();
   const before = ids();
-  const speaker = await publisherOf(rooms.nodes);
-  const stillThere = rooms.nodes.filter((node) => node !== speaker);
+  const publisher = await publisherOf(rooms.nodes);
+  const stillThere = rooms.nodes.filter((node) => node !== publisher);
   const [other] = stillThere;
+
   const startMs = performance.now();
-  await speaker?.end("SIGKILL");
+  await publisher?.end("SIGKILL");
   await other?.push("box", 19.25);
   const topic = `watercooler/room/${other?.plan.name}`;
   await until("another node publishes", async () => listener.state(topic).temperature === 19.25);
   const tookMs = performance.now() - startMs;
   assertWithin(tookMs, 10_000);
+
   const added = ids().filter((config) => !before.includes(config));
   assert.ok(
     added.every((config) => new RegExp(`_(room|device)_${other?.plan.name}`).test(config)),
     added.join(),
   );
+
   const unique = [...listener.devices().values()].flatMap(({ components }) =>
-    Object.values(components).map((one) => ("unique_id" in one ? one.unique_id : "")),
+    Object.values(components).map((component) =>
+      "unique_id" in component ? component.unique_id : "",
+    ),
   );
   assert.equal(new Set(unique).size, unique.length);
 }
 
-async function restarted(office: Office): Promise<void> {
+async function checkBrokerRestart(office: Office): Promise<void> {
   const { broker, rooms } = office;
   const devices = office.listener.devices().size;
   await office.listener.client.endAsync(true);
@@ -281,10 +301,10 @@ async function restarted(office: Office): Promise<void> {
     "everything is published again",
     async () => office.listener.devices().size === devices,
   );
-  await shared(rooms);
+  await waitForRoles(rooms);
 }
 
-async function stopped({ rooms, listener }: Office): Promise<void> {
+async function checkShutdown({ rooms, listener }: Office): Promise<void> {
   await Promise.all(rooms.nodes.map((node) => node.end("SIGTERM")));
   await until("both slots are offline", async () =>
     ["watercooler/bridge/1", "watercooler/bridge/2"].every(
@@ -294,14 +314,14 @@ async function stopped({ rooms, listener }: Office): Promise<void> {
   for (const { log } of rooms.nodes) assert.doesNotMatch(log, /hidden|\n {2,}at /);
 }
 
-async function shared({ nodes }: ThreeRooms): Promise<void> {
+async function waitForRoles({ nodes }: ThreeRooms): Promise<void> {
   await until("one node publishes, and one is on standby", async () => {
     const roles = await Promise.all(nodes.map(roleOf));
     return roles.sort().join() === "handled by another Pi,on standby,publishing";
   });
 }
 
-/** The role of a node for the broker. */
+/** Returns a node's MQTT role: publishing, on standby, or handled by another Pi. */
 async function roleOf(node: NodeProcess): Promise<string> {
   const integrations = await node.get<IntegrationDocument[]>("/v1/integrations");
   const { detail = "" } = integrations?.find(({ system }) => system === "mqtt") ?? {};

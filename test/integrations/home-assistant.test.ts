@@ -27,6 +27,7 @@ test("the standby node publishes while the first node is offline", async () => {
   fixture.rooms = [WARM];
   await fixture.pass(8_000);
   assert.deepEqual(fixture.roles(), ROLES);
+
   const [first, second] = fixture.inOrder;
   fixture.broker.published.length = 0;
   fixture.broker.publish("one that left", "watercooler/bridge/1", "offline");
@@ -35,21 +36,24 @@ test("the standby node publishes while the first node is offline", async () => {
     "one that left",
     first?.name,
   ]);
+
   fixture.broker.published.length = 0;
   first?.die();
   await fixture.pass(200);
   assert.equal(fixture.broker.publishersOf(ROOM_TOPIC)[0], second?.name);
   assert.equal(fixture.broker.retained.get("watercooler/bridge/2"), "online");
+
   first?.revive();
   await fixture.pass(8_000);
   assert.deepEqual(fixture.roles(), ROLES);
+
   fixture.broker.published.length = 0;
   fixture.rooms = [WARM_AND_DRY];
   await fixture.pass(2_000);
   assert.deepEqual(fixture.broker.publishersOf(ROOM_TOPIC), [first?.name]);
 });
 
-test("a node that can't reach the broker leaves it to the next two", async () => {
+test("the next two nodes take over from a node that can't reach the broker", async () => {
   const fixture = new Fixture(["first", "second", "third"]);
   fixture.rooms = [WARM];
   const [first, second, third] = fixture.inOrder;
@@ -59,8 +63,10 @@ test("a node that can't reach the broker leaves it to the next two", async () =>
   assert.deepEqual(first?.bridge.faults(), [
     { type: "broker-unreachable", figures: { reason: "connection refused" } },
   ]);
+
   await fixture.pass(70_000);
   assert.equal(first?.bridge.isFailing(), true);
+
   fixture.failing = [first?.name ?? ""];
   await fixture.pass(8_000);
   assert.match(second?.detail ?? "", /^publishing the office's state, 1 device\b/);
@@ -74,6 +80,7 @@ test("removed sensors disappear at once, removed rooms after a while", async () 
   fixture.rooms = [WARM_AND_DRY, { ...WARM, room: "lab.2" }];
   await fixture.pass(8_000);
   const [config = ""] = fixture.broker.configs().filter((topic) => topic.includes("room_kitchen"));
+
   fixture.broker.published.length = 0;
   fixture.rooms = [WARM];
   await fixture.pass(2_000);
@@ -82,6 +89,7 @@ test("removed sensors disappear at once, removed rooms after a while", async () 
   assert.deepEqual(removed.humidity, { platform: "sensor" });
   assert.ok(!("humidity" in discoveryIn(config, clean?.text ?? "").components));
   assert.equal(fixture.broker.configs().filter((topic) => topic.includes("lab-2")).length, 1);
+
   await fixture.pass(10_000);
   assert.equal(fixture.broker.configs().filter((topic) => topic.includes("lab-2")).length, 0);
   assert.equal(fixture.broker.retained.has("watercooler/room/lab.2"), false);
@@ -95,6 +103,7 @@ test("a discovery message is published twice, as Home Assistant can miss the fir
   fixture.rooms = [WARM_AND_DRY];
   await fixture.pass(2_000);
   const [config = ""] = fixture.broker.configs();
+
   fixture.broker.published.length = 0;
   await fixture.pass(120_000);
   const texts = fixture.broker.published
@@ -108,12 +117,14 @@ test("after an interruption, only the newest state is published", async () => {
   const fixture = new Fixture(["only"]);
   fixture.rooms = [WARM];
   await fixture.pass(8_000);
+
   fixture.broker.stop();
   for (let value = 0; value < 200; value++) {
     fixture.rooms = [kitchen(reading("temperature", value / 10))];
     await fixture.pass(1_000);
   }
   assert.match(fixture.inOrder[0]?.detail ?? "", /failed: connection refused$/);
+
   fixture.broker.start();
   await fixture.pass(60_000);
   const messages = fixture.broker.published.filter(({ topic }) => topic === ROOM_TOPIC);
@@ -126,7 +137,7 @@ test("after an interruption, only the newest state is published", async () => {
 const statesIn = ({ broker }: Fixture) =>
   broker.published.filter(({ topic }) => topic === ROOM_TOPIC).map(({ text }) => JSON.parse(text));
 
-test("slow values are published every 10 s at most, and the last one always", async () => {
+test("slowly changing values are published at most every 10 s, including the last one", async () => {
   const fixture = new Fixture(["only"]);
   fixture.rooms = [WARM];
   await fixture.pass(8_000);
@@ -142,9 +153,9 @@ test("slow values are published every 10 s at most, and the last one always", as
   );
 });
 
-test("a large office is polled every 30 s, and at once for urgent news", async () => {
+test("a large office is polled every 30 s, and immediately after an urgent change", async () => {
   const fixture = new Fixture(["first", "second"], { discovery: "" });
-  const others = Array.from({ length: 500 }, (_, at) => ({ ...WARM, room: `r${at}` }));
+  const others = Array.from({ length: 500 }, (_, index) => ({ ...WARM, room: `r${index}` }));
   const show = async (value: number, motion: boolean, stale = false) => {
     const readings = [{ ...reading("temperature", value), stale }, reading("motion", motion)];
     fixture.rooms = [{ ...kitchen(...readings), motion }, ...others];
@@ -181,19 +192,21 @@ test("a large office is polled every 30 s, and at once for urgent news", async (
   assert.equal(statesIn(fixture).at(-1).temperature, null, "a Pi that falls silent is urgent too");
 });
 
-test("retained commands are ignored, many commands are delayed, the newest one counts", async () => {
+test("retained commands are ignored, and a burst of commands is merged and rate-limited", async () => {
   const fixture = new Fixture(["only"]);
   fixture.broker.retained.set(SET_TOPIC, "30");
   fixture.rooms = [WARM];
   await fixture.pass(8_000);
   assert.deepEqual(fixture.set, []);
+
   for (const text of ["18", "19", "oops", "", "20"]) fixture.broker.publish("ha", SET_TOPIC, text);
   await fixture.pass(200);
   assert.deepEqual(fixture.set, ["kitchen temperature 20"]);
+
   fixture.set.length = 0;
-  fixture.rooms = Array.from({ length: 40 }, (_, at) => ({ ...WARM, room: `r${at}` }));
-  for (let at = 0; at < 40; at++) {
-    fixture.broker.publish("ha", `watercooler/room/r${at}/target/temperature/set`, "21");
+  fixture.rooms = Array.from({ length: 40 }, (_, index) => ({ ...WARM, room: `r${index}` }));
+  for (let roomNumber = 0; roomNumber < 40; roomNumber++) {
+    fixture.broker.publish("ha", `watercooler/room/r${roomNumber}/target/temperature/set`, "21");
   }
   await fixture.pass(200);
   assert.ok(fixture.set.length >= 8 && fixture.set.length <= 16, `${fixture.set.length} writes`);
@@ -201,20 +214,23 @@ test("retained commands are ignored, many commands are delayed, the newest one c
   assert.equal(fixture.set.length, 40);
 });
 
-test("read-only targets have no command topic; people are published only if configured", async () => {
+test("read-only targets accept no commands, and people are only published if configured", async () => {
   for (const people of ["withheld", "named"] as const) {
     const fixture = new Fixture(["only"], { targets: "read", people });
     fixture.rooms = [WARM];
     await fixture.pass(8_000);
-    const all = [...fixture.broker.retained].filter(([topic]) => topic.endsWith("/config"));
-    const devices = all.map(([topic, text]) => discoveryIn(topic, text));
+
+    const configs = [...fixture.broker.retained].filter(([topic]) => topic.endsWith("/config"));
+    const devices = configs.map(([topic, text]) => discoveryIn(topic, text));
     const [room] = devices.filter(({ device }) => device.model === "Room");
     assert.equal(room?.components.target_temperature?.platform, "sensor");
     const page = "http://watercooler.local/#/room/kitchen";
     assert.equal(room?.device.configuration_url, page, "the office's address, not one Pi's");
+
     fixture.broker.publish("ha", SET_TOPIC, "20");
     await fixture.pass(2_000);
     assert.deepEqual(fixture.set, []);
+
     const isNamed = JSON.stringify([...fixture.broker.retained]).includes("Ana");
     assert.equal(isNamed, people === "named");
     if (people === "withheld") continue;
@@ -255,12 +271,13 @@ const withTarget = (value: number): FullRoomView => {
   return { ...WARM, targets: [target as unknown as FullRoomView["targets"][number]] };
 };
 
-async function heated(actuators: "read" | "write", targets: "read" | "write" = "write") {
+async function startHeatedRoom(actuators: "read" | "write", targets: "read" | "write" = "write") {
   const fixture = new Fixture(["only"], { actuators, targets });
   fixture.thermostats = [ECO];
   fixture.rooms = [WARM];
   fixture.actuators = [heater, { ...heater, actuator: "fan", kind: "ventilation", state: null }];
   await fixture.pass(8_000);
+
   const [topic = ""] = fixture.broker.configs();
   const command = (to: string, word: string) =>
     fixture.broker.publish("ha", `${ROOM_TOPIC}/${to}`, word);
@@ -269,10 +286,11 @@ async function heated(actuators: "read" | "write", targets: "read" | "write" = "
   return { fixture, components: discovery().components, discovery, command, state };
 }
 
-test("an actuator is a switch, if everybody at the broker may switch it", async () => {
-  const { fixture, components, command, state } = await heated("write");
+test("an actuator is published as a switch if MQTT clients may control it", async () => {
+  const { fixture, components, command, state } = await startHeatedRoom("write");
   assert.equal(components.actuator_heater?.platform, "switch");
   assert.deepEqual([state().actuator_heater, state().actuator_fan], ["ON", null]);
+
   command("actuator/heater/set", "maybe");
   command("actuator/heater/set", "OFF");
   command("actuator/fan/set", "AUTO");
@@ -284,17 +302,18 @@ test("an actuator is a switch, if everybody at the broker may switch it", async 
 });
 
 test("by default, actuators can be seen over MQTT, but not switched", async () => {
-  const { fixture, components, command } = await heated("read");
+  const { fixture, components, command } = await startHeatedRoom("read");
   assert.equal(components.actuator_heater?.platform, "binary_sensor");
   command("actuator/heater/set", "OFF");
   await fixture.pass(200);
   assert.deepEqual(fixture.set, []);
 });
 
-test("a thermostat has the room's modes and the preset's temperature; off keeps the target", async () => {
-  const { fixture, components, state } = await heated("read");
+test("a thermostat shows its modes and its preset's temperature, or its target when off", async () => {
+  const { fixture, components, state } = await startHeatedRoom("read");
   assert.ok(components.thermostat && "modes" in components.thermostat);
   assert.deepEqual(components.thermostat.modes, ["off", "heat"]);
+
   const shows = async (more: Partial<ThermostatDocument>) => {
     fixture.thermostats = [{ ...ECO, ...more }];
     await fixture.pass(1_000);
@@ -308,7 +327,7 @@ test("a thermostat has the room's modes and the preset's temperature; off keeps 
 });
 
 test("modes and presets are set in their order, and malformed ones are ignored", async () => {
-  const { fixture, command } = await heated("read");
+  const { fixture, command } = await startHeatedRoom("read");
   fixture.rooms = [withTarget(21.67)];
   for (const word of ["", "dry", "constructor"]) {
     command("thermostat/mode/set", word);
@@ -319,6 +338,7 @@ test("modes and presets are set in their order, and malformed ones are ignored",
   command("thermostat/preset/set", "none");
   await fixture.pass(1_000);
   assert.deepEqual(fixture.set.splice(0), ["kitchen mode off", "kitchen preset schedule"]);
+
   command("target/temperature/set", "20");
   command("thermostat/mode/set", "heat_cool");
   command("thermostat/preset/set", "eco");
@@ -329,9 +349,10 @@ test("modes and presets are set in their order, and malformed ones are ignored",
 });
 
 test("with read-only targets, a thermostat is shown but takes no command", async () => {
-  const { fixture, components, command, state } = await heated("write", "read");
+  const { fixture, components, command, state } = await startHeatedRoom("write", "read");
   assert.ok(components.thermostat && !("mode_command_topic" in components.thermostat));
   assert.equal(state().thermostat_preset, "eco");
+
   command("thermostat/mode/set", "off");
   command("thermostat/preset/set", "comfort");
   await fixture.pass(1_000);
@@ -340,7 +361,7 @@ test("with read-only targets, a thermostat is shown but takes no command", async
 
 test("a command needs the setting `write`, even if the broker sends it unasked", async () => {
   const writesWith = async (actuators: "read" | "write", targets: "read" | "write") => {
-    const { fixture } = await heated(actuators, targets);
+    const { fixture } = await startHeatedRoom(actuators, targets);
     fixture.broker.sendUnasked(SET_TOPIC, "20");
     fixture.broker.sendUnasked(`${ROOM_TOPIC}/thermostat/mode/set`, "off");
     fixture.broker.sendUnasked(`${ROOM_TOPIC}/actuator/heater/set`, "OFF");
@@ -357,31 +378,33 @@ test("a command needs the setting `write`, even if the broker sends it unasked",
 });
 
 test("a target or switch that becomes read-only is removed from Home Assistant", async () => {
-  const { broker } = (await heated("write")).fixture;
+  const { broker } = (await startHeatedRoom("write")).fixture;
   const fixture = new Fixture(["only"], { targets: "read" });
   for (const [topic, text] of broker.retained) fixture.broker.retained.set(topic, text);
   fixture.rooms = [WARM];
   fixture.actuators = [heater];
   await fixture.pass(8_000);
+
   const first = fixture.broker.published.find(({ topic }) => topic.endsWith("/config"));
   const { components } = discoveryIn(first?.topic ?? "", first?.text ?? "");
   assert.deepEqual(components.target_temperature, { platform: "number" });
   assert.deepEqual(components.actuator_heater, { platform: "switch" });
 });
 
-test("a target outside the visitors' range comes after limits that allow it", async () => {
-  const { fixture, discovery, state } = await heated("read");
+test("the limits are widened before a target outside the visitors' range is published", async () => {
+  const { fixture, discovery, state } = await startHeatedRoom("read");
   fixture.rooms = [withTarget(12)];
   await fixture.pass(1_000);
   const { target_temperature: number } = discovery().components;
   assert.ok(number && "min" in number);
   assert.deepEqual([number.min, number.max, state().target_temperature], [12, 28, null]);
+
   await fixture.pass(1_000);
   assert.equal(state().target_temperature, 12);
 });
 
-test("a room has the name that people wrote, and a new name keeps the preset", async () => {
-  const { fixture, discovery } = await heated("read");
+test("a room is published under its display name, and its state is resent after a rename", async () => {
+  const { fixture, discovery } = await startHeatedRoom("read");
   for (const name of ["Küche 2. OG", "Café"]) {
     fixture.rooms = [{ ...WARM, name }];
     fixture.broker.published.length = 0;
@@ -391,8 +414,8 @@ test("a room has the name that people wrote, and a new name keeps the preset", a
   }
 });
 
-test("a window is a window, and a door is a door", async () => {
-  const { fixture, discovery, state } = await heated("read");
+test("window and door contacts get their own device classes", async () => {
+  const { fixture, discovery, state } = await startHeatedRoom("read");
   fixture.readings = [
     { ...reading("contact", true), mountedOn: "door" },
     { ...reading("contact", true), mountedOn: "window" },
@@ -417,7 +440,7 @@ test("old or missing values are null, which Home Assistant shows as unknown", as
   assert.deepEqual(state, { ...none, state: null });
 });
 
-test("a name with a wildcard makes no topic for which a broker ends the connection", () => {
+test("wildcards and other unsafe characters in names are kept out of topics", () => {
   const topics = new Topics({
     base: "watercooler",
     discovery: "homeassistant",
@@ -430,8 +453,8 @@ test("a name with a wildcard makes no topic for which a broker ends the connecti
   }
 });
 
-test("a room has its state, and no target that nothing follows", async () => {
-  const { fixture, discovery, state } = await heated("read");
+test("a room publishes its state, but no target that nothing uses", async () => {
+  const { fixture, discovery, state } = await startHeatedRoom("read");
   fixture.rooms = [{ ...WARM, calendar: "booked", followedTargets: [] }];
   await fixture.pass(2_000);
   assert.equal(state().state, "booked");

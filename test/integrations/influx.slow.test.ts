@@ -36,9 +36,10 @@ test("a written point can be parsed again", () => {
     device: word,
     part: word,
     simulated: fc.boolean(),
-    values: values.map((all) => new Map(Object.entries(all) as [Kind, number][])),
+    values: values.map((byKind) => new Map(Object.entries(byKind) as [Kind, number][])),
     atMs: fc.nat(),
   });
+
   fc.assert(
     fc.property(point, (original) => {
       const { room, device, part, simulated } = original;
@@ -60,23 +61,26 @@ test("special characters in names can't break a line", () => {
   assert.equal(line, "watercooler,device=c/,room=a\\ b temperature=1 5");
 });
 
-test("each reading is sent once, with a time by the server's clock", async (context) => {
-  const site = await Site.start(context);
+test("each reading is sent once, with a timestamp based on the server's clock", async (context) => {
+  const site = await PusherFixture.start(context);
   site.sink.aheadMs = 40 * 365 * 86_400_000;
   site.addReading({ kind: "temperature", value: 21.5, ageMs: 4_000 });
   site.addReading({ kind: "motion", value: true, ageMs: 4_000 });
   site.addReading({ kind: "co2", value: 600, stale: true });
   await site.pushed(1);
+
   site.pass(3 * INTERVAL_MS);
   site.addReading({ kind: "temperature", value: 21.5, atWallMs: 9_000 });
   site.addReading({ kind: "motion", value: true, ageMs: 30_000 });
   await site.pushed(2);
+
   const [first, second] = site.sink.points;
   assert.deepEqual(first?.fields, { temperature: 21.5, motion: 1 });
   assert.deepEqual(second?.fields, { temperature: 21.5 });
   assert.deepEqual(first?.tags, { room: "lab", device: "lab-box" });
   const offMs = Date.now() + site.sink.aheadMs - 4_000 - (first?.atMs ?? 0);
   assert.ok(Math.abs(offMs) < 60_000, `${offMs} ms off`);
+
   const [ping, write] = site.sink.requests;
   assert.equal(ping?.path, "/ping");
   assert.equal(write?.path, "/api/v2/write?bucket=office&org=us&precision=ms");
@@ -84,13 +88,18 @@ test("each reading is sent once, with a time by the server's clock", async (cont
   assert.match(site.detail, /^sending the office's readings/);
 });
 
-test("unsent readings wait, refused readings are dropped", async (context) => {
-  const site = await Site.start(context, { database: "office", username: "pi", password: "t" });
+test("readings are kept during an outage, but dropped if the database refuses them", async (context) => {
+  const site = await PusherFixture.start(context, {
+    database: "office",
+    username: "pi",
+    password: "t",
+  });
   site.addReading({ kind: "temperature", value: 1 });
   await site.pushed(1);
   assert.equal(site.sink.requests.at(-1)?.path, "/write?db=office&precision=ms");
   const login = Buffer.from("pi:t").toString("base64");
   assert.equal(site.sink.requests.at(-1)?.headers.authorization, `Basic ${login}`);
+
   site.sink.answers = [{ status: 503 }, { status: 401 }, { status: 500 }];
   for (let value = 2; value < 6; value++) {
     site.pass(1_000);
@@ -103,6 +112,7 @@ test("unsent readings wait, refused readings are dropped", async (context) => {
     return site.sink.answers.length === 0;
   });
   await site.pushed(5);
+
   site.sink.answers = [{ status: 400, body: '{"error":"field type\n conflict"}' }];
   site.addReading({ kind: "temperature", value: 6, atWallMs: 6 });
   await until("it is refused", async () => {
@@ -113,16 +123,18 @@ test("unsent readings wait, refused readings are dropped", async (context) => {
   assert.match(`${site.pusher.faults()[0]?.figures.reason}`, /^HTTP 400: .*type conflict"}$/);
   assert.match(site.detail, /\(0 waiting\)/);
   assert.equal(site.pusher.isFailing(), false, "the database is there");
+
   site.addReading({ kind: "temperature", value: 7, atWallMs: 7 });
   await site.pushed(6);
   const sent = site.sink.points.map(({ fields }) => fields.temperature);
   assert.deepEqual(sent, [1, 2, 3, 4, 5, 7]);
 });
 
-test("large batches are split, and the oldest readings are dropped", async (context) => {
-  const site = await Site.start(context);
+test("oversized batches are split, and a full queue drops its oldest readings", async (context) => {
+  const site = await PusherFixture.start(context);
   site.addReading({ kind: "temperature", value: 0 });
   await site.pushed(1);
+
   await site.sink.stop();
   const rooms = 2_500;
   for (let round = 1; round <= 9; round++) {
@@ -132,6 +144,7 @@ test("large batches are split, and the oldest readings are dropped", async (cont
     site.pass(1_000);
     site.pusher.update();
   }
+
   await until("it fails", async () => {
     site.pass(INTERVAL_MS);
     site.pusher.update();
@@ -139,6 +152,7 @@ test("large batches are split, and the oldest readings are dropped", async (cont
   });
   const waiting = Number(/(\d+) waiting/.exec(site.detail)?.[1]);
   assert.ok(waiting >= 20_000 && waiting <= 22_000, `${waiting} wait`);
+
   const sink = new InfluxSink();
   context.after(() => sink.stop());
   sink.linesMax = 1_500;
@@ -158,7 +172,7 @@ test("large batches are split, and the oldest readings are dropped", async (cont
 type NewReading = Partial<ReadingView> & Pick<ReadingView, "kind" | "value">;
 
 /** A pusher with a fake database, on its own clock. */
-class Site {
+class PusherFixture {
   readonly clock = new ManualClock();
   readonly readings = new Map<string, ReadingView>();
   readonly pusher: Pusher;
@@ -190,6 +204,7 @@ class Site {
       counters: new Counters(silentLog, clock),
       random: { next: () => 0.5 },
     } as unknown as IntegrationContext;
+
     const common = { url, org: "", username: "", intervalMs: INTERVAL_MS };
     const readiness = new Readiness(context);
     this.pusher = new Pusher({ ...common, ...settings }, { ...context, readiness });
@@ -199,9 +214,9 @@ class Site {
   static async start(
     context: TestContext,
     settings: Partial<InfluxSettings> = { bucket: "office", org: "us", token: "t" },
-  ): Promise<Site> {
+  ): Promise<PusherFixture> {
     const sink = new InfluxSink();
-    const site = new Site(sink, await sink.start(), settings);
+    const site = new PusherFixture(sink, await sink.start(), settings);
     context.after(() => sink.stop());
     return site;
   }

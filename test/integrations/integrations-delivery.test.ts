@@ -30,17 +30,17 @@ async function replierOf(context: TestContext) {
   };
 }
 
-test("an announcement names its room as people wrote it", () => {
-  const said = {
+test("an announcement uses the room's display name", () => {
+  const announcement = {
     type: "alert",
     room: "cafe",
     kind: "co2",
     text: "Stuffy.",
   } as const;
-  assert.equal(textOf({ ...said, roomName: "Café" }), "Café: Stuffy.");
+  assert.equal(textOf({ ...announcement, roomName: "Café" }), "Café: Stuffy.");
 });
 
-test("text from a Pi has no mention, tag, link, URL or second line", () => {
+test("mentions, tags, links, URLs and line breaks in a Pi's text are made harmless", () => {
   assert.equal(
     sanitiseLine("@channel <!here> [page](//evil) https://a.example/secret?k=1 is < 5\n# Hi"),
     "@ channel < !here> [page] (//evil) (address) is < 5?# Hi",
@@ -81,7 +81,7 @@ test("an answer in a chat withholds what announcements withhold", async (context
   assert.doesNotMatch(answer, /192\.0\.2\.7/);
 });
 
-test("a long message fits ntfy in any script, and ends with a whole letter", () => {
+test("a long message is shortened to ntfy's byte limit without splitting a character", () => {
   const text = textOf({ type: "alert", text: `a${"🔥".repeat(2_000)}` });
   assert.ok(Buffer.byteLength(text) <= 4_096);
   assert.ok(text.endsWith("🔥"));
@@ -101,7 +101,7 @@ test("an answer notifies nobody, neither by an @ nor by a bare name", () => {
   assert.equal(withoutMentions("x".repeat(10_000), []).length, 3_000);
 });
 
-test("pauses grow to a limit, and differ between nodes", () => {
+test("retry delays grow up to a limit, and vary randomly", () => {
   assert.ok(pauseMs(1, 0) >= 700 && pauseMs(1, 1) <= 1_300);
   assert.ok(pauseMs(1_000, 1) <= 75_000);
   assert.notEqual(pauseMs(3, 0.1), pauseMs(3, 0.9));
@@ -110,7 +110,7 @@ test("pauses grow to a limit, and differ between nodes", () => {
   }
 });
 
-test("the requested pause has a limit", () => {
+test("a retry delay that a server requests is capped at one hour", () => {
   assert.equal(requestedPauseMs("3"), 3_000);
   assert.equal(requestedPauseMs("99999999"), 3_600_000);
   for (const none of [undefined, "", "x", -1, "Wed, 21 Oct 2026 07:28:00 GMT"]) {
@@ -118,14 +118,15 @@ test("the requested pause has a limit", () => {
   }
 });
 
-test("an HTTP status means delivered, later or refused", () => {
-  const of = (status: number, headers = {}) => deliveryOf({ status, headers, body: "" });
-  assert.equal(of(204).outcome, "delivered");
-  for (const status of [408, 429, 500, 503]) assert.equal(of(status).outcome, "later");
-  for (const status of [301, 400, 401, 404, 410]) assert.equal(of(status).outcome, "refused");
-  const asked = { outcome: "later", reason: "HTTP 429", isAnswer: true, afterMs: 7_000 };
-  assert.deepEqual(of(429, { "retry-after": "7" }), asked);
-  assert.deepEqual(of(429, { "x-ratelimit-reset": "7" }), asked);
+test("the HTTP status decides whether a message is delivered, retried or refused", () => {
+  const deliveryFor = (status: number, headers = {}) => deliveryOf({ status, headers, body: "" });
+  assert.equal(deliveryFor(204).outcome, "delivered");
+  for (const status of [408, 429, 500, 503]) assert.equal(deliveryFor(status).outcome, "later");
+  for (const status of [301, 400, 401, 404, 410])
+    assert.equal(deliveryFor(status).outcome, "refused");
+  const rateLimited = { outcome: "later", reason: "HTTP 429", isAnswer: true, afterMs: 7_000 };
+  assert.deepEqual(deliveryFor(429, { "retry-after": "7" }), rateLimited);
+  assert.deepEqual(deliveryFor(429, { "x-ratelimit-reset": "7" }), rateLimited);
 });
 
 test("Mattermost shows a text as it is, not as Markdown", async (t) => {
@@ -136,6 +137,7 @@ test("Mattermost shows a text as it is, not as Markdown", async (t) => {
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close());
+
   const { port } = server.address() as AddressInfo;
   const settings = { url: `http://127.0.0.1:${port}` } as MattermostSettings;
   const chat = create(settings, {} as IntegrationContext);

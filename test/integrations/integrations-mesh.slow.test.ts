@@ -15,7 +15,7 @@ const COOL = 20;
 const LATER: Delivery = { outcome: "later", reason: "busy" };
 const REFUSED: Delivery = { outcome: "refused", reason: "HTTP 404" };
 
-const always = <T>(one: T): T[] => Array<T>(1_000).fill(one);
+const always = <T>(outcome: T): T[] => Array<T>(1_000).fill(outcome);
 
 async function meshWithRule(context: TestContext, count: number) {
   const mesh = await meshOf(context, count);
@@ -29,7 +29,7 @@ function measure({ office }: { office: MemoryOffice }, degC: number, room = "kit
 }
 
 /** A mesh with one announcement, and the node that sent it. */
-async function announced(context: TestContext, count: number) {
+async function meshAfterAnnouncement(context: TestContext, count: number) {
   const mesh = await meshWithRule(context, count);
   measure(mesh, HOT);
   await mesh.office.run(20_000);
@@ -79,6 +79,7 @@ test("after a crash during an announcement, another node sends it once", async (
   await mesh.office.run(10_000);
   const dead = mesh.nodes.find(({ sends }) => sends.length === 0);
   assert.ok(dead);
+
   for (const node of mesh.nodes) node.sends = [];
   dead.pi.kill();
   await mesh.office.run(HOUR_MS / 6);
@@ -86,11 +87,12 @@ test("after a crash during an announcement, another node sends it once", async (
   assert.notEqual(mesh.sent[0], dead);
 });
 
-test("after a crash, the announcement is not repeated, and another node sends the next one", async (context) => {
-  const { mesh, announcer } = await announced(context, 4);
+test("after the announcer crashes, another node sends new alerts but repeats none", async (context) => {
+  const { mesh, announcer } = await meshAfterAnnouncement(context, 4);
   announcer.pi.kill();
   await mesh.office.run(HOUR_MS / 4);
   assert.equal(mesh.sent.length, 1);
+
   for (let times = 2; times <= 3; times++) {
     measure(mesh, COOL);
     await mesh.office.run(MINUTE_MS);
@@ -98,21 +100,25 @@ test("after a crash, the announcement is not repeated, and another node sends th
     await mesh.office.run(MINUTE_MS);
     assert.equal(mesh.sent.length, times);
   }
+
   await announcer.pi.start();
   await mesh.office.run(2 * MINUTE_MS);
   assert.equal(mesh.sent.length, 3, "the returning node repeats nothing");
 });
 
-test("two halves announce once each, and not again after they have merged", async (context) => {
+test("each side of a network partition announces once, and not again after merging", async (context) => {
   const mesh = await meshWithRule(context, 4);
   await mesh.office.run(10_000);
+
   const heal = halve(mesh.office);
   measure(mesh, HOT);
   await mesh.office.run(2 * MINUTE_MS);
   assert.equal(mesh.sent.length, 2);
+
   heal();
   await mesh.office.run(10 * MINUTE_MS);
   assert.equal(mesh.sent.length, 2);
+
   measure(mesh, COOL);
   await mesh.office.run(MINUTE_MS);
   for (const { context } of mesh.office.pis) {
@@ -123,15 +129,17 @@ test("two halves announce once each, and not again after they have merged", asyn
 
 test("another node takes over a failing destination, and announces once", async (context) => {
   for (const failure of [LATER, REFUSED]) {
-    const { mesh, announcer } = await announced(context, 3);
+    const { mesh, announcer } = await meshAfterAnnouncement(context, 3);
     measure(mesh, COOL);
     await mesh.office.run(5_000);
+
     announcer.sends = always(failure);
     measure(mesh, HOT);
     await mesh.office.run(failure === LATER ? 3 * MINUTE_MS : 10_000);
     assert.equal(mesh.sent.length, 2, failure.outcome);
     assert.notEqual(mesh.sent[1], announcer);
     assert.ok(announcer.sends.length > 900, "too many attempts");
+
     await mesh.office.run(HOUR_MS / 4);
     assert.equal(mesh.sent.length, 2);
   }
@@ -144,6 +152,7 @@ test("if all nodes fail, they keep trying, and announce once when it works", asy
   await mesh.office.run(10 * MINUTE_MS);
   const tries = mesh.nodes.reduce((sum, { sends }) => sum + 1_000 - sends.length, 0);
   assert.ok(tries > 4 && tries < 40, `${tries} tries in 10 minutes`);
+
   for (const node of mesh.nodes) node.sends = [];
   await mesh.office.run(15 * MINUTE_MS);
   assert.equal(mesh.sent.length, 1);
@@ -171,7 +180,7 @@ test("a second attempt to call a webhook has the same idempotency key", async (c
 });
 
 test("an info alert is only sent again after its reading has recovered", async (context) => {
-  const { mesh, announcer } = await announced(context, 1);
+  const { mesh, announcer } = await meshAfterAnnouncement(context, 1);
   announcer.pi.measure(HOT, { room: "kitchen", sensor: "kitchen", everyMs: 0 });
   await mesh.office.run(10_000);
   measure(mesh, HOT);
@@ -191,14 +200,14 @@ test("an info alert is only sent again after its reading has recovered", async (
 
 test("a destination gets at most 12 announcements a minute", async (context) => {
   const mesh = await meshWithRule(context, 1);
-  for (let at = 0; at < 40; at++) measure(mesh, HOT, `room-${at}`);
+  for (let index = 0; index < 40; index++) measure(mesh, HOT, `room-${index}`);
   await mesh.office.run(30_000);
   assert.equal(mesh.sent.length, 12);
   await mesh.office.run(4 * MINUTE_MS);
   assert.equal(mesh.sent.length, 40);
 });
 
-test("one node answers a question that all receive; after its crash, the next one does", async (context) => {
+test("only one node answers a question, and another takes over if it crashes", async (context) => {
   const mesh = await meshWithRule(context, 4);
   await mesh.office.run(10_000);
   for (const node of mesh.nodes) node.ask("first", "all");
@@ -206,15 +215,17 @@ test("one node answers a question that all receive; after its crash, the next on
   assert.equal(mesh.posts.length, 1);
   const [dead] = mesh.posts;
   assert.ok(dead);
-  // Repeats until it is the turn of the same node, which then hangs.
+
+  // Keep asking until it is the same node's turn again. This time, its answer hangs.
   mesh.posts.length = 0;
-  for (let at = 0; mesh.posts.length === 0; at++) {
+  for (let index = 0; mesh.posts.length === 0; index++) {
     dead.answers = ["hangs"];
-    for (const node of mesh.nodes) node.ask(`question ${at}`, "all");
+    for (const node of mesh.nodes) node.ask(`question ${index}`, "all");
     await mesh.office.run(1_000);
     if (dead.answers.length > 0) mesh.posts.length = 0;
     else break;
   }
+
   dead.pi.kill();
   await mesh.office.run(20_000);
   assert.equal(mesh.posts.length, 1);
@@ -224,19 +235,21 @@ test("one node answers a question that all receive; after its crash, the next on
 test("a question that a service sends to several nodes is answered once", async (context) => {
   const mesh = await meshWithRule(context, 3);
   await mesh.office.run(10_000);
-  for (let at = 0; at < 10; at++) {
-    for (const node of mesh.nodes) node.ask(`question ${at}`, "one");
+  for (let index = 0; index < 10; index++) {
+    for (const node of mesh.nodes) node.ask(`question ${index}`, "one");
     await mesh.office.run(12_000);
-    assert.equal(mesh.posts.length, at + 1);
+    assert.equal(mesh.posts.length, index + 1);
   }
+
   for (const node of mesh.nodes) node.ask("question 3", "one");
   await mesh.office.run(12_000);
   assert.equal(mesh.posts.length, 10, "a repeated question is known");
 });
 
-test("during a requested pause, no other node answers", async (context) => {
+test("no other node answers while a node waits out the chat's rate limit", async (context) => {
   const mesh = await meshWithRule(context, 3);
   await mesh.office.run(10_000);
+
   const [first, second] = mesh.nodes as [Node, Node];
   first.answers = [{ ...LATER, afterMs: 45_000 }];
   first.ask("slow", "one");
@@ -244,6 +257,7 @@ test("during a requested pause, no other node answers", async (context) => {
   second.ask("slow", "one");
   await mesh.office.run(30_000);
   assert.equal(mesh.posts.length, 0);
+
   await mesh.office.run(20_000);
   assert.deepEqual(
     mesh.posts.map(({ pi }) => pi.host.name),
@@ -251,14 +265,16 @@ test("during a requested pause, no other node answers", async (context) => {
   );
 });
 
-test("two halves answer once each; old records are deleted", async (context) => {
+test("each side of a partition answers a question once, and the records later expire", async (context) => {
   const mesh = await meshWithRule(context, 4);
   await mesh.office.run(10_000);
   const heal = halve(mesh.office);
   await mesh.office.run(MINUTE_MS);
+
   for (const node of mesh.nodes) node.ask("both", "all");
   await mesh.office.run(20_000);
   assert.equal(mesh.posts.length, 2);
+
   heal();
   await mesh.office.run(11 * MINUTE_MS);
   for (const pi of mesh.office.pis) assert.deepEqual(answeredTable.rows(pi.context.replica), []);

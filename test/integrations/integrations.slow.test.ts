@@ -14,20 +14,20 @@ import { FakeSlack } from "./chat-slack.ts";
 import { HOOK, HOT, IntegrationsOffice, SECRET } from "./integrations-office.ts";
 
 const MAC = "3c:22:fb:01:02:03";
-/** The pause that a service asks for. */
+/** The retry delay that the fake chat services request. */
 const WAIT_S = 2;
 
-/** Each step continues with the office that the step before has left. */
+/** The steps run in order on one office, and each builds on the previous one. */
 const STEPS = {
-  "an info alert is sent everywhere, and again for its next episode": announced,
-  "each question gets an answer, in its thread and without names": answered,
-  "invalid messages, a refresh and requested pauses do no harm": disturbed,
-  "nodes reconnect to a service that was offline": away,
-  "after kill -9 before the answer, another node answers": killed,
-  "a refused token is logged once, and the node continues": refused,
+  "an info alert is sent everywhere, and again for its next episode": checkAnnouncements,
+  "each question gets an answer, in its thread and without names": checkAnswers,
+  "invalid messages, a refresh and requested pauses do no harm": checkDisruptions,
+  "nodes reconnect to a service that was offline": checkReconnection,
+  "after kill -9 before the answer, another node answers": checkFailover,
+  "a refused token is logged once, and the node continues": checkRefusedTokens,
 };
 
-test("three nodes share the integrations, also during failures", async (context: TestContext) => {
+test("three nodes share the integrations, even during failures", async (context: TestContext) => {
   const office = await IntegrationsOffice.start(context);
   let skip: string | false = false;
   for (const [name, step] of Object.entries(STEPS)) {
@@ -47,12 +47,12 @@ async function announceEpisode(office: IntegrationsOffice, degrees: number): Pro
 
   const heard = office.heard();
   assert.ok(
-    Object.values(heard).every((count, at) => count > (before[at] ?? 0)),
+    Object.values(heard).every((count, index) => count > (before[index] ?? 0)),
     `a destination got nothing new: the counts were ${before}, and are ${JSON.stringify(heard)}`,
   );
 }
 
-async function announced(office: IntegrationsOffice): Promise<void> {
+async function checkAnnouncements(office: IntegrationsOffice): Promise<void> {
   const { http, nodes, broker } = office;
   http.busy.add(HOOK);
   await announceEpisode(office, 26);
@@ -70,9 +70,10 @@ async function announced(office: IntegrationsOffice): Promise<void> {
     const hmac = createHmac("sha256", SECRET).update(body).digest("hex");
     assert.equal(headers["x-watercooler-signature-256"], `sha256=${hmac}`);
   }
-  const { id, node, at, ...said } = JSON.parse(hooks.at(-1)?.body ?? "");
+
+  const { id, node, at, ...payload } = JSON.parse(hooks.at(-1)?.body ?? "");
   const place = { room: "kitchen", kind: "temperature" };
-  const { causes, ...fields } = said;
+  const { causes, ...fields } = payload;
   assert.match(String(causes), /^room\/[\w-]+\/rule\//);
   assert.deepEqual(fields, {
     type: "alert",
@@ -83,13 +84,14 @@ async function announced(office: IntegrationsOffice): Promise<void> {
     unit: "degC",
   });
   assert.ok(nodes.some(({ plan }) => plan.name === node) && id && Date.parse(at) > 0);
+
   const [note] = office.called("/topic");
   assert.equal(note?.body, `Kitchen: ${HOT}`);
   assert.equal(note?.headers.authorization, "Bearer tk_hidden");
   assert.equal(broker.published[0]?.topic, "watercooler/notifications/kitchen");
 }
 
-async function answered(office: IntegrationsOffice): Promise<void> {
+async function checkAnswers(office: IntegrationsOffice): Promise<void> {
   const { slack, mattermost, nodes } = office;
   const [first] = nodes;
   assert.equal(await first?.write("PUT", `/v1/people/Ana/devices/${MAC}`), 204);
@@ -98,7 +100,7 @@ async function answered(office: IntegrationsOffice): Promise<void> {
     return people.every((text) => text.includes("Ana"));
   });
 
-  // The answer would mention the age of an old reading.
+  // Send a fresh reading, because the answer would otherwise mention the reading's age.
   await office.kitchenIs(25.6);
   const ts = slack.mention("kitchen temp");
   const id = mattermost.write("@watercooler kitchen temp");
@@ -110,10 +112,10 @@ async function answered(office: IntegrationsOffice): Promise<void> {
   const inMattermost = () => mattermost.posts.find(({ root_id }) => root_id === id);
   await until("answers in both threads", () => Boolean(inSlack(ts) && inMattermost()));
 
-  const said = /^Kitchen: 25\.6 degrees\. Turn the AC on\.$/;
-  assert.match(inSlack(ts)?.text ?? "", said);
+  const expectedAnswer = /^Kitchen: 25\.6 degrees\. Turn the AC on\.$/;
+  assert.match(inSlack(ts)?.text ?? "", expectedAnswer);
   assert.equal(inSlack(ts)?.form.get("parse"), "none");
-  assert.match(inMattermost()?.message ?? "", said);
+  assert.match(inMattermost()?.message ?? "", expectedAnswer);
   assert.equal(inMattermost()?.channel_id, "town");
 
   slack.direct("who's in?");
@@ -135,7 +137,7 @@ async function answered(office: IntegrationsOffice): Promise<void> {
   assert.match(rooms, /"targets":\{\}/, "a chat can't set a target");
 }
 
-async function disturbed({ slack, mattermost }: IntegrationsOffice): Promise<void> {
+async function checkDisruptions({ slack, mattermost }: IntegrationsOffice): Promise<void> {
   for (const text of ["{", "[]", '{"type":"events_api","envelope_id":"x"}', '{"type":5}']) {
     slack.sendRaw(text);
     mattermost.sendRaw(text);
@@ -143,6 +145,7 @@ async function disturbed({ slack, mattermost }: IntegrationsOffice): Promise<voi
   mattermost.send({ event: "posted", data: { post: "{" }, seq: 3 });
   slack.send({ type: "app_mention", text: 5 });
   await until("an invalid message is acknowledged", async () => slack.unacknowledged === 0);
+
   const startMs = performance.now();
   const wait = (header: string) => (response: ServerResponse) => {
     response.writeHead(429, { [header]: String(WAIT_S), "content-type": "application/json" });
@@ -153,12 +156,14 @@ async function disturbed({ slack, mattermost }: IntegrationsOffice): Promise<voi
   slack.mention("kitchen humidity");
   mattermost.write("@watercooler kitchen humidity");
   await until("both ask for a pause", async () =>
-    [slack, mattermost].every((one) => one.answers.length === 0),
+    [slack, mattermost].every((service) => service.answers.length === 0),
   );
+
   const opened = () => slack.calls.filter((call) => call === "apps.connections.open").length;
   const before = opened();
   slack.refresh();
   await until("all nodes reconnect", async () => opened() >= before + 3 && slack.connections === 3);
+
   await until("answers", async () =>
     [slack.posts, mattermost.posts].every((posts) => /humidity/.test(JSON.stringify(posts))),
   );
@@ -166,18 +171,19 @@ async function disturbed({ slack, mattermost }: IntegrationsOffice): Promise<voi
   await until("Slack has all acknowledgements", async () => slack.unacknowledged === 0);
 }
 
-async function away(office: IntegrationsOffice): Promise<void> {
+async function checkReconnection(office: IntegrationsOffice): Promise<void> {
   const { slack, mattermost } = office;
   await slack.stop();
   await mattermost.stop();
   await office.chatFails("slack", /connection refused/);
   await office.chatFails("mattermost", /connection refused/);
+
   office.slack = await FakeSlack.start(slack.port);
   office.mattermost = await FakeMattermost.start(mattermost.port);
   await office.connected();
 }
 
-async function killed(office: IntegrationsOffice): Promise<void> {
+async function checkFailover(office: IntegrationsOffice): Promise<void> {
   const { slack, mattermost } = office;
   const held: ServerResponse[] = [];
   const hold = (response: ServerResponse) => void held.push(response);
@@ -186,9 +192,11 @@ async function killed(office: IntegrationsOffice): Promise<void> {
   slack.direct("warmest room");
   mattermost.write("@watercooler warmest room");
   await until("one node answers in each service", async () => held.length === 2);
+
   const dead = new Set(held.map(({ socket }) => office.nodeAt(socket?.remotePort ?? 0)));
   assert.ok(!dead.has(undefined) && dead.size > 0);
   for (const node of dead) await node?.end("SIGKILL");
+
   await until("others answer", async () =>
     [slack.posts, mattermost.posts].every((posts) =>
       /warmest room is kitchen|has been offline/.test(JSON.stringify(posts)),
@@ -197,25 +205,30 @@ async function killed(office: IntegrationsOffice): Promise<void> {
   await until("Slack has all acknowledgements", async () => slack.unacknowledged === 0);
 }
 
-async function refused(office: IntegrationsOffice): Promise<void> {
+async function checkRefusedTokens(office: IntegrationsOffice): Promise<void> {
   const { slack, mattermost, living } = office;
   slack.botToken = "xoxb-other";
   mattermost.token = "other";
   slack.refresh();
   mattermost.disconnectAll();
+
   await office.chatFails("slack", /Slack refused the bot token .*invalid_auth/);
   await office.chatFails("mattermost", /Mattermost rejected the bot's token/);
   for (const { log } of living) {
     assert.equal(log.match(/warn +can't connect to slack detail=Slack refused/g)?.length, 1, log);
     assert.doesNotMatch(log, /xoxb-\w|xapp-\w|hidden|Ana|\n {2,}at /);
   }
+
   // Only administrators see the problems of integrations.
   const [node = assert.fail()] = living;
   await until("every node lists both refusals", async () => {
-    const lists = await Promise.all(living.map((one) => one.get("/v1/alerts")));
+    const lists = await Promise.all(living.map((survivor) => survivor.get("/v1/alerts")));
     const reasons = ["Slack refused", "Mattermost rejected"];
-    return lists.every((list) => reasons.every((one) => JSON.stringify(list ?? []).includes(one)));
+    return lists.every((list) =>
+      reasons.every((reason) => JSON.stringify(list ?? []).includes(reason)),
+    );
   });
+
   const doctor = await node.cli("doctor");
   assert.match(doctor.stdout, /warn +office .*connect to slack .*Slack refused the bot token/);
   const status = await node.cli("status");

@@ -1,5 +1,5 @@
 import test from "node:test";
 import { floorLosesPower } from "./power-loss.ts";
 
-test("50 of 200 Pis lose power: one message, and one when they are back", (context) =>
+test("a power cut of 50 out of 200 Pis causes one alert and one recovery message", (context) =>
   floorLosesPower(context, 200, 50));

@@ -15,10 +15,10 @@ import { dyingSensors, measuredBy, SENSORS } from "./exports/dying-sensors.ts";
 
 const DEPLOY = inRepository("deploy/");
 const CONFIG = join(DEPLOY, "prometheus/prometheus.yml");
-const hasAll = ["promtool", "prometheus"].every(
+const hasTools = ["promtool", "prometheus"].every(
   (tool) => spawnSync(tool, ["--version"]).error === undefined,
 );
-const skip = hasAll ? false : "needs Debian's package prometheus";
+const skip = hasTools ? false : "needs Debian's package prometheus";
 
 const PUSHED = {
   temperature: 21.5,
@@ -61,7 +61,7 @@ test("promtool accepts the example's files", { skip }, () => {
   }
 });
 
-test("Prometheus finds all nodes by one URL, and each reading once", {
+test("Prometheus discovers all nodes from one URL, and gets each reading once", {
   skip,
 }, async (context) => {
   const mesh = await threeRooms(context);
@@ -70,31 +70,36 @@ test("Prometheus finds all nodes by one URL, and each reading once", {
       assert.equal(await mesh.push(room, kind as keyof typeof PUSHED, value), 202);
     }
   }
+
   const [first] = mesh.nodes;
   const text = await first.text("/metrics");
   const lint = spawnSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" });
   assert.equal(lint.status, 0, lint.stderr);
   assert.equal(lint.stdout + lint.stderr, "");
 
-  const query = await prometheus(context, first.api ?? "");
+  const query = await startPrometheus(context, first.api ?? "");
   await until("all three nodes are scraped", async () => (await query("up == 1")).length === 3);
-  const [one] = await query('up{node_name="kitchen"}');
-  assert.equal(one?.room, "kitchen");
+  const [kitchen] = await query('up{node_name="kitchen"}');
+  assert.equal(kitchen?.room, "kitchen");
+
   const readings = THREE_ROOMS.length * Object.keys(PUSHED).length;
   await until("each reading once", async () => {
     const found = (await query("watercooler_reading")).length;
     assert.ok(found <= readings, `${found} series of ${readings} readings`);
     return found === readings;
   });
-  for (const each of alertQueries()) assert.deepEqual(await query(each), [], each);
+
+  for (const expression of alertQueries())
+    assert.deepEqual(await query(expression), [], expression);
   assert.ok((await query("watercooler_sensor_up")).length > 0, "a rule reads this metric");
 });
 
-test("Grafana's panels and the alert rules have the rooms' values, also after a sensor has died", {
+test("Grafana's panels and the alert rules stay correct after a sensor has died", {
   skip,
 }, async (context) => {
   const office = await dyingSensors(context);
-  // This Pi has the address of the first. So Prometheus gets each series twice, and must count one.
+  // The second Pi has the same address as the first, so Prometheus gets each series twice. The
+  // queries must count it only once.
   await office.pi.office.add("lab-pi", "lab");
   await office.pi.call("PATCH /v1/thermostats/hall", { mode: "heat" });
   await office.pi.call("PUT /v1/targets/hall/temperature", { value: 22 });
@@ -102,7 +107,7 @@ test("Grafana's panels and the alert rules have the rooms' values, also after a 
   const lint = spawnSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" });
   assert.equal(lint.stdout + lint.stderr, "");
 
-  const query = await prometheus(context, `http://127.0.0.1:${office.port}`);
+  const query = await startPrometheus(context, `http://127.0.0.1:${office.port}`);
   const firing = async () => {
     const results = await Promise.all(alertQueries().map(query));
     return results.flat().map(({ room, value }) => `${room} ${value}`);
@@ -110,7 +115,7 @@ test("Grafana's panels and the alert rules have the rooms' values, also after a 
   await until("the air in the depot is bad", async () => (await firing()).includes("depot 1560"));
 
   await office.die();
-  // These sensors are in no list of devices, so the Pi raises no problem by itself.
+  // These sensors haven't been added as devices, so the Pi raises no alert by itself.
   const silent = { type: "sensor-silent", severity: "error", room: "depot" };
   context.mock.method(office.pi.use(alertsFeature), "list", () => [silent]);
   await until(
@@ -119,13 +124,15 @@ test("Grafana's panels and the alert rules have the rooms' values, also after a 
   );
 
   const [alive] = SENSORS;
-  for (const each of dashboardQueries()) {
-    await until(`an answer to ${each}`, async () => (await query(each)).length > 0);
+  for (const expression of dashboardQueries()) {
+    await until(`an answer to ${expression}`, async () => (await query(expression)).length > 0);
 
-    const kind = /kind="(\w+)"/.exec(each)?.[1] ?? "";
-    // The other panels show no reading, or a figure of the past.
-    if (!isKind(kind) || /watercooler_target|increase/.test(each)) continue;
-    assert.deepEqual(await query(each), [{ room: "lab", value: `${measuredBy(alive, kind)}` }]);
+    const kind = /kind="(\w+)"/.exec(expression)?.[1] ?? "";
+    // Skip the panels that show no reading, or that summarise the past.
+    if (!isKind(kind) || /watercooler_target|increase/.test(expression)) continue;
+    assert.deepEqual(await query(expression), [
+      { room: "lab", value: `${measuredBy(alive, kind)}` },
+    ]);
   }
 });
 
@@ -133,7 +140,7 @@ test("Grafana's panels and the alert rules have the rooms' values, also after a 
  * Starts Prometheus with the example's files. Returns a function that runs a query and returns the
  * labels of its results, with `value`.
  */
-async function prometheus(context: TestContext, pi: string) {
+async function startPrometheus(context: TestContext, pi: string) {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-prometheus-"));
   cpSync(join(DEPLOY, "prometheus"), folder, { recursive: true });
   const example = readFileSync(CONFIG, "utf8");
@@ -143,6 +150,7 @@ async function prometheus(context: TestContext, pi: string) {
     .replaceAll("_interval: 30s", "_interval: 1s");
   assert.ok(config.includes(pi) && config.includes(" 1s"));
   writeFileSync(join(folder, "prometheus.yml"), config);
+
   const [port] = await freePorts(1);
   const args = [
     `--config.file=${folder}/prometheus.yml`,
@@ -156,6 +164,7 @@ async function prometheus(context: TestContext, pi: string) {
     await ended;
     rmSync(folder, { recursive: true, force: true });
   });
+
   return async (query: string): Promise<readonly Readonly<Record<string, string>>[]> => {
     const url = `http://127.0.0.1:${port}/api/v1/query?query=${encodeURIComponent(query)}`;
     const reply = await fetch(url).catch(() => undefined);

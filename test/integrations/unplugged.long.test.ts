@@ -14,43 +14,48 @@ const WEBHOOK = `require("node:http").createServer(async (request, response) => 
   response.end();
 }).listen(9000)`;
 
-test("an unplugged Pi is one message, and one when it is back, also if it was the announcer", {
+test("an unplugged Pi causes one alert and one recovery, even if it was the announcer", {
   skip: guideOfficeMissing(),
 }, async (context) => {
   const office = await GuideOffice.start();
-  // A sensor that gets no values would be an alert too.
+  // Keep pushing readings, because a silent sensor would raise an alert too.
   const measuring = setInterval(() => office.pis.map((pi) => pi.push(20)), MINUTE_MS / 2);
   context.after(() => {
     clearInterval(measuring);
     return office.remove();
   });
-  const heard: { type: string; text: string }[] = [];
+
+  const messages: { type: string; text: string }[] = [];
   const { stdout } = office.runOnLaptop(WEBHOOK);
   assert.ok(stdout);
-  createInterface(stdout).on("line", (line) => heard.push(JSON.parse(line)));
+  createInterface(stdout).on("line", (line) => messages.push(JSON.parse(line)));
+
   const idOf = (pi: Host) => pi.get<SelfDocument>("/v1/node")?.id ?? "";
-  // The Pi with the lowest id announces first, and the next one then goes on.
-  const [announcer, , other] = office.pis.toSorted((one, two) => (idOf(one) < idOf(two) ? -1 : 1));
+  // The Pi with the lowest ID sends the notifications, until the next one takes over.
+  const [announcer, , other] = office.pis.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1));
   const [first] = office.pis;
   assert.ok(first && announcer && other);
+
   await first.setOffice({
     notifications: { hook: { to: "webhook", url: "http://10.77.0.51:9000" } },
   });
   const sendTest = () => first.cli("settings", "test", "hook");
   await until("the command's test is accepted", () => sendTest().status === 0);
+
   const expected = [
     "This is a test message from Watercooler. Your notifications will arrive here.",
   ];
   const arrived = async (text: string) => {
     expected.push(text);
     const startMs = performance.now();
-    await until(text, () => heard.length >= expected.length, 6 * MINUTE_MS);
+    await until(text, () => messages.length >= expected.length, 6 * MINUTE_MS);
     context.diagnostic(`after ${Math.round((performance.now() - startMs) / 1_000)} s: ${text}`);
     assert.deepEqual(
-      heard.map((one) => one.text),
+      messages.map((message) => message.text),
       expected,
     );
   };
+
   for (const pi of [announcer, other]) {
     const name = `pi-${pi.number} (Room ${pi.number})`;
     office.unplug(pi);

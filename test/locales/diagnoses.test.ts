@@ -45,7 +45,7 @@ test("every diagnosis is recognised by its English text, and has a Portuguese on
   }
 });
 
-test("a long figure is shortened, so that another Pi can still translate the advice", () => {
+test("a long value is shortened, so that another Pi can still translate the diagnosis", () => {
   const detail = diagnose("shelly-rejected", { error: "é".repeat(500) });
   const received = faultOfRecord(recordOfFault(diagnosis(detail)), ["device"]);
 
@@ -53,7 +53,7 @@ test("a long figure is shortened, so that another Pi can still translate the adv
   assert.match(problemSentence(received, "pt"), /é…\)\. Verifique as suas definições/);
 });
 
-test("the words of a third party or of another version are quoted as they are", () => {
+test("texts from a third party or from another version are left untranslated", () => {
   for (const text of ["EIO", "", "The flux sensor is cold. Warm it up.", "$t(no-answer) {{x}}"]) {
     assert.equal(diagnosisIn("pt", text), text);
   }
@@ -88,7 +88,7 @@ test("the reasons of a failed connection are translated", () => {
   assert.match(problemSentence(found, "pt"), /sem resposta em 4 s/);
 });
 
-test("each use of a diagnosis passes the figures of its text", () => {
+test("each call of diagnose() passes a value for every placeholder", () => {
   const sources = [...sourcesIn("firmware-bridge/src"), ...sourcesIn("src")];
   const calls = sources.flatMap(([, source]) => [
     ...source.matchAll(/diagnose\("([\w-]+)"(?:\)|, (\{[\s\S]*?\})\))/g),
@@ -103,17 +103,19 @@ test("each use of a diagnosis passes the figures of its text", () => {
   }
 });
 
-test("no driver writes a sentence of its own, which could not be translated", () => {
-  /** These describe settings, or answer a request to the API. */
-  const withoutFaults =
+test("no driver hard-codes a sentence, which could not be translated", () => {
+  /** These files are exempt, because their texts describe settings or answer API requests. */
+  const exemptFiles =
     /(catalogue|platforms?|settings|filter-spec|push|plausibility|other-chips|-codes)\.ts$/;
   const start = /(?:(?:Error|TooLong|fails?|closed|diagnosis)\(|detail:|reason:|what:|return|=>?)/;
   const sentence = /\s*["'`][^"'`\n]*\b[A-Za-z']+ [a-z']+ [a-z']+\b.*/;
-  const own = new RegExp(start.source + sentence.source, "g");
+  const hardCodedSentence = new RegExp(start.source + sentence.source, "g");
 
   const found = sourcesIn("firmware-bridge/src")
-    .filter(([path]) => !withoutFaults.test(path))
-    .flatMap(([path, source]) => (source.match(own) ?? []).map((line) => `${path}: ${line}`))
+    .filter(([path]) => !exemptFiles.test(path))
+    .flatMap(([path, source]) =>
+      (source.match(hardCodedSentence) ?? []).map((line) => `${path}: ${line}`),
+    )
     .filter((line) => !/\.split\(" "\)|= `sudo /.test(line));
 
   assert.deepEqual(found, [], "Add the text to diagnoses.json, and use diagnose()");

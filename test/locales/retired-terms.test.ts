@@ -108,7 +108,7 @@ function hitsIn(place: string, text: string, terms: readonly RetiredTerm[]): str
 }
 
 function hitsInLines(path: string, text: string, terms: readonly RetiredTerm[]): string[] {
-  return text.split("\n").flatMap((line, at) => hitsIn(`${path}:${at + 1}`, line, terms));
+  return text.split("\n").flatMap((line, index) => hitsIn(`${path}:${index + 1}`, line, terms));
 }
 
 /** Removes the table of renamed keys, inline code and markup. Line numbers stay the same. */

@@ -52,7 +52,7 @@ const CASES: readonly (readonly [SentenceName, Partial<Thermostat>])[] = [
   ["limited", { override: "limited" }],
 ];
 
-test("each situation of a thermostat has its own sentence, with the setpoint and the end", () => {
+test("each thermostat state has its own sentence, with the setpoint and the end time", () => {
   for (const language of ["en", "pt"] as const) {
     const t = textsIn(language, "thermostat-states");
     const format = { nowMs: 0, degrees: String };
@@ -76,22 +76,22 @@ test("the cases cover all sentences of the catalogue", () => {
   assert.deepEqual(new Set(CASES.map(([name]) => `sentences.${name}`)), new Set(sentences));
 });
 
-test("the sentence says until when, by the office's clock", () => {
+test("the end time is given in the office's time zone", () => {
   const eco: Thermostat = {
     ...WORKING,
     state: "eco",
     until: "2026-03-30T04:30:00Z",
     time_zone: "Europe/Berlin",
   };
-  const at = (now: string, language: "en" | "pt" = "en") =>
+  const sentenceAt = (now: string, language: "en" | "pt" = "en") =>
     explainThermostat(eco, new Formats(language), { nowMs: Date.parse(now), degrees: String });
 
-  assert.match(at("2026-03-27T18:00:00Z"), /Monday\D* 6:30/);
-  assert.match(at("2026-03-27T18:00:00Z", "pt"), /segunda-feira\D* 6:30/);
-  assert.match(at("2026-03-20T18:00:00Z"), /2026-03-30\D* 6:30/);
+  assert.match(sentenceAt("2026-03-27T18:00:00Z"), /Monday\D* 6:30/);
+  assert.match(sentenceAt("2026-03-27T18:00:00Z", "pt"), /segunda-feira\D* 6:30/);
+  assert.match(sentenceAt("2026-03-20T18:00:00Z"), /2026-03-30\D* 6:30/);
 
   const today = textsIn("en", "thermostat-states")("sentences.eco_timed", { when: "6:30" });
-  assert.equal(at("2026-03-29T22:30:00Z"), today);
+  assert.equal(sentenceAt("2026-03-29T22:30:00Z"), today);
 });
 
 test("the API explains a thermostat in English and in °C", async (context) => {

@@ -13,12 +13,13 @@ const TARGET = { room: "Lab", kind: "temperature", value: 22 };
 const FAN_ON = { room: "lab", actuator: "fan", state: "on" };
 
 /** A Pi in the lab, with 19.5 °C and a fan. */
-async function lab(context: TestContext) {
+async function serveLab(context: TestContext) {
   const fan = "actuators: [{ name: fan, kind: ventilation, platform: simulated_switch }]";
   const pi = await new MemoryOffice(context).add("lab-pi", "lab", fan);
   pi.measure(19.5);
   await pi.office.run(1_000);
   const { port, logged } = await serve(context, { pi });
+
   const post = (message: object, headers = {}, path = "/mcp?write=yes") =>
     ask(port, path, {
       method: "POST",
@@ -37,19 +38,21 @@ async function lab(context: TestContext) {
   return { pi, post, call, logged };
 }
 
-test("a tool changes things only if writing is enabled, and the caller may", async (context) => {
-  const { pi, call } = await lab(context);
+test("a tool makes changes only if writing is enabled and the caller has permission", async (context) => {
+  const { pi, call } = await serveLab(context);
   const token = async (role: "view" | "use", room?: string) =>
     headersOf(await pi.createToken({ name: "Ana", role, ...(room && { room }) }));
   await pi.call("POST /v1/rooms", { name: "hall" });
   const others = [await token("view"), await token("use", "hall")];
   const ana = await token("use");
   const log = await pi.call("GET /v1/audit-log");
+
   for (const [name, input] of Object.entries({ set_target: TARGET, switch_actuator: FAN_ON })) {
     assert.match((await call(name, input, AS_ADMINISTRATOR, "/mcp")).text, /not found/);
     for (const headers of others) assert.ok((await call(name, input, headers)).isError);
   }
-  // On loopback, a caller is a visitor and not the Pi.
+
+  // A caller on the loopback address only has the rights of a visitor.
   assert.ok((await call("set_target", { ...TARGET, value: 30 })).isError);
   assert.ok((await call("switch_actuator", FAN_ON)).isError);
   assert.deepEqual(await pi.call("GET /v1/audit-log"), log);
@@ -61,7 +64,7 @@ test("a tool changes things only if writing is enabled, and the caller may", asy
 });
 
 test("a visitor reads rooms and actuators", async (context) => {
-  const { pi, call } = await lab(context);
+  const { pi, call } = await serveLab(context);
   await pi.switch("lab", "fan", { state: "on" }, await pi.addAdministrator());
   await pi.office.run(1_000);
   assert.match((await call("get_rooms", {})).text, /"19.5 degC, \d+ s old"/);
@@ -69,17 +72,20 @@ test("a visitor reads rooms and actuators", async (context) => {
 });
 
 test("a person whom no Pi has seen is unknown, and not counted as away", async (context) => {
-  const { pi, call } = await lab(context);
+  const { pi, call } = await serveLab(context);
   await pi.change([phoneChange("3c:22:fb:01:02:03", "Ana")]);
   const { rows, ...counts } = JSON.parse((await call("get_people", {})).text);
   assert.deepEqual(counts, { in: 0, unknown: 1, away: 0 });
   assert.deepEqual(rows, [{ person: "Ana", in: null, reason: "never-seen", since: null }]);
 });
 
-test("a room has its bookings, and those of an unread calendar are unknown", async (context) => {
-  const { pi, call } = await lab(context);
-  const hour = (at: number) => new Date(at * 60 * MINUTE_MS).toISOString();
-  const bookings = [1, 3, 5].map((at) => ({ from: hour(at), to: hour(at + 1) }));
+test("a room lists its bookings, which are unknown until its calendar has been read", async (context) => {
+  const { pi, call } = await serveLab(context);
+  const hour = (hours: number) => new Date(hours * 60 * MINUTE_MS).toISOString();
+  const bookings = [1, 3, 5].map((startHour) => ({
+    from: hour(startHour),
+    to: hour(startHour + 1),
+  }));
   const calendar = {
     room: "lab",
     now: "not-booked",
@@ -88,15 +94,17 @@ test("a room has its bookings, and those of an unread calendar are unknown", asy
   };
   context.mock.method(pi.use(calendarsFeature), "list", () => [calendar]);
   const rows = async (input: object) => JSON.parse((await call("get_rooms", input)).text).rows;
+
   const [room, ...others] = await rows({});
   assert.deepEqual(room.calendar, { next: bookings.slice(0, 2), in_a_week: 3 });
   assert.deepEqual([others, (await rows({ room: "lab" })).slice(1)], [[], bookings]);
+
   calendar.updated_at = null;
   assert.deepEqual((await rows({}))[0].calendar, { next: null });
 });
 
-test("the health names a Pi that is offline", async (context) => {
-  const { pi, call } = await lab(context);
+test("get_health names a Pi that is offline", async (context) => {
+  const { pi, call } = await serveLab(context);
   const hall = await pi.office.add("hall-pi", "hall");
   await pi.office.run(5_000);
   hall.kill();
@@ -105,7 +113,7 @@ test("the health names a Pi that is offline", async (context) => {
 });
 
 test("other websites, unknown hosts and batches are refused", async (context) => {
-  const { post } = await lab(context);
+  const { post } = await serveLab(context);
   const ping = { jsonrpc: "2.0", id: 1, method: "ping" };
   assert.equal((await post(ping)).status, 200);
   assertProblem(await post(ping, { origin: "http://evil.example" }), 403, /other websites/i);
@@ -113,10 +121,11 @@ test("other websites, unknown hosts and batches are refused", async (context) =>
   assert.equal((await post([ping, ping])).status, 400);
 });
 
-test("a mistake is explained, and an error of the Pi is only logged", async (context) => {
-  const { pi, call, logged } = await lab(context);
+test("a caller's mistake is explained, but an internal error's details are only logged", async (context) => {
+  const { pi, call, logged } = await serveLab(context);
   assert.match((await call("get_rooms", { room: "labs 2" })).text, /There is no room/);
   assert.match((await call("get_rooms", { floor: "9" })).text, /no such floor/);
+
   context.mock.method(pi.use(roomsFeature), "list", () => assert.fail("secret inside"));
   assert.equal(
     (await call("get_rooms", {})).text,
@@ -125,12 +134,17 @@ test("a mistake is explained, and an error of the Pi is only logged", async (con
   assert.match(logged.join(), /secret inside/);
 });
 
-test("300 rooms come in results of at most 8 kB, which say how to go on", async (context) => {
-  const { pi, call } = await lab(context);
-  const [one] = pi.use(roomsFeature).list();
-  const all = Array.from({ length: 300 }, (_, at) => ({ ...one, room: `r${at}`, name: "会议室" }));
-  context.mock.method(pi.use(roomsFeature), "list", () => all);
-  context.mock.method(pi.use(roomsFeature), "known", () => all);
+test("300 rooms are split into pages of at most 8 kB, which say how to continue", async (context) => {
+  const { pi, call } = await serveLab(context);
+  const [template] = pi.use(roomsFeature).list();
+  const rooms = Array.from({ length: 300 }, (_, index) => ({
+    ...template,
+    room: `r${index}`,
+    name: "会议室",
+  }));
+  context.mock.method(pi.use(roomsFeature), "list", () => rooms);
+  context.mock.method(pi.use(roomsFeature), "known", () => rooms);
+
   const seen: string[] = [];
   for (let offset: string | undefined = "0"; offset !== undefined; ) {
     const { text, bytes } = await call("get_rooms", { offset: Number(offset) });
@@ -141,8 +155,9 @@ test("300 rooms come in results of at most 8 kB, which say how to go on", async 
   }
   assert.deepEqual(
     seen,
-    all.map(({ room }) => room),
+    rooms.map(({ room }) => room),
   );
+
   const askReport = () => pi.office.wait(call("get_report", { period: "this-week" }));
   let report = await askReport();
   while (report.text.endsWith("Call this tool again.")) report = await askReport();
@@ -150,7 +165,7 @@ test("300 rooms come in results of at most 8 kB, which say how to go on", async 
   assert.match(report.text, /of 300\. To continue/);
 });
 
-test("a row that is too long for any result is cut", () => {
+test("a row that is too long for any page is truncated", () => {
   for (const letter of ["a", '"', "会", "\u202e"]) {
     const text = page({}, [{ advice: letter.repeat(9_000) }]);
     assert.ok(Buffer.byteLength(JSON.stringify(text)) < 8_000);
@@ -159,12 +174,18 @@ test("a row that is too long for any result is cut", () => {
 });
 
 test("a history has at most 100 rows, and keeps its extremes", async () => {
-  const at = (step: number) => new Date(step * 5 * MINUTE_MS).toISOString();
-  const points = Array.from({ length: 301 }, (_, step) => [at(step), 20, 19, step === 7 ? 31 : 21]);
-  const history = { from: at(0), to: at(300), step_s: 300, points };
+  const timeOf = (step: number) => new Date(step * 5 * MINUTE_MS).toISOString();
+  const points = Array.from({ length: 301 }, (_, step) => [
+    timeOf(step),
+    20,
+    19,
+    step === 7 ? 31 : 21,
+  ]);
+  const history = { from: timeOf(0), to: timeOf(300), step_s: 300, points };
   const api = { get: async () => history, send: async () => {} };
+
   const text = await READING_TOOLS.get_history?.run({ room: "lab", kind: "temperature" }, api);
   const { rows, step_s, lowest, mean, highest, cut } = JSON.parse(text ?? "");
   assert.deepEqual([rows.length, step_s, cut], [76, 1_200, undefined]);
-  assert.deepEqual([lowest, mean, highest, rows[1]], [19, 20, 31, [at(4), 19, 20, 31]]);
+  assert.deepEqual([lowest, mean, highest, rows[1]], [19, 20, 31, [timeOf(4), 19, 20, 31]]);
 });

@@ -16,14 +16,18 @@ import { Capture, captureMissing, framesOf, streamsTo } from "./capture.ts";
 
 const SCRIPT = fileURLToPath(new URL("./attacker-script.ts", import.meta.url));
 const PERSON = "Zacharias Quillfeather";
-/** An unusual name, which can be found in any data. */
+/** An unusual name, so that a search of any data can't match it by chance. */
 const FAMILY_NAME = "Quillfeather";
 const MAC = "3c:22:fb:0a:0b:0c";
 const START_MS_MAX = 60_000;
 const PLAY_MS_MAX = 120_000;
 const skip = lanMissing() || captureMissing();
 
-interface Try {
+/**
+ * The result of one attack, as the attacker's script prints it. `holds` means that the attack
+ * failed.
+ */
+interface Attempt {
   readonly what: string;
   readonly holds: boolean;
   readonly seen: string;
@@ -50,13 +54,16 @@ test("an attacker on the LAN can't read names or change anything", {
     await lan.remove();
   });
   await capture.start();
+
   a.start();
   await a.setOffice({ access: { visitors: "none" } });
+
   // The person is an administrator, has a phone and a token, sets a target and switches the heater.
   await a.addAdministrator({ ...OLIVIA, name: PERSON });
   const { token } = await a.createToken({ name: PERSON, role: "use" });
   await a.change([phoneChange(MAC, PERSON), ...a.devices({ actuators: [HEATER] })]);
   await until("it has the heater", () => a.text("/v1/actuators").includes("heater"));
+
   const withToken = (...words: string[]) => {
     const { status, stderr } = a.cli(...words, `--token=${token}`);
     assert.equal(status, 0, stderr);
@@ -67,6 +74,7 @@ test("an attacker on the LAN can't read names or change anything", {
   for (const path of ["/v1/rooms", "/v1/actuators", "/v1/actuators/room-0/heater/events"]) {
     await until(`${path} names the person`, () => a.text(path).includes(PERSON));
   }
+
   // The capture contains all steps of the second node's join: discovery, TLS, hello and the whole
   // state.
   b.start();
@@ -93,30 +101,32 @@ test("an attacker on the LAN can't read names or change anything", {
   });
   const before = state();
   assert.deepEqual([before.target, before.nodes.length], [21, 2]);
+
   const command = ["netns", "exec", attacker.name, process.execPath, WITH_TSX, SCRIPT];
   const args = [...command, a.address, capture.path, FAMILY_NAME, MAC];
   const { stdout } = await promisify(execFile)("ip", args, { timeout: PLAY_MS_MAX });
-  const tries = stdout
+  const attempts = stdout
     .trim()
     .split("\n")
-    .map((line) => JSON.parse(line) as Try);
+    .map((line) => JSON.parse(line) as Attempt);
+
   assert.deepEqual(
-    tries.filter(({ holds }) => !holds),
+    attempts.filter(({ holds }) => !holds),
     [],
   );
-  assert.ok(tries.length >= 11, `${tries.length} tries`);
+  assert.ok(attempts.length >= 11, `${attempts.length} tries`);
   assert.deepEqual(state(), before);
   assert.ok(a.isRunning && b.isRunning);
 
   await capture.stop();
-  const seen = capture.bytes();
+  const captured = capture.bytes();
   // The capture works: it contains the nodes' TLS connections and their announcements.
-  assert.ok(streamsTo(seen, 7946).length > 0);
-  assert.ok(seen.includes("_watercooler"));
+  assert.ok(streamsTo(captured, 7946).length > 0);
+  assert.ok(captured.includes("_watercooler"));
   for (const text of [PERSON, FAMILY_NAME, FAMILY_NAME.toLowerCase()]) {
     for (const encoding of ["utf8", "utf16le"] as const) {
-      assert.ok(!seen.includes(Buffer.from(text, encoding)), `${text} as ${encoding}`);
+      assert.ok(!captured.includes(Buffer.from(text, encoding)), `${text} as ${encoding}`);
     }
   }
-  t.diagnostic(`${tries.length} attempts, ${[...framesOf(seen)].length} recorded packets`);
+  t.diagnostic(`${attempts.length} attempts, ${[...framesOf(captured)].length} recorded packets`);
 });

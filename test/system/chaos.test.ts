@@ -1,3 +1,6 @@
+// Tests the parts of the chaos tools themselves: how they plan faults, which values they accept
+// afterwards, and their statistics.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
@@ -41,7 +44,7 @@ test("faults of a round don't conflict, and all end with the round", () => {
   );
 });
 
-test("a few rounds contain every fault", () => {
+test("every kind of fault occurs within a few rounds", () => {
   const bounds = { nodes: 6, kinds: FAULT_KINDS };
   const drawn = Array.from({ length: FAULT_KINDS.length * 2 }, (_, round) =>
     planRound(1, round, bounds).faults.map(({ kind }) => kind),
@@ -77,33 +80,40 @@ const set = (node: number, value: number): Operation => ({
 });
 const allowed = (ledger: Ledger) => [...ledger.allowed("target/1")].sort();
 
-test("the last acknowledged write of each node and unanswered ones are allowed", () => {
+test("the ledger allows each node's last acknowledged write, and any unanswered writes", () => {
   const ledger = new Ledger();
   assert.deepEqual(allowed(ledger), [undefined]);
+
   ledger.note({ operation: set(1, 20), outcome: "acknowledged" });
   ledger.note({ operation: set(1, 21), outcome: "acknowledged" });
   ledger.note({ operation: set(2, 30), outcome: "refused" });
   assert.deepEqual(allowed(ledger), [21]);
+
   ledger.note({ operation: set(2, 31), outcome: "acknowledged" });
   ledger.note({ operation: set(2, 32), outcome: "unknown" });
   assert.deepEqual(allowed(ledger), [21, 31, 32]);
+
   ledger.settle(() => 31);
   assert.deepEqual(allowed(ledger), [31]);
+
   ledger.note({ operation: { ...set(1, 0), does: "clear" }, outcome: "unknown" });
   assert.deepEqual(allowed(ledger), [31, undefined]);
   assert.equal(ledger.acknowledged, 3);
   ledger.settle(() => 31);
 });
 
-test("a write that has not seen other values only replaces its own node's", () => {
+test("a write that hasn't seen other values only replaces its own node's earlier value", () => {
   const ledger = new Ledger();
   ledger.note({ operation: set(1, 31), outcome: "acknowledged" });
   ledger.settle(() => 31);
+
   ledger.note({ operation: set(2, 32), outcome: "blind" });
   ledger.note({ operation: set(2, 33), outcome: "blind" });
   assert.deepEqual(allowed(ledger), [31, 33]);
+
   ledger.note({ operation: set(2, 34), outcome: "doubtful" });
   assert.deepEqual(allowed(ledger), [31, 33, 34]);
+
   ledger.note({ operation: set(2, 35), outcome: "blind", saw: 31 });
   assert.deepEqual(allowed(ledger), [34, 35]);
   assert.equal(ledger.acknowledged, 5);
@@ -115,55 +125,65 @@ test("a write replaces the value that its node showed before", () => {
   ledger.note({ operation: set(2, 22), outcome: "unknown" });
   ledger.note({ operation: set(3, 23), outcome: "acknowledged", saw: 21, process: 8 });
   assert.deepEqual(allowed(ledger), [22, 23]);
+
   ledger.note({ operation: set(1, 24), outcome: "unknown", saw: 23 });
   assert.deepEqual(allowed(ledger), [22, 23, 24]);
   assert.equal(ledger.lastProcess("target/1"), 8);
+
   ledger.note({ operation: set(3, 25), outcome: "acknowledged", saw: 22 });
   assert.deepEqual(allowed(ledger), [24, 25]);
   assert.equal(ledger.lastProcess("target/1"), undefined);
   assert.equal(ledger.lastProcess("target/2"), undefined);
 });
 
-const said = (at: number, dot: string, hash = dot): Said => ({ key: keyAt(at), dot, hash, at });
+const writeAt = (index: number, dot: string, hash = dot): Said => ({
+  key: keyAt(index),
+  dot,
+  hash,
+  at: index,
+});
+
 /** A writer that is killed after write 5, the only durable one. */
 function firstRun(): TortureRecord {
   const record = new TortureRecord();
   const writes = [1, 2, 3, 4, 5];
   record.take([
     { held: [], movedAside: null },
-    ...writes.flatMap((at) => [
-      { trying: at },
-      { said: said(at, `1.${at}`) },
-      { acknowledged: at },
+    ...writes.flatMap((index) => [
+      { trying: index },
+      { said: writeAt(index, `1.${index}`) },
+      { acknowledged: index },
     ]),
   ]);
   return record;
 }
-const all = [1, 2, 3, 4, 5].map((at) => said(at, `1.${at}`));
+const allWrites = [1, 2, 3, 4, 5].map((index) => writeAt(index, `1.${index}`));
 
 test("a kill can lose ordinary writes, but no durable one and none before it", () => {
   assert.ok(isDurable(5) && !isDurable(6) && !usesReserve(6));
   const fine = firstRun();
-  fine.take([{ held: all, movedAside: null }, { trying: 6 }, { acknowledged: 6 }]);
-  fine.take([{ held: all, movedAside: null }]);
+  fine.take([{ held: allWrites, movedAside: null }, { trying: 6 }, { acknowledged: 6 }]);
+  fine.take([{ held: allWrites, movedAside: null }]);
   assert.deepEqual(fine.violations, []);
   assert.equal(fine.counts.ordinaryLost, 1);
+
   const bad = firstRun();
-  bad.take([{ held: all.slice(0, 4), movedAside: null }]);
+  bad.take([{ held: allWrites.slice(0, 4), movedAside: null }]);
   assert.match(bad.violations.join(), /write 5 was durable/);
 });
 
-test("a dot with two contents and a damaged file are reported", () => {
+test("a dot that is reused for different contents is reported, and so is a damaged file", () => {
   const twice = firstRun();
-  twice.take([{ held: all, movedAside: null }, { said: said(6, "1.3", "other") }]);
+  twice.take([{ held: allWrites, movedAside: null }, { said: writeAt(6, "1.3", "other") }]);
   assert.match(twice.violations.join(), /dot 1\.3 was used twice/);
+
   const damaged = firstRun();
-  damaged.take([{ held: all, movedAside: "state.db.corrupt-1" }]);
+  damaged.take([{ held: allWrites, movedAside: "state.db.corrupt-1" }]);
   assert.match(damaged.violations.join(), /a damaged file after kill 2/);
 });
 
-test("percentiles are the nearest rank", () => {
-  const hundred = Array.from({ length: 100 }, (_, at) => 100 - at);
+test("percentiles use the nearest-rank method", () => {
+  const hundred = Array.from({ length: 100 }, (_, index) => 100 - index);
   assert.deepEqual(timesOf(hundred), { count: 100, p50_ms: 50, p99_ms: 99, max_ms: 100 });
   assert.deepEqual(timesOf([]), { count: 0, p50_ms: 0, p99_ms: 0, max_ms: 0 });
 });

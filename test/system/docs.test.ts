@@ -1,3 +1,6 @@
+// Checks the documentation against the program: its commands, links, file paths and example
+// configurations.
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
@@ -48,8 +51,10 @@ const silent = { version: "", stdout: () => {}, stderr: () => {}, env: {} };
 // The program is only asked for its commands. It runs none.
 const program = await createProgram(silent as unknown as CliDeps, () => {});
 
-/** The commands on a page: lines of code blocks and text in backticks. */
-function typedIn(page: string): readonly string[] {
+/**
+ * Returns the text on a page that could be a command: lines of code blocks, and text in backticks.
+ */
+function findCodeSnippets(page: string): readonly string[] {
   const text = textOf(page);
   const indented = text.match(/^ {4,}\S.*$/gm) ?? [];
   const lines = blocksOf(page).flatMap((block) => block.text.split("\n"));
@@ -57,16 +62,18 @@ function typedIn(page: string): readonly string[] {
   return [...indented, ...lines, ...[...spans].map(([, span = ""]) => span)];
 }
 
-const CALLED =
+const COMMAND_CALL =
   /(?:^|&& |\| |[<$]\()\s*(?:sudo )?(?:node bin\/watercooler\.js|watercooler) ([a-z].*)$/;
 
-function misused(typed: string): string | undefined {
-  const [, rest] = CALLED.exec(typed.replace(/\s#.*$/, "").trim()) ?? [];
+/** Returns what is wrong with a `watercooler` command, or undefined if it is valid or isn't one. */
+function findUsageError(typed: string): string | undefined {
+  const [, rest] = COMMAND_CALL.exec(typed.replace(/\s#.*$/, "").trim()) ?? [];
   if (rest === undefined) return undefined;
+
   const words = rest.split(/\s+/).map((word) => word.replace(/[)"'|&;,]+$/, ""));
   let command: Command = program;
   while (command.commands.length > 0) {
-    const next = command.commands.find((one) => one.name() === words[0]);
+    const next = command.commands.find((subcommand) => subcommand.name() === words[0]);
     // `watercooler device` alone means all of its subcommands.
     // A command with options, such as `up`, also works without a subcommand.
     const standsAlone = words[0] === undefined || command.options.length > 0;
@@ -75,9 +82,11 @@ function misused(typed: string): string | undefined {
     words.shift();
     command = next;
   }
+
   const [first = ""] = words;
   const choices = command.registeredArguments[0]?.argChoices;
   if (/^[a-z]+$/.test(first) && choices?.includes(first) === false) return `no choice ${first}`;
+
   const known = new Set(command.options.flatMap(({ long, short }) => [long, short]));
   const end = words.findIndex((word) => ["|", "&&", ">", ""].includes(word));
   const unknown = (end < 0 ? words : words.slice(0, end))
@@ -90,18 +99,21 @@ function misused(typed: string): string | undefined {
 test("every command and option in the docs exists", () => {
   let calls = 0;
   for (const page of PAGES) {
-    for (const typed of typedIn(page)) {
-      if (CALLED.test(typed)) calls += 1;
-      assert.equal(misused(typed), undefined, `${page}: ${typed}`);
+    for (const typed of findCodeSnippets(page)) {
+      if (COMMAND_CALL.test(typed)) calls += 1;
+      assert.equal(findUsageError(typed), undefined, `${page}: ${typed}`);
     }
   }
+
   assert.ok(calls > 100, String(calls));
-  assert.equal(misused("watercooler rooms --colour"), "rooms has no --colour");
-  assert.equal(misused("watercooler completion dance"), "no choice dance");
-  assert.equal(misused("sudo watercooler dance"), "no command dance");
+  assert.equal(findUsageError("watercooler rooms --colour"), "rooms has no --colour");
+  assert.equal(findUsageError("watercooler completion dance"), "no choice dance");
+  assert.equal(findUsageError("sudo watercooler dance"), "no command dance");
 });
 
-/** All that users read besides the pages: messages, the page's texts, installers and units. */
+/**
+ * The other files whose text users see: messages, dashboard texts, installers and systemd units.
+ */
 const SHIPPED = ["src", "firmware-bridge", "deploy", "systemd"].flatMap((folder) =>
   readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
     .map((name) => `${folder}/${name}`)
@@ -113,9 +125,9 @@ const MENTIONED = /(?:["“`]|sudo |\b(?:run|with|execute|use):? )(watercooler [
 test("every command, option and page that a message or a shipped file names exists", () => {
   const problems = [...SHIPPED, "CHANGELOG.md", "watercooler.example.yaml"].flatMap((file) => {
     const text = textOf(file);
-    // Texts such as "watercooler entry 2" begin what is signed or hashed.
+    // Strings such as "watercooler entry 2" aren't commands, but prefixes of signed or hashed data.
     const commands = [...text.matchAll(MENTIONED)].map(([, typed = ""]) =>
-      / \d$/.test(typed) ? undefined : misused(typed),
+      / \d$/.test(typed) ? undefined : findUsageError(typed),
     );
     const pages = [...text.matchAll(/\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)].map(
       ([link, page = "", anchor]) =>
@@ -145,6 +157,7 @@ test("every link within the repository works", () => {
     const text = textOf(page).replaceAll(/^ *```[\s\S]*?^ *```$/gm, "");
     for (const [, target = ""] of text.matchAll(/\]\(([^)\s]+)\)/g)) {
       if (/^[a-z]+:/.test(target)) continue;
+
       links += 1;
       const [path = "", anchor] = target.split("#");
       const file = path === "" ? page : relative(ROOT, join(ROOT, dirname(page), path));
@@ -172,7 +185,7 @@ test("every source file and folder in the docs exists", () => {
 
 test("the contents page lists every page in docs", () => {
   const contents = textOf("docs/README.md");
-  for (const page of PAGES.filter((one) => one.startsWith("docs/"))) {
+  for (const page of PAGES.filter((path) => path.startsWith("docs/"))) {
     const name = relative("docs", page);
     if (name !== "README.md")
       assert.ok(contents.includes(`](${name})`), `docs/README.md does not list ${name}`);
@@ -182,8 +195,8 @@ test("the contents page lists every page in docs", () => {
 const SECTIONS = Object.keys({ ...fileSchema.entries, ...officeFileSchema.entries });
 
 /**
- * A code block, if it is a configuration or has lists of devices. Undefined for files of other
- * programs.
+ * Returns a YAML block if it contains Watercooler's configuration or lists of devices, or undefined
+ * if it belongs to another program.
  */
 function configurationOf(text: string): string | undefined {
   const keys = [...text.matchAll(/^(\w+):/gm)].map(([, key = ""]) => key);
@@ -194,8 +207,8 @@ function configurationOf(text: string): string | undefined {
 
 function problemsInOfficeFile({ devices = {}, rooms = {}, ...settings }): readonly string[] {
   const inDevices = Object.values<Record<string, unknown>>(devices).flatMap(
-    ({ password_env: _, ...one }) =>
-      findProblems(deviceSchema, { name: "a", ...one, pi: EXAMPLE_KEY }),
+    ({ password_env: _, ...device }) =>
+      findProblems(deviceSchema, { name: "a", ...device, pi: EXAMPLE_KEY }),
   );
   const problems = [...inDevices, ...findProblems(officeFileSchema, { rooms })];
   return [
@@ -209,11 +222,14 @@ test("every configuration in the docs is valid", async () => {
   for (const { page, language, text } of PAGES.flatMap(blocksOf)) {
     const file = language === "yaml" ? configurationOf(text) : undefined;
     if (file === undefined) continue;
+
     shown += 1;
     const checked = await checkConfig(page, file);
-    const all = checked.ok ? [] : problemsInOfficeFile(parse(file));
+    const messages = checked.ok ? [] : problemsInOfficeFile(parse(file));
     // An excerpt may refer to a section that another block shows.
-    const problems = all.filter((one) => one !== "" && !one.includes("isn't configured"));
+    const problems = messages.filter(
+      (message) => message !== "" && !message.includes("isn't configured"),
+    );
     assert.deepEqual(problems, [], text);
   }
   assert.ok(shown >= 10, String(shown));

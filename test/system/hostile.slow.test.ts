@@ -24,7 +24,7 @@ const START_MS_MAX = 30_000;
 const MOVE_MS_MAX = 15_000;
 /** After a write, a node writes nothing by itself for this long (records.ts: 8 s). */
 const QUIET_MS = 7_500;
-/** Differences that count as a coincidence. */
+/** How often an attack is retried if the state changed, because a change can be a coincidence. */
 const CHANGES_MAX = 2;
 /** On a very busy machine there is never a quiet moment, and the test fails. */
 const TRIES_MAX = 5;
@@ -32,7 +32,8 @@ const TRIES_MAX = 5;
 const ENTRIES_MIN = 2 * 4;
 const FLOOD = 200;
 /**
- * Gossip, vector and delta, which contain entries. Other types could make the member a neighbour.
+ * The message types that contain entries: gossip, vector and delta. Other types could accidentally
+ * make the sender a neighbour.
  */
 const NOISY_TYPES = [16, 33, 34];
 /** How much memory hostile input may cost a node, in MiB. A guess, for Pis with 512 MB. */
@@ -57,8 +58,9 @@ async function push(value: number, ...nodes: readonly NodeProcess[]): Promise<vo
 /** The memory in use and its maximum so far, in MiB. */
 function memoryOf({ pid }: NodeProcess): { readonly now: number; readonly peak: number } {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  const of = (what: string) => Number(new RegExp(`${what}:\\s+(\\d+)`).exec(status)?.[1]) / 1024;
-  return { now: of("VmRSS"), peak: of("VmHWM") };
+  const readMiB = (what: string) =>
+    Number(new RegExp(`${what}:\\s+(\\d+)`).exec(status)?.[1]) / 1024;
+  return { now: readMiB("VmRSS"), peak: readMiB("VmHWM") };
 }
 
 type Attack = () => Promise<unknown>;
@@ -71,21 +73,24 @@ test("hostile input over real sockets does not harm a node", async (t) => {
   const [a, b] = nodes;
   const portA = a.plan.meshPort;
   for (const node of nodes) node.start();
+
   const states = async () => {
-    const all = await Promise.all(nodes.map((node) => node.get<MeshDocument>("/v1/mesh")));
-    return all.filter((one) => one !== undefined);
+    const meshes = await Promise.all(nodes.map((node) => node.get<MeshDocument>("/v1/mesh")));
+    return meshes.filter((mesh) => mesh !== undefined);
   };
   const agree = async () => {
-    const all = await states();
-    const settled = all.every(({ entries }) => entries >= ENTRIES_MIN);
-    return all.length === 2 && settled && new Set(all.map(({ digest }) => digest)).size === 1;
+    const meshes = await states();
+    const settled = meshes.every(({ entries }) => entries >= ENTRIES_MIN);
+    return meshes.length === 2 && settled && new Set(meshes.map(({ digest }) => digest)).size === 1;
   };
   const up = async () => (await states()).length === 2;
+
   await until("both nodes answer", up, START_MS_MAX);
   await push(1, ...nodes);
   await until("both nodes agree", agree, START_MS_MAX);
-  const end = { host: "127.0.0.1", port: portA };
-  const address = addressOf(end.host, end.port);
+
+  const endpoint = { host: "127.0.0.1", port: portA };
+  const address = addressOf(endpoint.host, endpoint.port);
   const good = { papers: makeCredentials() };
   const foreign = { papers: makeCredentials() };
   const weak = await makeP256Credentials();
@@ -101,68 +106,79 @@ test("hostile input over real sockets does not harm a node", async (t) => {
     return pushedMs;
   };
 
-  const harmless = (what: string, metric: string, label: string, attack: Attack) =>
+  /**
+   * Runs an attack as a subtest. The attack must be counted in `metric` under `label`, leave the
+   * nodes' data unchanged, and not keep a real member from connecting afterwards.
+   */
+  const testAttack = (what: string, metric: string, label: string, attack: Attack) =>
     t.test(what, async () => {
       for (let tries = 0; ; tries++) {
         assert.ok(tries < TRIES_MAX, "no quiet moment: the machine is too busy");
         const pushedMs = await settle();
         const before = await states();
         const counted = await a.readMetric(metric, label);
+
         await attack();
         const moved = async () => (await a.readMetric(metric, label)) > counted;
         await until(`${metric} ${label} moves`, moved, MOVE_MS_MAX);
         const after = await states();
         if (performance.now() - pushedMs > QUIET_MS) continue;
-        const picture = ({ digest, entries }: { digest: string; entries: number }) =>
+
+        const summarize = ({ digest, entries }: { digest: string; entries: number }) =>
           `${entries} ${digest}`;
-        const was = before.map(picture);
-        const is = after.map(picture);
-        // A node can write about a problem by itself at any time, but not each time.
-        if (!isDeepStrictEqual(is, was) && tries < CHANGES_MAX) continue;
-        assert.deepEqual(is, was);
+        const summariesBefore = before.map(summarize);
+        const summariesAfter = after.map(summarize);
+        // A node may happen to record a problem during the attack, but not on every attempt.
+        if (!isDeepStrictEqual(summariesAfter, summariesBefore) && tries < CHANGES_MAX) continue;
+        assert.deepEqual(summariesAfter, summariesBefore);
         break;
       }
+
       for (const node of nodes) assert.ok(node.isRunning, node.log);
       const visitor = new MeshMember(root, good);
       await visitor.join(address);
       await visitor.leave();
     });
 
-  const keep = <Thing extends { destroy(): unknown } | { terminate(): unknown }>(thing: Thing) => {
+  const closeAfterTest = <Thing extends { destroy(): unknown } | { terminate(): unknown }>(
+    thing: Thing,
+  ) => {
     cleanups.push(() => ("destroy" in thing ? thing.destroy() : thing.terminate()));
     return thing;
   };
-  const raw = async (bytes: Uint8Array) => {
-    const socket = keep(connect(end, () => socket.write(bytes)));
+  const sendRaw = async (bytes: Uint8Array) => {
+    const socket = closeAfterTest(connect(endpoint, () => socket.write(bytes)));
     socket.on("error", () => {}).resume();
   };
-  const inTls = async (options: { key?: string; cert?: string }, bytes: Uint8Array) => {
-    const all = { ...end, ...options, rejectUnauthorized: false };
-    const socket = keep(tlsConnect(all, () => socket.write(bytes)));
+  const sendOverTls = async (options: { key?: string; cert?: string }, bytes: Uint8Array) => {
+    const tlsOptions = { ...endpoint, ...options, rejectUnauthorized: false };
+    const socket = closeAfterTest(tlsConnect(tlsOptions, () => socket.write(bytes)));
     socket.on("error", () => {}).resume();
   };
-  const card = { key: foreign.papers.keyPem, cert: foreign.papers.certificatePem };
+  const foreignIdentity = { key: foreign.papers.keyPem, cert: foreign.papers.certificatePem };
 
-  await harmless("random bytes", REFUSED, "no-tls", () => raw(randomBytes(5_000)));
-  await harmless("random bytes inside TLS", REFUSED, "not-websocket", () =>
-    inTls(card, randomBytes(5_000)),
+  await testAttack("random bytes", REFUSED, "no-tls", () => sendRaw(randomBytes(5_000)));
+  await testAttack("random bytes inside TLS", REFUSED, "not-websocket", () =>
+    sendOverTls(foreignIdentity, randomBytes(5_000)),
   );
-  await harmless("no certificate", REFUSED, "no-certificate", () => inTls({}, randomBytes(10)));
-  await harmless("a P-256 certificate", REFUSED, "wrong-key", () =>
-    inTls({ key: weak.keyPem, cert: weak.certificatePem }, randomBytes(10)),
+  await testAttack("no certificate", REFUSED, "no-certificate", () =>
+    sendOverTls({}, randomBytes(10)),
   );
-  await harmless("no hello", REFUSED, "no-hello", async () => {
-    keep(openAs(foreign.papers, address));
+  await testAttack("a P-256 certificate", REFUSED, "wrong-key", () =>
+    sendOverTls({ key: weak.keyPem, cert: weak.certificatePem }, randomBytes(10)),
+  );
+  await testAttack("no hello", REFUSED, "no-hello", async () => {
+    closeAfterTest(openAs(foreign.papers, address));
   });
-  await harmless("a huge frame before the hello", REFUSED, "oversize", async () => {
-    const socket = keep(openAs(foreign.papers, address));
+  await testAttack("a huge frame before the hello", REFUSED, "oversize", async () => {
+    const socket = closeAfterTest(openAs(foreign.papers, address));
     socket.once("open", () => socket.send(Buffer.alloc(20_000_000)));
   });
   for (const [what, claims] of [
     ["a peer of another mesh", otherRoot.id],
     ["a credential of another mesh in a hello for this one", root.id],
   ] as const) {
-    await harmless(what, REFUSED, "not-member", async () => {
+    await testAttack(what, REFUSED, "not-member", async () => {
       const attacker = new MeshMember(otherRoot, { ...foreign, claims });
       cleanups.push(() => attacker.leave());
       await assert.rejects(attacker.join(address), /refused: not-member/);
@@ -170,23 +186,23 @@ test("hostile input over real sockets does not harm a node", async (t) => {
   }
 
   // A Pi with a bug could send the next two.
-  await harmless("a member's huge frame", LOST, "oversize", async () => {
+  await testAttack("a member's huge frame", LOST, "oversize", async () => {
     const member = new MeshMember(root);
-    const socket = keep(await member.bare(address));
+    const socket = closeAfterTest(await member.bare(address));
     socket.send(Buffer.alloc(20_000_000));
   });
-  await harmless("a thousand frames of noise", UNREADABLE, "malformed", async () => {
-    const noise = Array.from({ length: 1_000 }, (_, at) => {
-      const type = NOISY_TYPES[at % NOISY_TYPES.length] ?? 0;
-      return Buffer.from([WIRE_VERSION, type, ...randomBytes(3 + (at % 300))]);
+  await testAttack("a thousand frames of noise", UNREADABLE, "malformed", async () => {
+    const noise = Array.from({ length: 1_000 }, (_, index) => {
+      const type = NOISY_TYPES[index % NOISY_TYPES.length] ?? 0;
+      return Buffer.from([WIRE_VERSION, type, ...randomBytes(3 + (index % 300))]);
     });
     const member = new MeshMember(root);
     cleanups.push(() => member.leave());
     const peer = await member.join(address);
     for (const frame of noise) member.send(peer, frame);
   });
-  await harmless(`${FLOOD} strangers at once`, REFUSED, "busy", async () => {
-    const sockets = Array.from({ length: FLOOD }, () => keep(connect(end)));
+  await testAttack(`${FLOOD} strangers at once`, REFUSED, "busy", async () => {
+    const sockets = Array.from({ length: FLOOD }, () => closeAfterTest(connect(endpoint)));
     for (const socket of sockets) socket.on("error", () => {}).resume();
     await until("some are refused", () => sockets.some(({ closed }) => closed), MOVE_MS_MAX);
     for (const socket of sockets) socket.destroy();
@@ -194,17 +210,19 @@ test("hostile input over real sockets does not harm a node", async (t) => {
 
   await t.test("the nodes still work, the log is short, and memory is bounded", async () => {
     await push(33.5, a);
-    const there = async () =>
+    const hasArrived = async () =>
       ((await b.get<ReadingDocument[]>("/v1/readings")) ?? []).some(
         (reading) => reading.value === 33.5,
       );
-    await until("the reading at the other node", there, MOVE_MS_MAX);
+    await until("the reading at the other node", hasArrived, MOVE_MS_MAX);
+
     const { now, peak } = memoryOf(a);
     console.log(
       `# memory ${Math.round(idle.now)} MiB before, ${Math.round(now)} after, ` +
         `the maximum was ${Math.round(peak)}`,
     );
     assert.ok(peak - idle.now < GROWTH_MIB_MAX, `${peak} MiB`);
+
     const lines = a.log.split("\n").filter((line) => /refused a|rejected an|frame/.test(line));
     assert.ok(lines.length < 40, a.log);
     assert.ok(!/^error/m.test(a.log), a.log);

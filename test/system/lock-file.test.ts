@@ -7,14 +7,16 @@ import { folder } from "../support/cli-harness.ts";
 
 const FILES = ["package.json", "package-lock.json"];
 
-test("npm ci accepts the lock file, and refuses one that is out of step", (context) => {
+test("npm ci accepts the lock file, and refuses it when it doesn't match package.json", (context) => {
   const copy = folder(context);
   for (const file of FILES) cpSync(file, join(copy, file));
-  // An empty cache, so that the lock file alone has to answer.
+
+  // Use an empty cache, so that npm can only rely on the lock file.
   const args = ["ci", "--dry-run", "--offline", "--ignore-scripts", "--cache", join(copy, "cache")];
-  // "npm test" passes its own folder on in variables.
+  // Drop the environment variables of "npm test", which point to the repository's folder.
   const env = { PATH: process.env.PATH, HOME: copy };
   const check = () => spawnSync("npm", args, { cwd: copy, env, encoding: "utf8" });
+
   const { status, stderr } = check();
   assert.equal(status, 0, `Run: npm install --package-lock-only\n${stderr}`);
 

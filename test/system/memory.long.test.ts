@@ -10,12 +10,14 @@ import { until } from "../support/until.ts";
 const MEMORY_MIB_MAX = 125;
 /** The nodes are idle when none has grown for this long. */
 const QUIET_MS = 20_000;
-/** Growth that can be garbage between two collections. */
+/**
+ * Growth up to this fraction is ignored, because it may be garbage that hasn't been collected yet.
+ */
 const GROWTH_SHARE_MAX = 0.02;
 
-test("an idle node stays within its budget of memory", async (context) => {
+test("an idle node stays within its memory budget", async (context) => {
   const more = { sensors: [{ platform: "simulated", name: "climate" }] };
-  const specs = Array.from({ length: 8 }, (_, at) => ({ name: `pi-${at}`, more }));
+  const specs = Array.from({ length: 8 }, (_, index) => ({ name: `pi-${index}`, more }));
   const office = RealOffice.empty(context);
   const nodes = await startPis(office, specs);
   await office.agreed();
@@ -23,8 +25,9 @@ test("an idle node stays within its budget of memory", async (context) => {
   await until("no node grows", async () => {
     const limits = nodes.map((node) => memoryMiB(node) * (1 + GROWTH_SHARE_MAX));
     await sleep(QUIET_MS);
-    return nodes.every((node, at) => memoryMiB(node) <= (limits[at] ?? 0));
+    return nodes.every((node, index) => memoryMiB(node) <= (limits[index] ?? 0));
   });
+
   for (const node of nodes) {
     const usedMiB = memoryMiB(node);
     console.log(`${node.plan.name}: ${Math.round(usedMiB)} MiB`);

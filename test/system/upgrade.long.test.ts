@@ -33,37 +33,44 @@ test("a mesh is upgraded from an older version one node at a time, and can go ba
   skip,
 }, async (t) => {
   const office = new RealOffice();
-  const plans = await office.plan(Array.from({ length: SIZE }, (_, at) => ({ name: `pi-${at}` })));
-  const run = office.nodes;
-  run.push(...plans.map((plan) => new NodeProcess({ ...plan, prefix: OLDER })));
+  const plans = await office.plan(
+    Array.from({ length: SIZE }, (_, index) => ({ name: `pi-${index}` })),
+  );
+  const nodes = office.nodes;
+  nodes.push(...plans.map((plan) => new NodeProcess({ ...plan, prefix: OLDER })));
   // The wrapper of the older program can't pass SIGKILL on.
-  t.after(() => Promise.all(run.map((node) => node.end("SIGTERM"))).then(() => office.remove()));
+  t.after(() => Promise.all(nodes.map((node) => node.end("SIGTERM"))).then(() => office.remove()));
+
   const agreed = async () => {
-    const meshes = await Promise.all(run.map((node) => node.get<MeshDocument>("/v1/mesh")));
-    return meshes.every((one) => one?.nodes === SIZE && one.digest === meshes[0]?.digest);
+    const meshes = await Promise.all(nodes.map((node) => node.get<MeshDocument>("/v1/mesh")));
+    return meshes.every((mesh) => mesh?.nodes === SIZE && mesh.digest === meshes[0]?.digest);
   };
-  const swap = async (at: number, prefix: readonly string[]) => {
-    const plan = plans[at];
+  const restartWith = async (index: number, prefix: readonly string[]) => {
+    const plan = plans[index];
     assert.ok(plan);
-    await run[at]?.end("SIGTERM");
+    await nodes[index]?.end("SIGTERM");
     const node = new NodeProcess({ ...plan, prefix });
-    run[at] = node;
+    nodes[index] = node;
     node.start();
+
     await until(`all agree after ${plan.name} changed its version`, agreed, STEP_MS_MAX);
-    assert.equal(await node.push("box", 20 + at), 202);
-    const others = await Promise.all(run.map((one) => one.get<NodeDocument[]>("/v1/nodes")));
+    assert.equal(await node.push("box", 20 + index), 202);
+    const others = await Promise.all(nodes.map((peer) => peer.get<NodeDocument[]>("/v1/nodes")));
     assert.ok(others.every((list) => list?.every(({ state }) => state === "online")));
   };
-  for (const node of run) node.start();
+
+  for (const node of nodes) node.start();
   await until("all nodes with the older version agree", agreed, STEP_MS_MAX);
   const target = "/v1/targets/pi-0/temperature";
-  assert.equal(await run[0]?.write("PUT", target, { value: 21 }), 200);
-  for (const at of plans.keys()) await swap(at, []);
-  for (const node of run) {
+  assert.equal(await nodes[0]?.write("PUT", target, { value: 21 }), 200);
+
+  for (const index of plans.keys()) await restartWith(index, []);
+  for (const node of nodes) {
     const stored = await node.get<{ readonly value: number }>(target);
     assert.equal(stored?.value, 21);
   }
+
   // Going back to the older version loses nothing.
-  await swap(0, OLDER);
-  assert.equal((await run[0]?.get<{ readonly value: number }>(target))?.value, 21);
+  await restartWith(0, OLDER);
+  assert.equal((await nodes[0]?.get<{ readonly value: number }>(target))?.value, 21);
 });

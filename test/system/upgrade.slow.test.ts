@@ -20,11 +20,11 @@ function withVersion({ plan }: NodeProcess, program: string): NodeProcess {
   return new NodeProcess({ ...plan, prefix: [process.execPath, WITH_TSX, program] });
 }
 
-async function agreed(nodes: readonly NodeProcess[]): Promise<void> {
+async function waitForAgreement(nodes: readonly NodeProcess[]): Promise<void> {
   const same = async () => {
     const meshes = await Promise.all(nodes.map((node) => node.get<MeshDocument>("/v1/mesh")));
     const [first] = meshes;
-    return meshes.every((one) => one?.nodes === 3 && one.digest === first?.digest);
+    return meshes.every((mesh) => mesh?.nodes === 3 && mesh.digest === first?.digest);
   };
   await until("all nodes have the same data", same).catch((error: Error) => {
     const logs = nodes.map(({ plan, log }) => `${plan.name}: ${log.slice(-LOG_CHARS_MAX)}`);
@@ -39,8 +39,8 @@ class Readings {
   private second = 0;
 
   async push(nodes: readonly NodeProcess[]): Promise<void> {
-    await until("the next second", () => this.mayGo());
-    // The difference is too large for a filter to drop a value.
+    await until("the next second", () => this.isNewSecond());
+    // A step of a whole degree is large enough that no filter drops the value.
     this.value += 1;
     for (const node of nodes) {
       if ((await node.push("box", this.value)) !== 202) continue;
@@ -50,19 +50,23 @@ class Readings {
   }
 
   /**
-   * At most one per second. A late one can be the second in a chart's step, as its minimum or
-   * maximum.
+   * Returns true once per second. A late reading can still share a one-second step of the chart
+   * with the next one, but then appears as that step's minimum or maximum.
    */
-  private mayGo(): boolean {
+  private isNewSecond(): boolean {
     const second = Math.floor(Date.now() / 1_000);
-    const may = second !== this.second;
+    const isNew = second !== this.second;
     this.second = second;
-    return may;
+    return isNew;
   }
 }
 
-/** The accepted readings that are missing in a node's history. */
-async function missing(node: NodeProcess, { taken }: Readings, from: Date): Promise<string> {
+/** Returns the accepted readings that are missing from a node's history, or "" if none are. */
+async function findMissingReadings(
+  node: NodeProcess,
+  { taken }: Readings,
+  from: Date,
+): Promise<string> {
   const to = new Date(from.getTime() + 900_000).toISOString();
   const span = `from=${from.toISOString()}&to=${to}&step=1s`;
   const lost: string[] = [];
@@ -77,7 +81,7 @@ async function missing(node: NodeProcess, { taken }: Readings, from: Date): Prom
 
 const unknownFrames = async (node: NodeProcess) =>
   Number(/frames_rejected_total\{reason="unknown"\} (\d+)/.exec(await node.text("/metrics"))?.[1]);
-const wires = async (node: NodeProcess) =>
+const wireVersions = async (node: NodeProcess) =>
   new Set((await node.get<MeshDocument>("/v1/mesh"))?.connections.map(({ wire }) => wire));
 
 test("a mesh can be upgraded one node at a time, to a new wire version", async (t) => {
@@ -89,6 +93,7 @@ test("a mesh can be upgraded one node at a time, to a new wire version", async (
   const b = later(oldB);
   const c = later(oldC);
   t.after(() => Promise.all([a, b, c].map((node) => node.end("SIGKILL"))));
+
   const readings = new Readings();
   const idA = (await oldA.get<MeshDocument>("/v1/mesh"))?.self ?? "";
   await readings.push(office.nodes);
@@ -97,11 +102,12 @@ test("a mesh can be upgraded one node at a time, to a new wire version", async (
     await oldA.end("SIGTERM");
     await readings.push([oldB, oldC]);
     a.start();
-    await agreed([a, oldB, oldC]);
+    await waitForAgreement([a, oldB, oldC]);
     await readings.push([a, oldB, oldC]);
     await until("its new entry", () => a.log.includes(`holds ${NEXT_KEY} of ${idA}`));
-    await agreed([a, oldB, oldC]);
-    assert.deepEqual([...(await wires(a))], [NEXT_WIRE - 1]);
+    await waitForAgreement([a, oldB, oldC]);
+
+    assert.deepEqual([...(await wireVersions(a))], [NEXT_WIRE - 1]);
     for (const node of [oldB, oldC]) {
       await until("messages of the new type", async () => (await unknownFrames(node)) > 0);
       assert.equal(await node.status("/v1/health"), 200);
@@ -117,32 +123,36 @@ test("a mesh can be upgraded one node at a time, to a new wire version", async (
     b.start();
     const holds = `holds ${NEXT_KEY} of ${idA}`;
     await until("the new entry, from an old node", () => b.log.includes(holds));
+
     a.start();
-    await agreed([a, b, oldC]);
+    await waitForAgreement([a, b, oldC]);
     await readings.push([a, b, oldC]);
-    await until("the new wire version", async () => (await wires(a)).has(NEXT_WIRE));
-    assert.deepEqual([...(await wires(oldC))], [NEXT_WIRE - 1]);
+    await until("the new wire version", async () => (await wireVersions(a)).has(NEXT_WIRE));
+    assert.deepEqual([...(await wireVersions(oldC))], [NEXT_WIRE - 1]);
   });
 
   await t.test("in the end all nodes use the new version, and no reading was lost", async () => {
     await oldC.end("SIGTERM");
     await readings.push([a, b]);
     c.start();
-    await agreed([a, b, c]);
+    await waitForAgreement([a, b, c]);
     await readings.push([a, b, c]);
+
     for (const node of [a, b, c]) {
-      const isNew = async () => [...(await wires(node))].join() === String(NEXT_WIRE);
+      const isNew = async () => [...(await wireVersions(node))].join() === String(NEXT_WIRE);
       await until(`${node.plan.name} only uses the new version`, isNew);
+
       let lost = "";
-      const whole = async () => {
-        lost = await missing(node, readings, from);
+      const isComplete = async () => {
+        lost = await findMissingReadings(node, readings, from);
         return lost === "";
       };
       const why = () => `readings at ${node.plan.name}: ${lost}`;
-      await until("all readings", whole).catch((error: Error) =>
+      await until("all readings", isComplete).catch((error: Error) =>
         assert.fail(`${error.message}; lost ${why()}`),
       );
     }
+
     assert.deepEqual(
       [...readings.taken].map(([, { length }]) => length),
       [5, 6, 5],

@@ -10,18 +10,24 @@ import { readCsvText } from "../../support/read-csv.ts";
 
 const TIME = "2026-03-24 09:00";
 
+/**
+ * Reads a CSV text, with `columns` as the values of --column. In the result, `table` describes each
+ * column as "room|kind|unit|source of the unit", or as "ignored".
+ */
 async function read(file: string, text: string, columns: string[] = [], dateOrder?: DateOrder) {
   const corrections = { columns: columns.map(parseCorrection), dateOrder, timeZone: "UTC" };
   const { rows, explanation, warnings } = await readCsvText(file, text, corrections);
   checkAllApply(corrections, [explanation]);
 
-  const table = explanation.columns.map((one) =>
-    "ignored" in one ? "ignored" : `${one.room}|${one.kind}|${one.unit}|${one.unit_from}`,
+  const table = explanation.columns.map((column) =>
+    "ignored" in column
+      ? "ignored"
+      : `${column.room}|${column.kind}|${column.unit}|${column.unit_from}`,
   );
   return { rows, table, warnings, values: rows.map(({ value }) => value) };
 }
 
-test("a heading gives the room, the kind and the unit", async () => {
+test("the room, kind and unit of a column are recognised from its heading", async () => {
   for (const [heading, cell, expected] of [
     ["T1", "21", "Room 1|temperature|°C|assumed"],
     ["T1", "70", "Room 1|temperature|°F|assumed"],
@@ -75,7 +81,7 @@ test("a heading gives the room, the kind and the unit", async () => {
   }
 });
 
-test("without a header, the file's name, a unit or a correction gives the kind", async () => {
+test("without a header row, the kind comes from the file's name, a unit or a correction", async () => {
   const named = await read("lab_temperature_log.csv", `${TIME},69`);
   assert.deepEqual(named.table, ["Lab|temperature|°F|assumed"]);
 
@@ -87,7 +93,7 @@ test("without a header, the file's name, a unit or a correction gives the kind",
   assert.equal(table[2], "ignored");
 });
 
-test("a zone in the heading applies to the times that have none", async () => {
+test("a time zone in the heading applies to the times that don't have their own", async () => {
   for (const [heading, time, expected] of [
     ["Time (UTC)", TIME, "09:00"],
     ["timestamp_utc", TIME, "09:00"],
@@ -100,7 +106,7 @@ test("a zone in the heading applies to the times that have none", async () => {
   }
 });
 
-test("a logger's title, separate dates and times, and bad cells don't stop a file", async () => {
+test("a file is read despite a title line, separate date and time columns, and invalid cells", async () => {
   const lines = ["Logger 7;;;", "Date;Time;Temp, °C;RH", "24.03.2026;09:00;21,5;"];
   const { rows, warnings } = await read(
     "a.csv",
@@ -116,7 +122,7 @@ test("a logger's title, separate dates and times, and bad cells don't stop a fil
   assert.match(warnings.join(), /on line 4: "ERR"/);
 });
 
-test("the rooms of a German or Portuguese sheet stay apart", async () => {
+test("the room column is recognised by its German or Portuguese heading", async () => {
   for (const heading of ["Zeit;Raum;Raumtemperatur", "Data;Sala;Temperatura"]) {
     const { rows } = await read("a.csv", `${heading}\n${TIME};A;21,5\n${TIME};B;18`);
     assert.deepEqual(
@@ -131,6 +137,7 @@ test("the order of day and month is never guessed", async () => {
     const { rows } = await read("a.csv", `${heading},temp\n3/4/2026 9:00,21`, [], order);
     return new Date(rows[0]?.atMs ?? 0).getUTCMonth() + 1;
   };
+
   await assert.rejects(monthOf("time"), /either the day or the month/);
   assert.equal(await monthOf("time", "dmy"), 4);
   assert.equal(await monthOf("time", "mdy"), 3);
@@ -146,6 +153,7 @@ test("--column corrects a column, and a mistake in it is an error", async () => 
     "t_out:room=Roof, east",
     "a.csv/probe:kind=CO₂,room=Lab",
   ];
+
   const { table, values } = await read("a.csv", file, columns);
   assert.deepEqual(values, [0, 45, 5, 600]);
   assert.deepEqual(table?.slice(2), [
@@ -159,7 +167,7 @@ test("--column corrects a column, and a mistake in it is an error", async () => 
   await assert.rejects(read("a.csv", file, ["T1=Kitchen"]), /Write it like/);
 });
 
-test("Home Assistant's values last until the next row, and unavailable is a gap", async () => {
+test('Home Assistant\'s values last until the next row, and "unavailable" leaves a gap', async () => {
   const startMs = Date.UTC(2026, 2, 24);
   const changes = [
     ["sensor.lab_temperature", "20", 0],
@@ -174,6 +182,7 @@ test("Home Assistant's values last until the next row, and unavailable is a gap"
     ([id, state, minute]) =>
       `${id},${state},${new Date(startMs + minute * MINUTE_MS).toISOString()}`,
   );
+
   const { rows } = await read("history.csv", ["entity_id,state,last_changed", ...lines].join("\n"));
   assert.deepEqual(
     rows.map(({ atMs, value }) => `${(atMs - startMs) / MINUTE_MS}: ${value}`),
@@ -181,13 +190,14 @@ test("Home Assistant's values last until the next row, and unavailable is a gap"
   );
 });
 
-test("send and a recording read the same kinds and values", async () => {
+test("the send command and the CSV reader understand the same kinds and values", async () => {
   const ofEachKind = KIND_NAMES.map((kind): [string, string, Kind, number] => {
     const { max } = KINDS[kind];
     const unit = kind === "voc" ? "index" : UNITS[unitOf(kind)].symbol;
     const text = isBooleanKind(kind) ? "TRUE" : `${max},0 ${unit}`;
     return [kind.toUpperCase(), text.trim(), kind, max];
   });
+
   for (const [name, text, kind, value] of [
     ...ofEachKind,
     ["Temp", "21,5", "temperature", 21.5],

@@ -29,25 +29,27 @@ import {
   tempFolder,
 } from "./backup-files.ts";
 
-test("a backup is a tar file for its owner only, with checksums for sha256sum", async (t) => {
+test("a backup is a tar file that only its owner can read, with checksums for sha256sum", async (t) => {
   const folder = tempFolder(t);
   stoppedNode(join(folder, "data"), "a");
   writeFileSync(join(folder, "data", "setup-code"), "secret");
   const path = join(folder, "pi.backup");
   await backUpStopped(join(folder, "data"), path);
   assert.equal(statSync(path).mode & 0o777, 0o600);
+
   const listed = execFileSync("tar", ["-tvf", path], { encoding: "utf8" });
   const names = [...listed.matchAll(/(\S+)$/gm)].map(([name]) => name);
   const expected = ["watercooler-backup.json", "identity.pem", "state.db", "SHA256SUMS"];
   assert.deepEqual(names, expected);
   assert.doesNotMatch(listed, /^-[rwx-]{3}[^-]/m);
+
   const out = join(folder, "out");
   mkdirSync(out);
   execFileSync("tar", ["-xf", path, "-C", out]);
   execFileSync("sha256sum", ["--check", "--strict", "SHA256SUMS"], { cwd: out, stdio: "pipe" });
 });
 
-test("a backup never takes the place of a device, a pipe or a link, even with --force", async (t) => {
+test("a backup never overwrites a pipe, a symlink or a folder, even with --force", async (t) => {
   const folder = tempFolder(t);
   const data = join(folder, "data");
   const pipe = join(folder, "pipe");
@@ -55,23 +57,27 @@ test("a backup never takes the place of a device, a pipe or a link, even with --
   stoppedNode(data, "old");
   execFileSync("mkfifo", [pipe]);
   execFileSync("ln", ["-s", join(data, "identity.pem"), link]);
+
   for (const path of [pipe, link, data]) {
     const made = await backUp({ ...order(data, path), overwrite: "replace" });
     assert.match(made.ok ? "" : made.error, /is not a regular file/);
   }
 });
 
-test("a backup and a node are only replaced with --force, which moves the node aside", async (t) => {
+test("replacing a backup or a node's data needs --force, which moves the old data aside", async (t) => {
   const folder = tempFolder(t);
   const data = join(folder, "data");
   const path = join(folder, "pi.backup");
   stoppedNode(data, "old");
   await backUpStopped(data, path);
+
   const again = await backUp({ ...order(data, path), overwrite: "refuse" });
   assert.match(again.ok ? "" : again.error, /already exists\. Choose another .* --force/);
+
   const target = join(folder, "new", "data");
   assert.ok((await restoreInto(path, target)).ok);
   assert.equal(markIn(target), "old");
+
   const before = contents(target);
   const refused = await restoreInto(path, target);
   assert.match(refused.ok ? "" : refused.error, /already contains a Pi's data.*--force/);
@@ -94,12 +100,14 @@ test("the backup of a killed node contains the data in its write-ahead log", asy
   const data = join(folder, "data");
   const killed = join(folder, "killed");
   stoppedNode(data, "before");
+
   const store = openSqlite(data);
-  // The first commit empties the log, whose content is unknown.
+  // Commit twice, because the first commit after opening the store empties the write-ahead log.
   for (const mark of ["in the file", "in the log"]) store.commit({ meta: { mark } }, "durable");
   cpSync(data, killed, { recursive: true });
   store.close();
   assert.ok(statSync(join(killed, "state.db-wal")).size > 0);
+
   await backUpStopped(killed, join(folder, "pi.backup"));
   assert.ok((await restoreInto(join(folder, "pi.backup"), join(folder, "new"))).ok);
   assert.equal(markIn(join(folder, "new")), "in the log");
@@ -115,6 +123,7 @@ test("a damaged, incomplete or invalid backup is refused before anything changes
   const target = join(folder, "target");
   assert.ok((await restoreInto(path, target)).ok);
   const good = contents(target);
+
   const bad = join(folder, "bad.backup");
   let refused = 0;
   const lengths = [0, 1, 511, 512, 1_024, 2_000, whole.length - 1_024, whole.length - 1];
@@ -123,18 +132,20 @@ test("a damaged, incomplete or invalid backup is refused before anything changes
     const torn = await restoreInto(bad, target, "move aside");
     assert.match(torn.ok ? "" : torn.error, /because .* Nothing was changed/, `${length}`);
   }
+
   // A backup with a flipped bit is refused, unless the bit is in the padding of a block.
-  for (let at = 0; at < whole.length; at += 97) {
+  for (let offset = 0; offset < whole.length; offset += 97) {
     const bytes = Buffer.from(whole);
-    bytes[at] = (bytes[at] ?? 0) ^ (1 << (at % 8));
+    bytes[offset] = (bytes[offset] ?? 0) ^ (1 << (offset % 8));
     writeFileSync(bad, bytes);
     const opened = readBackup(bad);
     if (opened.ok) {
-      assert.equal(whole[at], 0, `byte ${at} is not checked`);
+      assert.equal(whole[offset], 0, `byte ${offset} is not checked`);
     } else refused += 1;
   }
   assert.ok(refused > whole.length / 97 / 2, `${refused} refused`);
   assert.deepEqual(contents(target), good);
+
   const hostile: readonly (readonly [HeaderData, RegExp])[] = [
     [{ path: "../evil" }, /contains "..\?evil", which doesn't belong/],
     [{ path: "/etc/identity.pem" }, /doesn't belong/],
@@ -153,9 +164,11 @@ test("a damaged, incomplete or invalid backup is refused before anything changes
     const evil = await restoreInto(bad, target, "move aside");
     assert.match(evil.ok ? "" : evil.error, expected);
   }
+
   writeFileSync(bad, gzipSync(whole));
   assert.equal((await restoreInto(bad, target, "move aside")).ok, false, "compressed");
   assert.deepEqual(contents(target), good);
+
   const foreign = readBackup(import.meta.filename);
   assert.match(foreign.ok ? "" : foreign.error, /not a Watercooler backup/);
 });
@@ -166,15 +179,17 @@ test("an interrupted restore has no effect, or is completed later", async (t) =>
   const path = join(folder, "pi.backup");
   stoppedNode(join(folder, "other"), "new");
   await backUpStopped(join(folder, "other"), path);
+
   const { renameSync } = fs;
   const seen = new Set<string>();
   for (let steps = 0, cutShort = true; cutShort; steps++) {
     rmSync(data, { recursive: true, force: true });
     stoppedNode(data, "old");
     const old = contents(data);
+
     let left = steps;
     cutShort = false;
-    // Every important step is a rename. The process "dies" at one of them.
+    // Every step that matters is a rename, so simulate a power cut at each rename in turn.
     fs.renameSync = (from, to) => {
       if (left === 0) cutShort = true;
       if (cutShort) throw new Error("power cut");
@@ -182,9 +197,11 @@ test("an interrupted restore has no effect, or is completed later", async (t) =>
       renameSync(from, to);
     };
     syncBuiltinESMExports();
+
     const done = await restoreInto(path, data, "move aside").catch(() => undefined);
     fs.renameSync = renameSync;
     syncBuiltinESMExports();
+
     assert.equal(done?.ok ?? false, !cutShort);
     assert.deepEqual(finishRestore(data), { ok: true, value: undefined });
     const mark = markIn(data);
@@ -199,17 +216,19 @@ test("an interrupted restore has no effect, or is completed later", async (t) =>
     }
     assert.ok(steps < 50);
   }
+
   assert.deepEqual([...seen], ["old", "new"]);
   assert.ok(!existsSync(join(data, "restore.ready")));
 });
 
-test("a backup has the configuration, for tar to take out", async (t) => {
+test("a backup includes the configuration file, which can be extracted with tar", async (t) => {
   const folder = tempFolder(t);
   const data = join(folder, "data");
   const path = join(folder, "pi.backup");
   stoppedNode(data, "a");
   const configPath = join(folder, "old.yaml");
   writeFileSync(configPath, "node: { name: lab }");
+
   assert.ok((await backUp({ ...order(data, path), configPath })).ok);
   const text = execFileSync("tar", ["-xOf", path, "watercooler.yaml"], { encoding: "utf8" });
   assert.equal(text, "node: { name: lab }");

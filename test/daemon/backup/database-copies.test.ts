@@ -17,6 +17,7 @@ function runningNode(context: TestContext, history: Copyable = { copyTo: async (
   stoppedNode(data, "a");
   const store = openSqlite(data);
   context.after(() => store.close());
+
   const timers = new Map<number, () => void>();
   const node = {
     config: { dataDir: data },
@@ -29,21 +30,23 @@ function runningNode(context: TestContext, history: Copyable = { copyTo: async (
   return { data, store, copies, timers, folder: join(data, `backup-${REQUEST.id}`) };
 }
 
-test("a copy has the changes and deletions that happen while it is written", async (t) => {
+test("a database copy includes the changes and deletions made while it is being written", async (t) => {
   const { store, folder } = runningNode(t);
   store.commit({ meta: { mark: "Deleted Name", large: "x".repeat(2_000_000) } }, "durable");
   mkdirSync(folder);
+
   const copying = store.copyTo(join(folder, "state.db"));
   store.commit({ meta: { mark: "b" }, scrub: "file" }, "durable");
   await copying;
   assert.ok(!readFileSync(join(folder, "state.db")).includes("Deleted Name"));
   assert.equal(markIn(folder), "b");
+
   const cancelled = store.copyTo(join(folder, "other.db"));
   rmSync(folder, { recursive: true });
   await assert.rejects(cancelled, /cancelled/);
 });
 
-test("the node deletes the copies of a killed command: later, at a stop and at a start", async (t) => {
+test("leftover copies are deleted after a timeout, and when the node stops or starts", async (t) => {
   const { copies, timers, folder } = runningNode(t);
   for (const end of [() => timers.get(COPIES_KEPT_MS)?.(), () => copies.stop()]) {
     assert.deepEqual(await copies.write(REQUEST), ok({ done: true }));
@@ -51,34 +54,39 @@ test("the node deletes the copies of a killed command: later, at a stop and at a
     end();
     assert.ok(!existsSync(folder));
   }
+
   const ofKilledRestore = join(folder, "..", "restore.part");
   for (const left of [folder, ofKilledRestore]) mkdirSync(left);
   copies.start();
   assert.deepEqual([folder, ofKilledRestore].filter(existsSync), []);
 });
 
-test("a slow copy is asked for again, and a failed one leaves nothing", async (t) => {
+test("a slow copy is reported as not done yet, and a failed copy leaves no files", async (t) => {
   let fail = (_: Error) => {};
   const copyTo = () =>
     new Promise<void>((_, reject) => {
       fail = reject;
     });
   const { copies, timers, folder } = runningNode(t, { copyTo });
+
   const first = copies.write(REQUEST);
   for (const expire of timers.values()) expire();
   assert.deepEqual(await first, ok({ done: false }));
+
   fail(new Error("disk is full"));
   const second = await copies.write(REQUEST);
   assert.match(second.ok ? "" : second.error.detail, /disk is full.*Free up some space/);
   assert.ok(!existsSync(folder));
 });
 
-test("Ctrl-C and an answer from the wrong node leave no file", async (t) => {
+test("a backup leaves no file if it is interrupted, or if it asked the wrong node", async (t) => {
   const { data, copies } = runningNode(t);
   const before = readdirSync(data);
   const job = order(data, join(data, "pi.backup"));
+
   const wrong = await backUp({ ...job, askForCopies: async () => {} });
   assert.match(wrong.ok ? "" : wrong.error, /doesn't use .* the correct Pi with --node/);
+
   const interrupted = await backUp({
     ...job,
     signal: AbortSignal.abort(),

@@ -21,14 +21,18 @@ import {
 const skip = process.getuid?.() === 0 ? false : "needs root, as with sudo";
 const NOBODY = 65_534;
 
-/** A data folder of the service's user, and a folder that only root can use, with a backup. */
-async function machine(context: TestContext) {
+/**
+ * Creates a data folder that belongs to the service's user. Its backup is in `roots`, a folder that
+ * only root can use.
+ */
+async function prepareFolders(context: TestContext) {
   const folder = tempFolder(context);
   chmodSync(folder, 0o755);
   const dataDir = join(folder, "data");
   const roots = join(folder, "root");
   stoppedNode(dataDir, "a");
   execFileSync("chown", ["-R", `${NOBODY}:${NOBODY}`, dataDir]);
+
   mkdirSync(roots, { mode: 0o770 });
   writeFileSync(join(roots, "shadow"), "secret");
   const backup = join(roots, "pi.backup");
@@ -39,7 +43,7 @@ async function machine(context: TestContext) {
 test("root's own backup belongs to root, and restored files to the service", {
   skip,
 }, async (t) => {
-  const { dataDir, backup } = await machine(t);
+  const { dataDir, backup } = await prepareFolders(t);
   assert.equal(statSync(backup).uid, 0);
   assert.ok((await restoreInto(backup, dataDir, "move aside")).ok);
   assert.equal(execFileSync("find", [dataDir, "!", "-uid", `${NOBODY}`]).toString(), "");
@@ -49,7 +53,7 @@ test("root's own backup belongs to root, and restored files to the service", {
 test("a backup belongs to the user who ran sudo, and no one else can read it", {
   skip,
 }, async (t) => {
-  const { dataDir, roots } = await machine(t);
+  const { dataDir, roots } = await prepareFolders(t);
   const backUpTo = (file: string) =>
     run(["backup", file, "--data", dataDir], { SUDO_UID: "1234", SUDO_GID: "2345" }, roots);
 
@@ -60,19 +64,24 @@ test("a backup belongs to the user who ran sudo, and no one else can read it", {
   assertFailed(await backUpTo("stick/own.backup"), 1, /Can't find the folder \S+stick\./);
 });
 
-test("a link in the data folder does not put root's files into a backup", { skip }, async (t) => {
-  const { dataDir, roots } = await machine(t);
+test("a symlink in the data folder can't smuggle root's files into a backup", {
+  skip,
+}, async (t) => {
+  const { dataDir, roots } = await prepareFolders(t);
   symlinkSync(join(roots, "shadow"), join(dataDir, "membership.json"));
   const path = join(roots, "second.backup");
   assert.equal((await backUp(order(dataDir, path))).ok, false);
   assert.ok(!existsSync(path) && !existsSync(`${path}.part`));
 });
 
-test("a link in the data folder does not make root move its files", { skip }, async (t) => {
-  const { dataDir, roots, backup } = await machine(t);
+test("a symlink in the data folder can't trick root into moving root's own files", {
+  skip,
+}, async (t) => {
+  const { dataDir, roots, backup } = await prepareFolders(t);
   chmodSync(roots, 0o775);
   symlinkSync(roots, join(dataDir, "restore.placing"));
   const before = contents(roots);
+
   const intent = { code: undefined, address: undefined, ifMember: "leave" } as const;
   const joined = await joinOffice({ dataDir } as Config, intent, { log: silentLog } as EnterPorts);
   assert.equal(joined.ok, false);

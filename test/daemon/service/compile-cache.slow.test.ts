@@ -12,25 +12,29 @@ import { until } from "../../support/until.ts";
 const ROOT = dirname(dirname(PROGRAM));
 const skip = "flushCompileCache" in nodeModule ? false : "this Node.js has no compile cache";
 
-test("a node keeps its compiled code, and root shares none", { skip }, async (context) => {
-  // A copy, because the other tests share the cache of the source folder.
+test("a node caches its compiled code, and root never shares a cache with the service's user", {
+  skip,
+}, async (context) => {
+  // Run a copy of the program, because the other tests share the cache in the repository.
   const copy = folder(context);
   const filter = (path: string) => !path.endsWith(".map");
   for (const path of ["bin", "package.json", "dist/app"]) {
     fs.cpSync(join(ROOT, path), join(copy, path), { recursive: true, filter });
   }
-  // The second one exists where the prebuilt SQLite is used.
+  // dist/node_modules only exists if the prebuilt SQLite is used.
   for (const path of ["node_modules", "dist/node_modules"]) {
     fs.symlinkSync(join(ROOT, path), join(copy, path));
   }
-  const own = join(copy, "dist/cache");
+
+  const programCache = join(copy, "dist/cache");
   const state = join(copy, "state");
-  for (const path of [own, state]) fs.mkdirSync(path);
-  const [used, unused] = process.geteuid?.() === 0 ? [own, state] : [state, own];
+  for (const path of [programCache, state]) fs.mkdirSync(path);
+  const [used, unused] = process.geteuid?.() === 0 ? [programCache, state] : [state, programCache];
+
   const [lab] = await RealOffice.empty(context).add({ name: "lab" });
   const args = [join(copy, "bin/watercooler.js"), "up", "--json", "--config", lab.prepare()];
 
-  /** Starts the node, and cuts its power when it is ready. */
+  /** Starts the node, and kills it as soon as it is ready. */
   const run = async () => {
     const env = { ...process.env, STATE_DIRECTORY: state };
     const node = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "ignore"] });

@@ -7,7 +7,7 @@ import { until } from "../../support/until.ts";
 
 const skip = lanMissing();
 
-test("a Pi takes connections from its own and listed networks, not from the Internet", {
+test("a Pi accepts connections from private, local and listed networks, but not the Internet", {
   skip,
 }, async (context) => {
   const lan = new Lan([undefined, undefined]);
@@ -18,9 +18,11 @@ test("a Pi takes connections from its own and listed networks, not from the Inte
   for (const address of ["198.51.100.2/24", "203.0.113.5/32", "192.168.5.5/32"]) {
     other.addAddress(address);
   }
+
   const answers = (source: string, url: string) => {
     const curl = ["curl", "-sk", "--max-time", "20", "--interface", source, url];
-    // The mesh port sends no status to a client without a certificate, but it shakes hands.
+    // The mesh port sends no HTTP status to a client without a certificate, so a completed TLS
+    // handshake also counts as an answer.
     const { stdout } = spawnSync("ip", [
       "netns",
       "exec",
@@ -35,12 +37,14 @@ test("a Pi takes connections from its own and listed networks, not from the Inte
   };
   const urls = [`http://${pi.address}:8080/v1/rooms`, `https://${pi.address}:7946`];
   const answered = (source: string) => urls.map((url) => answers(source, url));
+
   pi.start();
   await until("the Pi answers", () => pi.get("/v1/node") !== undefined);
 
   assert.deepEqual(answered("192.168.5.5"), [true, true]);
   assert.deepEqual(answered("198.51.100.2"), [true, true]);
   assert.doesNotMatch(pi.text("/v1/alerts"), /public address/);
+
   assert.deepEqual(answered("203.0.113.5"), [false, false]);
   await until("an alert names it", () =>
     /public address 203\.0\.113\.5/.test(pi.text("/v1/alerts")),

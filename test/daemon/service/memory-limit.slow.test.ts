@@ -14,7 +14,7 @@ const UNIT = inRepository("systemd/watercooler.service");
 const FAULTS = new URL("./service-fault.mjs", import.meta.url);
 const WAIT_MS_MAX = 60_000;
 
-test("a node that leaks switches its heater off, stops, and says why after the restart", async (context) => {
+test("a node that leaks memory switches its heater off, stops, and says why after restarting", async (context) => {
   const plug = new FakePlug("shelly-plus");
   const served = await ServedPlug.start(plug);
   context.after(() => served.stop());
@@ -29,14 +29,15 @@ test("a node that leaks switches its heater off, stops, and says why after the r
     more: { actuators: [{ ...heater, min_off_time: "0s" }] },
     prefix: [...withoutCoreDump, "env", `${options} --import=${FAULTS}`, `FAULT_FILE=${faultFile}`],
   });
-  const endBy = async (fault: string) => {
+
+  const crashWith = async (fault: string) => {
     writeFileSync(faultFile, fault);
     process.kill(pi.pid ?? Number.NaN, "SIGUSR2");
     await until("the node has ended", () => !pi.isRunning, WAIT_MS_MAX);
   };
   const problems = async () =>
     sentencesOf((await pi.get<AlertDocument[]>("/v1/alerts")) ?? [], "memory-exceeded");
-  const restartAndTell = async () => {
+  const restartAndExpectAlert = async () => {
     await pi.up();
     await until("it says why", async () => (await problems()) !== "", WAIT_MS_MAX);
     assert.match(pi.log, /stopped last time because it was using too much memory/);
@@ -52,15 +53,15 @@ test("a node that leaks switches its heater off, stops, and says why after the r
   await until("the heater is on", () => plug.isOn, WAIT_MS_MAX);
   assert.equal(await problems(), "");
 
-  // Node's own limit does not count buffers.
-  await endBy("leak-buffers 320");
+  // Node.js's heap limit doesn't count buffers, so Watercooler must notice this leak itself.
+  await crashWith("leak-buffers 320");
   assert.deepEqual([pi.exitCode, plug.changes], [1, ["on", "off"]]);
   assert.match(pi.log, /using too much memory\. used_mib=\d+ limit_mib=3[23]\d /);
-  await restartAndTell();
+  await restartAndExpectAlert();
 
-  // No check can run before the heap is full.
-  await endBy("fill-heap");
-  await restartAndTell();
+  // This time, the heap fills up before Watercooler's own check can run.
+  await crashWith("fill-heap");
+  await restartAndExpectAlert();
 
   await pi.end("SIGTERM");
   assert.equal(pi.exitCode, 0);

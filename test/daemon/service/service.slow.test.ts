@@ -14,8 +14,8 @@ import { until } from "../../support/until.ts";
 import { type ServedNode, serve } from "./service-node.ts";
 
 /**
- * With this, the node sends a message every 1.5 s. Half of that may pass in a block or until the
- * API answers.
+ * With this timeout, the node sends a watchdog message every 1.5 s. It skips the message if its
+ * event loop was blocked, or its API didn't answer, for more than half of that interval.
  */
 const WATCHDOG_MS = 4_500;
 const BLOCK_MS = 3_000;
@@ -34,7 +34,7 @@ print(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
 const hasSystemd = spawnSync("systemd-notify", ["--version"]).status === 0;
 const skip = hasSystemd ? false : "systemd-notify is missing: apt-get install systemd";
 
-function office(more: object = {}) {
+function nodeConfig(more: object = {}) {
   return {
     mesh: { listen: "127.0.0.1:0", discovery: "off" },
     api: { listen: "127.0.0.1:0" },
@@ -48,7 +48,7 @@ async function read<T>(node: ServedNode, path: string): Promise<T> {
   return (await (await fetchAsRoot(data, `${node.api}${path}`)).json()) as T;
 }
 
-function rewrite(node: ServedNode, change: object): void {
+function editConfig(node: ServedNode, change: object): void {
   const now = JSON.parse(readFileSync(node.config, "utf8")) as object;
   writeFileSync(node.config, JSON.stringify({ ...now, ...change }));
 }
@@ -56,24 +56,35 @@ function rewrite(node: ServedNode, change: object): void {
 const refusalAt = async (node: Parameters<typeof read>[0]) =>
   faultsOf(await read<AlertDocument[]>(node, "/v1/alerts"), "configuration-refused");
 
-test("a service reports its state to systemd, and reloads", { skip }, async (context) => {
-  const node = await serve(context, office({ node: { name: "desk", room: "lab" } }), WATCHDOG_MS);
+test("the service reports its state to systemd, and reloads its configuration", {
+  skip,
+}, async (context) => {
+  const node = await serve(
+    context,
+    nodeConfig({ node: { name: "desk", room: "lab" } }),
+    WATCHDOG_MS,
+  );
   const { pid } = node.child;
 
-  await context.test("once it is ready, its API answers", async () => {
-    const self = await read<{ room: string; id: string }>(node, "/v1/node");
-    assert.equal(self.room, "lab");
-    assert.match(node.log, /^<6>ready api=/m, "journald needs the level");
-  });
+  await context.test(
+    "the API answers as soon as the service reports that it is ready",
+    async () => {
+      const self = await read<{ room: string; id: string }>(node, "/v1/node");
+      assert.equal(self.room, "lab");
+      assert.match(node.log, /^<6>ready api=/m, "journald needs the level");
+    },
+  );
 
   await context.test("a blocked event loop stops the watchdog messages", async () => {
     await until("it works", () => node.count("WATCHDOG=1") > 1);
     node.fault(`block ${BLOCK_MS}`);
     await until("it reports the block", () => /was blocked for/.test(node.status));
+
     const beats = node.heard.filter(({ lines }) => lines.includes("WATCHDOG=1"));
-    const pauses = beats.map(({ atMs }, at) => atMs - (beats[at - 1]?.atMs ?? atMs));
+    const pauses = beats.map(({ atMs }, index) => atMs - (beats[index - 1]?.atMs ?? atMs));
     pauses.push(performance.now() - (beats.at(-1)?.atMs ?? 0));
     assert.ok(Math.max(...pauses) > BLOCK_MS * 0.9, `watchdog messages during a block: ${pauses}`);
+
     await until("it works again", () => node.status === "STATUS=Running again");
     assert.match(node.log, /Watercooler isn't working\b.*was blocked/);
   });
@@ -88,8 +99,9 @@ test("a service reports its state to systemd, and reloads", { skip }, async (con
 
   await context.test("a valid configuration takes effect in the same process", async () => {
     const { id } = await read<{ id: string }>(node, "/v1/node");
-    rewrite(node, { node: { name: "desk", room: "kitchen" }, log: { level: "debug" } });
+    editConfig(node, { node: { name: "desk", room: "kitchen" }, log: { level: "debug" } });
     await node.reload();
+
     const self = await read<{ room: string; id: string }>(node, "/v1/node");
     assert.deepEqual([self.room, self.id], ["kitchen", id]);
     assert.equal(node.child.pid, pid);
@@ -102,12 +114,14 @@ test("a service reports its state to systemd, and reloads", { skip }, async (con
     const { api } = node;
     writeFileSync(node.config, "node:\n  rom: cellar\n");
     await node.reload();
+
     const problem = /watercooler\.yaml:2: node\.rom: /;
     assert.match(node.status, problem);
     assert.match(node.log, problem);
     assert.equal(node.api, api);
     assert.deepEqual(await refusalAt(node), [fault("configuration-refused")]);
     assert.equal((await read<{ room: string }>(node, "/v1/node")).room, "kitchen");
+
     writeFileSync(node.config, good);
   });
 
@@ -118,25 +132,30 @@ test("a service reports its state to systemd, and reloads", { skip }, async (con
       await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));
       const taken = other.address();
       const port = taken !== null && typeof taken === "object" ? taken.port : 0;
-      rewrite(node, { api: { listen: `127.0.0.1:${port}` } });
+
+      editConfig(node, { api: { listen: `127.0.0.1:${port}` } });
       await node.reload();
       await new Promise((resolve) => other.close(resolve));
       assert.match(node.status, /rejected: Port \d+ is in use by another program/);
       assert.equal((await read<{ room: string }>(node, "/v1/node")).room, "kitchen");
-      rewrite(node, { api: { listen: "127.0.0.1:0" }, data: `${node.config}.elsewhere` });
+
+      editConfig(node, { api: { listen: "127.0.0.1:0" }, data: `${node.config}.elsewhere` });
       await node.reload();
       assert.match(node.status, /rejected: The data folder can't be changed/);
     },
   );
 
-  await context.test("after it is fixed, it takes effect and the error disappears", async () => {
-    rewrite(node, { data: join(node.config, "..", "data") });
-    await node.reload();
-    assert.deepEqual(await refusalAt(node), []);
-    assert.doesNotMatch(node.status, /rejected/);
-  });
+  await context.test(
+    "a corrected configuration takes effect, and the error disappears",
+    async () => {
+      editConfig(node, { data: join(node.config, "..", "data") });
+      await node.reload();
+      assert.deepEqual(await refusalAt(node), []);
+      assert.doesNotMatch(node.status, /rejected/);
+    },
+  );
 
-  await context.test("it reports that it stops, and exits with code 0", async () => {
+  await context.test("the service reports that it is stopping, and exits with code 0", async () => {
     node.child.kill("SIGTERM");
     assert.equal(await node.ended, 0, node.log);
     await until("it reports the stop", () => node.count("STOPPING=1") === 1);
@@ -149,8 +168,9 @@ test("closing the terminal ends the node", async (context) => {
   const data = join(place, "data");
   const config = writeConfig(join(place, "watercooler.yaml"), {
     data,
-    ...office({ api: { listen: `127.0.0.1:${port}` } }),
+    ...nodeConfig({ api: { listen: `127.0.0.1:${port}` } }),
   });
+
   const up = [process.execPath, PROGRAM, "up", "--config", config];
   const terminal = spawn("python3", ["-c", TERMINAL, ...up], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -160,6 +180,7 @@ test("closing the terminal ends the node", async (context) => {
   terminal.stdout.on("data", (chunk) => {
     output += chunk;
   });
+
   await until("it has ended", () => output.includes("\n"));
   assert.equal(output.trim(), "-1", "ended by SIGHUP, not by a failed assertion in Node.js");
 });

@@ -6,9 +6,9 @@ import type { NodeProcess } from "../../support/node-process.ts";
 import { RealOffice } from "../../support/real-office.ts";
 import { assertWithin, until } from "../../support/until.ts";
 
-/** The guaranteed time. */
+/** The time within which a node is guaranteed to stop. */
 const STOP_MS_MAX = 2_000;
-/** Enough to keep an empty node busy for a while. */
+/** Enough targets to keep a node without data busy catching up for a while. */
 const TARGETS = 60;
 const WRITES_AT_ONCE = 10;
 
@@ -26,6 +26,7 @@ function openConnections(context: TestContext, api: string): Promise<readonly So
     `GET /metrics HTTP/1.1\r\nHost: ${host}\r\n\r\n`.repeat(200),
     "",
   ];
+
   return Promise.all(
     requests.map(
       (text) =>
@@ -43,9 +44,9 @@ function openConnections(context: TestContext, api: string): Promise<readonly So
 
 async function writeMany(node: NodeProcess): Promise<void> {
   for (let done = 0; done < TARGETS; done += WRITES_AT_ONCE) {
-    const some = Array.from({ length: WRITES_AT_ONCE }, (_, at) => `room-${done + at}`);
+    const rooms = Array.from({ length: WRITES_AT_ONCE }, (_, index) => `room-${done + index}`);
     const statuses = await Promise.all(
-      some.map((room) =>
+      rooms.map((room) =>
         node.write("PUT", `/v1/targets/${room}/temperature?create=yes`, { value: 21 }),
       ),
     );
@@ -56,22 +57,26 @@ async function writeMany(node: NodeProcess): Promise<void> {
   }
 }
 
-const has = async (node: NodeProcess, room: string) =>
+const hasTarget = async (node: NodeProcess, room: string) =>
   (await node.status(`/v1/targets/${room}/temperature`)) === 200;
 
 test("a node with open connections and unfinished requests stops within two seconds", async (context) => {
   const { nodes } = await RealOffice.start(context);
   const [stopped, other, newcomer] = nodes;
   assert.ok(stopped !== undefined && other !== undefined && newcomer !== undefined);
+
   await writeMany(stopped);
   await newcomer.end("SIGKILL");
   rmSync(newcomer.plan.data, { recursive: true });
   const sockets = await openConnections(context, stopped.api ?? "");
   assert.equal(sockets.length, 5);
+
   // The new node has no data yet, so a transfer is in progress when the signal comes.
   newcomer.start();
   await until("the new node answers", async () => newcomer.api !== undefined);
-  const pushing = Array.from({ length: WRITES_AT_ONCE }, (_, at) => stopped.push("box", 20 + at));
+  const pushing = Array.from({ length: WRITES_AT_ONCE }, (_, index) =>
+    stopped.push("box", 20 + index),
+  );
   const acknowledged = await stopped.write("PUT", "/v1/targets/last/temperature?create=yes", {
     value: 19,
   });
@@ -87,7 +92,7 @@ test("a node with open connections and unfinished requests stops within two seco
   assert.doesNotMatch(stopped.log, /stopped without a clean shutdown/);
 
   stopped.start();
-  await until("the acknowledged write is still there", () => has(stopped, "last"));
-  await until("the new node has it", () => has(newcomer, "last"));
-  await until("the other node has it", () => has(other, "last"));
+  await until("the acknowledged write is still there", () => hasTarget(stopped, "last"));
+  await until("the new node has it", () => hasTarget(newcomer, "last"));
+  await until("the other node has it", () => hasTarget(other, "last"));
 });

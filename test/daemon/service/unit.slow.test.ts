@@ -8,16 +8,19 @@ import { inRepository } from "../../support/repository.ts";
 
 const FOLDER = inRepository("systemd/");
 const UNIT = "watercooler.service";
-/** Out of 10. The unit of --threshold is a tenth of this. */
+/** The highest acceptable score from `systemd-analyze security`, on its scale from 0 to 10. */
 const EXPOSURE_MAX = 2.0;
-/** Drop-ins that need a newer systemd than 252, the oldest supported one (Debian 12). */
-const NEWER = "backoff.conf.example";
+/** This drop-in needs a newer systemd than 252 (Debian 12), the oldest version that we support. */
+const NEWER_DROP_IN = "backoff.conf.example";
 
 const hasSystemd = spawnSync("systemd-analyze", ["--version"]).status === 0;
 const skip = hasSystemd ? false : "systemd-analyze is missing: apt-get install systemd";
 
-/** Creates the unit as in /etc, with paths of existing programs, and one of its drop-ins. */
-function unitIn(context: TestContext, dropIn?: string): string {
+/**
+ * Copies the unit and an optional drop-in to a temporary folder, laid out as in /etc, and returns
+ * the unit's path. The program is replaced with /bin/sh, because it has to exist.
+ */
+function copyUnit(context: TestContext, dropIn?: string): string {
   const place = folder(context);
   const text = readFileSync(join(FOLDER, UNIT), "utf8").replaceAll(
     "/usr/bin/watercooler",
@@ -25,6 +28,7 @@ function unitIn(context: TestContext, dropIn?: string): string {
   );
   const path = join(place, UNIT);
   writeFileSync(path, text);
+
   if (dropIn !== undefined) {
     mkdirSync(`${path}.d`);
     const name = dropIn.replace(/\.example$/, "");
@@ -42,17 +46,17 @@ function analyze(...args: readonly string[]): {
 }
 
 test("systemd accepts every line of the unit, alone and with each drop-in", { skip }, (context) => {
-  const dropIns = readdirSync(join(FOLDER, `${UNIT}.d`)).filter((name) => name !== NEWER);
+  const dropIns = readdirSync(join(FOLDER, `${UNIT}.d`)).filter((name) => name !== NEWER_DROP_IN);
   assert.ok(dropIns.length >= 1);
   for (const dropIn of [undefined, ...dropIns]) {
-    const { code, output } = analyze("verify", "--man=no", unitIn(context, dropIn));
+    const { code, output } = analyze("verify", "--man=no", copyUnit(context, dropIn));
     assert.deepEqual([code, output], [0, ""], dropIn);
   }
 });
 
 test("the sandbox has a low exposure level, alone and with each drop-in", { skip }, (context) => {
   for (const dropIn of [undefined, "no-internet.conf.example"]) {
-    const { output } = analyze("security", "--offline=true", unitIn(context, dropIn));
+    const { output } = analyze("security", "--offline=true", copyUnit(context, dropIn));
     const exposure = Number(/exposure level for \S+: ([\d.]+)/.exec(output)?.[1]);
     assert.ok(exposure <= EXPOSURE_MAX, `${dropIn}: ${exposure}`);
     if (dropIn === undefined) console.log(`# exposure ${exposure}`);

@@ -9,7 +9,7 @@ const SENSORS = `sensors:
   - { platform: bme280, name: unplugged }
   - { platform: push, name: script }`;
 
-test("the updater is told of a neighbour, and only of wired sensors that work", async (t) => {
+test("the updater is told whether the Pi has a neighbour, and which wired sensors work", async (t) => {
   const office = new MemoryOffice(t);
   const lab = await office.add("lab", "lab", SENSORS);
   await office.run(MINUTE_MS);

@@ -12,7 +12,7 @@ import { SCREENS } from "./tour.ts";
 
 const ROOMS = ["Library", "Meeting room", "Reception", "Kitchen", "Workshop"];
 
-test("new rooms fit on a phone's plan, and lead to their first device", {
+test("empty rooms fit on the floor plan on a phone, and link to adding their first device", {
   skip,
 }, async (context) => {
   const office = new MemoryOffice(context);
@@ -20,6 +20,7 @@ test("new rooms fit on a phone's plan, and lead to their first device", {
   await office.run(20 * SECOND_MS);
   await pi.change(ROOMS.map((name) => roomChange({ room: roomKey(name) }, { name })));
   const { port } = await serve(context, { pi, staticDir });
+
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage({

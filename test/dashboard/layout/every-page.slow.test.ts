@@ -1,4 +1,5 @@
-// Two of the combinations in `matrix.long.test.ts`, and the proof that faults are found.
+// Checks the layout of every page in two of the combinations from `matrix.long.test.ts`. It also
+// plants faults in a page, to prove that the layout checker finds them.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -11,7 +12,7 @@ import { type Combination, faultsOfAllPages, nameOf, SCREENS } from "./tour.ts";
 const NARROW = "width: 3rem; white-space: nowrap";
 const SHORTENED = `${NARROW}; overflow: hidden; text-overflow: ellipsis`;
 
-/** The kind of fault, and HTML that has it. "": none. */
+/** Pairs of a kind of fault and HTML that has it. An empty string means that there is no fault. */
 const PLANTED = [
   ["", "<p>Nothing is wrong</p>"],
   ["overlap", `<p>One text</p><p style="margin-top: -2.2rem">on another</p>`],
@@ -28,7 +29,7 @@ const PLANTED = [
   ["axe", `<p style="color: #ddd">Pale</p>`],
 ] as const;
 
-test("a planted fault of each kind is found", { skip }, async (context) => {
+test("the layout checker finds a planted fault of each kind", { skip }, async (context) => {
   const { port } = await serveKitchen(context);
   const page = await browser.newPage({ viewport: SCREENS.phone, bypassCSP: true, locale: "en-GB" });
   context.after(() => page.close());
@@ -50,7 +51,7 @@ const COMBINATIONS: readonly Combination[] = [
 ];
 
 for (const combination of COMBINATIONS) {
-  test(`every page looks right: ${nameOf(combination)}`, { skip }, async (context) => {
+  test(`no page has layout faults (${nameOf(combination)})`, { skip }, async (context) => {
     assert.deepEqual(await faultsOfAllPages(context, browser, combination), []);
   });
 }

@@ -1,5 +1,9 @@
-// "npm run tool -- test-layout [WORD...] [--shots FOLDER]": visits every page on each screen, in
-// both themes and languages, in a good and a bad state. Words such as "phone pt" choose some.
+// Visits every page on each screen size, in both themes and both languages, with the office in a
+// good and in a bad state.
+//
+// Run it with `npm run tool -- test-layout [WORD...] [--shots FOLDER]`. Words such as "phone pt"
+// limit the run to the matching combinations.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { parseArgs } from "node:util";
@@ -11,18 +15,23 @@ const { values, positionals: words } = parseArgs({
   allowPositionals: true,
 });
 
-const all = (["phone", "laptop", "wall"] as const).flatMap((screen) =>
+const combinations = (["phone", "laptop", "wall"] as const).flatMap((screen) =>
   (["light", "dark"] as const).flatMap((theme) =>
     (["en", "pt"] as const).flatMap((language) =>
       (["good", "bad"] as const).map((state): Combination => ({ screen, theme, language, state })),
     ),
   ),
 );
-const chosen = all.filter((one) => words.every((word) => Object.values(one).includes(word)));
-assert.ok(chosen.length > 0, `Choose words of one of these: ${all.map(nameOf).join(", ")}`);
+const chosen = combinations.filter((combination) =>
+  words.every((word) => Object.values(combination).includes(word)),
+);
+assert.ok(
+  chosen.length > 0,
+  `Choose words of one of these: ${combinations.map(nameOf).join(", ")}`,
+);
 
 for (const combination of chosen) {
-  test(`every page looks right: ${nameOf(combination)}`, { skip }, async (context) => {
+  test(`no page has layout faults (${nameOf(combination)})`, { skip }, async (context) => {
     const browser = await launch();
     context.after(() => browser.close());
     const faults = await faultsOfAllPages(context, browser, combination, values.shots);

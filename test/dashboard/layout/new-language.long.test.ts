@@ -1,4 +1,6 @@
-// Follows `src/locales/README.md` in a copy of the project, and runs `pseudo-tour.ts` there.
+// Adds a pseudo-language to a copy of the project by following `src/locales/README.md`, and then
+// runs `pseudo-tour.ts` in that copy.
+
 import { execFileSync } from "node:child_process";
 import {
   cpSync,
@@ -46,16 +48,18 @@ function addLanguage(copy: string): void {
   );
 }
 
-test("catalogues and one line add a language", { skip }, (context) => {
+test("adding a language only takes its catalogues and one line of code", { skip }, (context) => {
   const copy = mkdtempSync(join(tmpdir(), "watercooler-language-"));
   context.after(() => rmSync(copy, { recursive: true, force: true }));
+
   const original = (path: string) => inRepository(path);
   for (const path of COPIED) cpSync(original(path), join(copy, path), { recursive: true });
   mkdirSync(join(copy, "dist"));
-  for (const path of LINKED.filter((one) => existsSync(original(one)))) {
+  for (const path of LINKED.filter((candidate) => existsSync(original(candidate)))) {
     symlinkSync(original(path), join(copy, path));
   }
-  // With this variable, the tour would report in the runner's binary format.
+
+  // Unset NODE_TEST_CONTEXT, or the tour would report in the test runner's binary format.
   const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
   const run = (...args: string[]) =>
     execFileSync(process.execPath, args, { cwd: copy, env, stdio: "inherit" });

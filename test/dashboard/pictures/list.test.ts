@@ -7,7 +7,9 @@ import { PICTURES } from "./list.ts";
 const LISTED: readonly string[] = PICTURES.map(({ file }) => file);
 
 test("docs/images has every listed screenshot, and no others", () => {
-  const files = readdirSync(inRepository("docs/images")).filter((one) => /\.(png|gif)$/.test(one));
+  const files = readdirSync(inRepository("docs/images")).filter((name) =>
+    /\.(png|gif)$/.test(name),
+  );
   assert.deepEqual(files.sort(), [...LISTED].sort());
 });
 

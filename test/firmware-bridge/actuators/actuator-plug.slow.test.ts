@@ -6,10 +6,10 @@ import { FakePlug } from "../../support/fakes/plugs.ts";
 import { threeRooms } from "../../support/three-rooms.ts";
 import { until } from "../../support/until.ts";
 
-/** The plug's timer of 2 minutes takes 20 s. */
+/** Speeds up the plug's clock, so that its two-minute timer expires after 20 s. */
 const SPEED = 6;
 
-test("a plug of three Pis follows the target, and is off soon after kill -9 of all", async (context) => {
+test("a heater's plug turns itself off soon after all three Pis are killed", async (context) => {
   const plug = new FakePlug("shelly-plus", { password: "secret", speed: SPEED });
   const served = await ServedPlug.start(plug);
   context.after(() => served.stop());
@@ -17,6 +17,7 @@ test("a plug of three Pis follows the target, and is off soon after kill -9 of a
   const heater = { platform: "shelly", name: "heater", kind: "heating", room: "lab" };
   const actuators = [{ ...heater, ...limits, address: served.address, password: "secret" }];
   const rooms = await threeRooms(context, { actuators });
+
   assert.equal(await rooms.push("kitchen", "temperature", 18, { room: "lab" }), 202);
   const [first] = rooms.nodes;
   const target = { method: "PUT", headers: { "content-type": "application/json" } };
@@ -25,6 +26,7 @@ test("a plug of three Pis follows the target, and is off soon after kill -9 of a
   assert.ok(reply.ok, await reply.text());
   await first.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await until("the plug is on", async () => plug.isOn);
+
   await Promise.all(rooms.nodes.map((node) => node.end("SIGKILL")));
   await until("the plug is off", async () => !plug.isOn);
   assert.deepEqual(plug.changes, ["on", "off"]);

@@ -28,11 +28,12 @@ import { until } from "../../support/until.ts";
 import { driverFor, MODELS } from "./plug-driver.ts";
 
 for (const model of MODELS) {
-  test(`${model}: switches and reads over HTTP, with any characters in the password`, async () => {
+  test(`a ${model} plug works over HTTP, with special characters in its password`, async () => {
     const password = "Água & 100 %";
     const plug = new FakePlug(model, { password });
     const served = await ServedPlug.start(plug);
     const driver = driverFor(model, { address: served.address, password });
+
     try {
       await driver.switch("on", 600_000);
       assert.equal((await driver.read()).state, "on");
@@ -76,16 +77,18 @@ async def main(host, port):
 
 asyncio.run(main(*sys.argv[1].split(":")))`;
 
-test("aioshelly takes the fake for a real Shelly", { skip: noAioshelly }, async (context) => {
+test("aioshelly accepts the fake plug as a real Shelly", { skip: noAioshelly }, async (context) => {
   const served = await ServedPlug.start(new FakePlug("shelly-plus", { password: "secret" }));
   context.after(() => served.stop());
   const { address } = served;
   served.plug.more = LATER_SENSORS;
+
   const { stdout } = await promisify(execFile)(join(VENV, "bin/python"), [
     "-c",
     AIOSHELLY,
     address,
   ]);
+
   const seen = {
     gen: 2,
     supported: true,
@@ -96,11 +99,12 @@ test("aioshelly takes the fake for a real Shelly", { skip: noAioshelly }, async 
     sensors: [1_512.5, 123.4567, 21.4, 4.5],
   };
   assert.deepEqual(JSON.parse(stdout), seen);
+
   const { state, powerW } = await driverFor("shelly-plus", { address, password: "secret" }).read();
   assert.deepEqual([state, powerW], ["on", 1_200]);
 });
 
-test("http: the status and the text of the answer say whether it worked", async () => {
+test("an HTTP actuator checks both the status and the text of the response", async () => {
   const replies = new Map([
     ["/on", "200 ok"],
     ["/off", "200 error"],
@@ -114,6 +118,7 @@ test("http: the status and the text of the answer say whether it worked", async 
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const urls = { safe: "off", on_url: `${base}/on`, off_url: `${base}/off`, expect: "ok" } as const;
+
   try {
     const driver = new UrlActuator(urls);
     await driver.switch("on", 0);
@@ -135,7 +140,7 @@ const ZIGBEE = {
   safe: "off",
 } as const;
 
-test("mqtt: only the device's report confirms, not the broker", {
+test("an MQTT command is confirmed by the device's report, not by the broker", {
   skip: noMosquitto(),
 }, async (context) => {
   const broker = await Mosquitto.prepare();
@@ -146,6 +151,7 @@ test("mqtt: only the device's report confirms, not the broker", {
   const driver = new MqttActuator(ZIGBEE, { openBroker: new BrokerConnection(() => account).open });
   context.after(() => driver.close());
   const state = async () => (await driver.read?.())?.state;
+
   await assert.rejects(state, { fault: fault("device-needs-broker") });
   account = { ...account, url: broker.url };
   await assert.rejects(state, /refused the login/);
@@ -161,12 +167,15 @@ test("mqtt: only the device's report confirms, not the broker", {
     zigbee.publish(ZIGBEE.state_topic, JSON.stringify(report));
   });
   await zigbee.subscribeAsync(ZIGBEE.topic);
+
   await driver.switch("on", 120_000);
   await until("it reports on", async () => (await state()) === "on");
-  // Zigbee2MQTT restarts just when the heater is to go off.
+
+  // Zigbee2MQTT restarts just as the heater is switched off, so the command is lost.
   await zigbee.unsubscribeAsync(ZIGBEE.topic);
   await driver.switch("off", 0);
   assert.equal(await state(), undefined);
+
   await zigbee.subscribeAsync(ZIGBEE.topic);
   await driver.switch("off", 0);
   await until("it reports off", async () => (await state()) === "off");
@@ -183,17 +192,18 @@ test("mqtt: only the device's report confirms, not the broker", {
   assert.equal(await state(), undefined, "reports may have been missed");
 });
 
-test("mqtt: 500 discovered devices share one connection, which outlives a flood and the broker", {
+test("500 MQTT devices share a connection that survives a huge message and a broker restart", {
   skip: noMosquitto(),
 }, async (context) => {
   const broker = await Mosquitto.prepare();
   context.after(() => broker.end());
   await broker.start();
+
   const startZigbee = async (thermometers: number) => {
     const client = await broker.client();
     context.after(() => client.end(true));
-    const messages = Array.from({ length: thermometers }, (_, at) =>
-      zigbeeDiscovery(at + 1, `desk ${at}`, ZIGBEE_MODELS.thermometer),
+    const messages = Array.from({ length: thermometers }, (_, index) =>
+      zigbeeDiscovery(index + 1, `desk ${index}`, ZIGBEE_MODELS.thermometer),
     );
     for (const [topic, text] of [
       messages.flat(),
@@ -209,6 +219,7 @@ test("mqtt: 500 discovered devices share one connection, which outlives a flood 
     await client.subscribeAsync("zigbee2mqtt/plug/+");
     return client;
   };
+
   const zigbee = await startZigbee(499);
   let account = { url: broker.plainUrl, username: "", discovery: "homeassistant" };
   const { open: openBroker } = new BrokerConnection(() => account);
@@ -220,6 +231,7 @@ test("mqtt: 500 discovered devices share one connection, which outlives a flood 
   const other = openBroker();
   context.after(() => [plug.close(), discovery.leave(follower), other.close()]);
   const state = () => plug.read().then((status) => status?.state, messageOf);
+
   await until("all are discovered", () => discovery.devices.size === 500);
   await until("it answers the question", async () => (await state()) === "off");
 
@@ -241,7 +253,7 @@ test("mqtt: 500 discovered devices share one connection, which outlives a flood 
   await until("it is back", () => discovery.devices.size === 1);
 });
 
-test("mqtt: understands the usual reports, and has no state without their topic", async () => {
+test("an MQTT actuator reads common state reports, but only if it has a state topic", async () => {
   let hear = (_: string) => {};
   const broker = { connect: async () => {}, publish: async () => {}, close: () => {} };
   const driver = new MqttActuator(ZIGBEE, {
@@ -250,6 +262,7 @@ test("mqtt: understands the usual reports, and has no state without their topic"
       return broker;
     },
   });
+
   for (const [text, state] of [
     ["ON", "on"],
     ["offline", undefined],
@@ -263,17 +276,21 @@ test("mqtt: understands the usual reports, and has no state without their topic"
     hear(text);
     assert.deepEqual(await driver.read?.(), state && { state }, text);
   }
+
   const plain = {
     topic: "cmnd/heater/Power",
     on_text: "ON",
     off_text: "OFF",
     safe: "off",
   } as const;
-  const mute = new MqttActuator(plain, { openBroker: () => broker });
-  assert.deepEqual([mute.read, mute.hasTimer, driver.hasTimer], [undefined, false, true]);
+  const withoutStateTopic = new MqttActuator(plain, { openBroker: () => broker });
+  assert.deepEqual(
+    [withoutStateTopic.read, withoutStateTopic.hasTimer, driver.hasTimer],
+    [undefined, false, true],
+  );
 });
 
-test("ir: sends codes with the tool of the kernel's developers, and pulses directly", async () => {
+test("an infrared actuator sends scancodes with ir-ctl, and writes raw pulses directly", async () => {
   const folder = await mkdtemp(join(tmpdir(), "watercooler-ir-"));
   const log = join(folder, "log");
   const device = join(folder, "lirc0");
@@ -284,15 +301,18 @@ test("ir: sends codes with the tool of the kernel's developers, and pulses direc
   await chmod(join(folder, "ir-ctl"), 0o755);
   const path = process.env.PATH;
   const codes = { on_code: "nec:0x40bf", off_code: "+9000 -4500 +560 -125000", device };
+
   try {
     const driver = new InfraredActuator(codes);
     process.env.PATH = "/nonexistent";
     await assert.rejects(driver.switch("on"), /sudo apt-get install v4l-utils" on the Pi\.$/);
+
     process.env.PATH = `${folder}:${path}`;
     await driver.switch("on");
     await assert.rejects(driver.switch("off"), /no such file/);
     await writeFile(device, "");
     await driver.switch("off");
+
     const broken = new InfraredActuator({ ...codes, on_code: "nec:0xbad" });
     await assert.rejects(broken.switch("on"), /failed to send/);
     assert.equal(await readFile(log, "utf8"), `--device ${device} --scancode=nec:0x40bf\n`);

@@ -4,7 +4,7 @@ import { isSameButton } from "#firmware-bridge/actuators/infrared-codes";
 
 const POWER = "+9000 -4500 +560 -1690 +560";
 
-test("one button is recognised, however it was recorded or written", () => {
+test("different recordings and spellings of the same button are recognised as equal", () => {
   for (const again of [
     "+9020 -4480 +570 -1680 +555",
     "+8900 -4400 +660 -1590 +640 -125000",
@@ -15,14 +15,14 @@ test("one button is recognised, however it was recorded or written", () => {
   assert.ok(isSameButton("nec:0x00bf", "nec:0xBF"));
 });
 
-test("two buttons differ by a single bit, also in a later frame", () => {
-  for (const [one = "", other = ""] of [
+test("codes that differ by a single bit are different buttons, even in a later frame", () => {
+  for (const [code = "", other = ""] of [
     [POWER, "+9000 -4500 +560 -560 +560"],
     [POWER, `${POWER} -560 +560`],
     [`${POWER} -30000 +3400 -430 +430`, `${POWER} -30000 +3400 -1290 +430`],
     ["nec:0x10", "nec:0x1"],
     ["nec:0x1", POWER],
   ]) {
-    assert.ok(!isSameButton(one, other), other);
+    assert.ok(!isSameButton(code, other), other);
   }
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { parseReportedState } from "#firmware-bridge/actuators/mqtt-report";
 
-test("a device's own commands confirm it, and no other state counts as on or off", () => {
+test("a report that matches a command means on or off, and unfamiliar states don't", () => {
   const words = { on: "cool", off: "idle" };
   const json = { on: '{"temp":23,"mode":"cool"}', off: '{"temp":23,"mode":"off"}' };
   for (const [commands, report, state] of [

@@ -16,7 +16,7 @@ const MAC = "a8:03:2a:be:54:dc";
 const TIMER_MS = 2 * MINUTE_MS;
 const password = "secret";
 
-/** A plug and its driver on virtual time. A driver's pause passes at once. */
+/** Creates a fake plug and its driver on virtual time. The driver's pauses end immediately. */
 function setUp(model: PlugModel, options: PlugOptions = {}) {
   const clock = new ManualClock();
   const nowMs = () => clock.monotonicMs();
@@ -30,54 +30,60 @@ function setUp(model: PlugModel, options: PlugOptions = {}) {
   const deps = { clock, timers: { set }, request: lan.request, addressOf: lan.addressOf };
   const open = (config: Partial<PlugConfig> = {}) =>
     driverFor(model, { address: HERE, password: options.password, ...config }, deps);
-  const addStranger = (own: PlugOptions = {}) =>
-    lan.add(THERE, new FakePlug(model, { ...own, nowMs, mac: "A8032A000099" }));
+  const addStranger = (strangerOptions: PlugOptions = {}) =>
+    lan.add(THERE, new FakePlug(model, { ...strangerOptions, nowMs, mac: "A8032A000099" }));
   return { clock, lan, plug, open, addStranger, driver: open() };
 }
 
 for (const model of MODELS) {
   const causeOf = (cause: string) => (model === "tasmota" ? undefined : cause);
 
-  test(`${model}: reports its state, and ends a run by its timer unless that is renewed`, async () => {
+  test(`a ${model} plug reports its state, and turns off unless its timer is renewed`, async () => {
     const { clock, plug, driver } = setUp(model, { password });
     await driver.switch("on", TIMER_MS);
     clock.advance(100 * SECOND_MS);
     await driver.switch("on", TIMER_MS);
     clock.advance(30 * SECOND_MS);
+
     const { state, mac, uptimeMs, timerLeftMs, powerW, cause, warning } = await driver.read();
     assert.deepEqual([state, mac, uptimeMs, timerLeftMs], ["on", MAC, 130_000, 90_000]);
     assert.deepEqual([powerW, cause, warning], [1_200, causeOf("command"), undefined]);
     assert.equal((await driver.read()).energyKwh, 1.5);
+
     clock.advance(90 * SECOND_MS);
     const ended = await driver.read();
     assert.deepEqual(
       [ended.state, ended.cause, ended.tripped],
       ["off", causeOf("timer"), undefined],
     );
+
     await driver.switch("on", TIMER_MS);
     await driver.close();
     assert.deepEqual(plug.changes, ["on", "off", "on"], "closing switches nothing");
   });
 
-  test(`${model}: shows a press, a lost command and a restart`, async () => {
+  test(`a ${model} plug reveals a button press, a lost command and a restart`, async () => {
     const { clock, plug, driver } = setUp(model, { password, restores: false });
     plug.press();
     const pressed = await driver.read();
     assert.deepEqual([pressed.state, pressed.cause], ["on", causeOf("button")]);
+
     plug.loseCommands = 1;
     await driver.switch("off", 0);
     assert.equal((await driver.read()).state, "on");
+
     plug.cutPower(3 * SECOND_MS);
     await assert.rejects(
       driver.read(),
       problemPattern("device-unreachable", { address: "192.0.2.50" }),
     );
+
     clock.advance(5 * SECOND_MS);
     const { state, uptimeMs, cause } = await driver.read();
     assert.deepEqual([state, uptimeMs, cause], ["off", 2_000, causeOf("restart")]);
   });
 
-  test(`${model}: reports that its protection has tripped, until it is switched on again`, async () => {
+  test(`a ${model} plug reports an overload until it is switched on again`, async () => {
     const { clock, plug, driver } = setUp(model);
     plug.overload();
     await driver.switch("on", TIMER_MS);
@@ -87,14 +93,16 @@ for (const model of MODELS) {
     }
     const { state, tripped } = await driver.read();
     assert.deepEqual([state, tripped], ["off", "overload"]);
+
     plug.loadW = 800;
     await driver.switch("on", TIMER_MS);
     assert.equal((await driver.read()).tripped, undefined);
+
     plug.press();
     assert.equal((await driver.read()).tripped, undefined);
   });
 
-  test(`${model}: after a power cut it ends its run, or it has warned`, async () => {
+  test(`a ${model} plug causes a warning if it would stay on after a power cut`, async () => {
     const { clock, plug, driver } = setUp(model, { restores: true });
     await driver.switch("on", TIMER_MS);
     const { warning } = await driver.read();
@@ -105,16 +113,18 @@ for (const model of MODELS) {
       warning,
       plug.isOn ? fault("plug-unsafe-at-start", { state: "off" }) : undefined,
     );
+
     plug.restores = false;
     assert.equal((await driver.read()).warning, undefined);
   });
 
-  for (const own of [{}, { password: "other" }]) {
-    const kind = "password" in own ? "a locked" : "an open";
-    test(`${model}: ${kind} plug that got its address gets no command and no password`, async () => {
+  for (const strangerOptions of [{}, { password: "other" }]) {
+    const kind = "password" in strangerOptions ? "a locked" : "an open";
+    test(`${kind} ${model} plug that takes over the address gets no command or password`, async () => {
       const { lan, plug, driver, addStranger } = setUp(model, { password });
-      const stranger = addStranger(own);
+      const stranger = addStranger(strangerOptions);
       await driver.switch("on", TIMER_MS);
+
       lan.swap(HERE, THERE);
       await driver.switch("off", 0);
       await driver.switch("on", TIMER_MS);
@@ -127,42 +137,43 @@ for (const model of MODELS) {
     });
   }
 
-  test(`${model}: a swap in the middle of a read never gives the other plug's state`, async () => {
+  test(`an address swap during a read never returns another ${model} plug's state`, async () => {
     const { lan, driver, addStranger } = setUp(model);
     addStranger();
     await driver.switch("on", TIMER_MS);
-    // The first request has its answer when `read` returns.
+    // By the time that `read` returns its promise, the first request has been answered.
     const reading = driver.read();
     lan.swap(HERE, THERE);
     assert.notEqual((await reading.catch(() => undefined))?.state, "off");
   });
 
-  test(`${model}: a swap is refused also if nobody knows the new address`, async () => {
+  test(`another ${model} plug at the address is refused, even if ours can't be found`, async () => {
     const { lan, driver, open, addStranger } = setUp(model);
     const stranger = addStranger();
     lan.isMapped = false;
     await driver.read();
     lan.swap(HERE, THERE);
-    for (const one of [driver, open({ mac: "A8-03-2A-BE-54-DC" })]) {
-      await assert.rejects(one.switch("on", TIMER_MS), {
+    for (const plugDriver of [driver, open({ mac: "A8-03-2A-BE-54-DC" })]) {
+      await assert.rejects(plugDriver.switch("on", TIMER_MS), {
         fault: fault("device-address-taken", { address: "192.0.2.50" }),
       });
-      await assert.rejects(one.read(), problemPattern("device-address-taken"));
+      await assert.rejects(plugDriver.read(), problemPattern("device-address-taken"));
     }
     assert.deepEqual([stranger.changes, stranger.revision], [[], 0]);
   });
 
-  test(`${model}: follows its plug to an unused address, and back`, async () => {
+  test(`the driver follows a ${model} plug to an unused address, and back`, async () => {
     const { lan, open } = setUp(model, { password });
     const driver = open({ mac: MAC });
     lan.swap(HERE, THERE);
     assert.equal((await driver.read()).mac, MAC);
+
     lan.swap(HERE, THERE);
     lan.isMapped = false;
     assert.equal((await driver.read()).mac, MAC);
   });
 
-  test(`${model}: a wrong password is tried once a minute`, async () => {
+  test(`a wrong password is sent to a ${model} plug only once a minute`, async () => {
     const { clock, plug, open } = setUp(model, { password });
     const driver = open({ password: "wrong" });
     for (const [waitMs, isAsked] of [
@@ -176,36 +187,40 @@ for (const model of MODELS) {
       });
       assert.equal(plug.requests.splice(0).length > 0, isAsked);
     }
+
     await assert.rejects(open({ password: undefined }).read(), {
       fault: fault("device-password-wrong"),
     });
   });
 
-  test(`${model}: an answer that only looks like success is a failure`, async () => {
+  test(`a ${model} plug's response is rejected if it only looks like a success`, async () => {
     const { plug, driver, open } = setUp(model);
     await assert.rejects(open({ channel: 3 }).read(), /no relay 3/);
     await assert.rejects(open({ channel: 3 }).switch("on", TIMER_MS), /404|not found|no relay/);
+
     plug.fault = "redirect";
     await assert.rejects(driver.switch("on", TIMER_MS), /redirects to another address/);
+
     for (const body of ["<html>", "null", "{}", `{"mac":"${MAC}","gen":2,"result":{}}`]) {
       plug.answer = () => ({ status: 200, headers: {}, body });
       await assert.rejects(driver.read(), /sent an unexpected response/);
     }
   });
 
-  test(`${model}: a read takes two requests, and renewals write no settings`, async () => {
+  test(`reading a ${model} plug takes two requests, and timer renewals write no settings`, async () => {
     const { plug, driver } = setUp(model);
     await driver.switch("on", TIMER_MS);
     await driver.read();
     const { revision } = plug;
     for (const state of ["on", "off", "on"] as const) await driver.switch(state, TIMER_MS);
+
     plug.requests.length = 0;
     await driver.read();
     assert.deepEqual([plug.requests.length, plug.revision], [2, revision]);
   });
 }
 
-test("shelly-plus: one nonce lasts for its hour, also when others hold all the rest", async () => {
+test("a Shelly Plus nonce is reused for an hour, even if other clients hold all the rest", async () => {
   const { clock, plug, driver } = setUp("shelly-plus", { password });
   plug.takeNonces(31);
   for (let minute = 0; minute < 60; minute++) {
@@ -214,12 +229,13 @@ test("shelly-plus: one nonce lasts for its hour, also when others hold all the r
     clock.advance(MINUTE_MS);
   }
   assert.deepEqual([plug.shelly.nonceCount, plug.shelly.refusals], [32, 0]);
+
   clock.advance(MINUTE_MS);
   await driver.switch("on", TIMER_MS);
   assert.deepEqual([plug.isOn, plug.shelly.nonceCount, plug.shelly.refusals], [true, 33, 1]);
 });
 
-test("shelly: the timer of an actuator that is safe when on switches it on", async () => {
+test("a Shelly's timer switches it on if its safe state is on", async () => {
   const { clock, plug, open } = setUp("shelly-plus");
   const driver = open({ safe: "on" });
   await driver.switch("on", TIMER_MS);
@@ -230,12 +246,13 @@ test("shelly: the timer of an actuator that is safe when on switches it on", asy
   assert.deepEqual(plug.changes, ["on", "off", "on"]);
 });
 
-test("tasmota: its button works after a short timer, and without a limit after its removal", async () => {
+test("a Tasmota's button isn't cut short by a brief timer, and has no limit after removal", async () => {
   const { clock, plug, driver } = setUp("tasmota");
   await driver.switch("on", SECOND_MS);
   await driver.switch("off", 0);
   plug.press();
   assert.equal((await driver.read()).timerLeftMs, TIMER_MS);
+
   await driver.switch("off", 0);
   assert.ok(driver instanceof TasmotaActuator);
   await driver.release();
@@ -244,25 +261,26 @@ test("tasmota: its button works after a short timer, and without a limit after i
   assert.equal(plug.isOn, true);
 });
 
-test("tasmota: a plug whose timer would switch it on gets none, and stays off", async () => {
+test("a Tasmota whose timer would switch it on gets no timer, and stays off", async () => {
   const { plug, driver } = setUp("tasmota");
   plug.tasmota.powerOnState = 5;
   await assert.rejects(driver.switch("on", TIMER_MS), /PowerOnState 0/);
   assert.deepEqual([plug.changes, plug.tasmota.pulse], [[], 0]);
 });
 
-test("tasmota: a broken sensor on the plug does not keep it from being switched", async () => {
+test("a Tasmota with a broken sensor can still be switched", async () => {
   const { plug, driver } = setUp("tasmota");
   const answer = plug.answer.bind(plug);
   plug.answer = (request) => {
     const reply = answer(request);
     return reply && { ...reply, body: reply.body.replace('"Voltage":230', '"Voltage":nan') };
   };
+
   await driver.switch("on", TIMER_MS);
   assert.equal((await driver.read()).state, "on");
 });
 
-test("shelly-plus: a clock that is set during a run does not end its timer", async () => {
+test("a Shelly Plus timer isn't reported as expired when the plug's clock is set", async () => {
   const { plug, driver } = setUp("shelly-plus");
   await driver.switch("on", TIMER_MS);
   const answer = plug.answer.bind(plug);
@@ -270,5 +288,6 @@ test("shelly-plus: a clock that is set during a run does not end its timer", asy
     const reply = answer(request);
     return reply && { ...reply, body: reply.body.replace(/(?<="timer_started_at":)\d+/, "5") };
   };
+
   assert.equal((await driver.read()).timerLeftMs, undefined);
 });

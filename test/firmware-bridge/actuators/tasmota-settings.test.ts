@@ -1,4 +1,4 @@
-// Plugs that somebody has set up before.
+// Tests Tasmota plugs whose settings someone has changed from the defaults.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -33,7 +33,7 @@ test("a Tasmota works with any StateText, in old and new versions", async () => 
   }
 });
 
-test("an old Tasmota with WebLog 0 names that setting, and not its password", async () => {
+test("the error for an old Tasmota with WebLog 0 blames that setting, not the password", async () => {
   for (const options of [{}, { password: "secret" }]) {
     const { plug, driver } = setUp(options);
     plug.tasmota.needsWebLog = true;
@@ -45,7 +45,7 @@ test("an old Tasmota with WebLog 0 names that setting, and not its password", as
   }
 });
 
-test("a Tasmota with its HTTP API off ends the connection, and that setting is named", async (context) => {
+test("the error for a Tasmota whose HTTP API is off names the setting that turns it on", async (context) => {
   const server = createServer(({ socket }) => socket.end()).listen(0, "127.0.0.1");
   context.after(() => server.close());
   await once(server, "listening");

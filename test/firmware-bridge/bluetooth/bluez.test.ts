@@ -1,5 +1,5 @@
-// The faults that real BlueZ can't be made to show, and those that take minutes.
-// test/system/hardware/bluetooth.test.ts has real BlueZ.
+// Uses a fake BlueZ to test faults that can't be provoked in the real one, or that would take
+// minutes. The tests with the real BlueZ are in test/system/hardware/bluetooth.test.ts.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -24,8 +24,8 @@ interface Wire {
   unmarshalMessages(socket: Socket, receive: (message: BusMessage) => void): void;
 }
 
-const addressOf = (at: number) =>
-  `f0:00:00:00:${Buffer.of(at >> 8, at)
+const addressOf = (device: number) =>
+  `f0:00:00:00:${Buffer.of(device >> 8, device)
     .toString("hex")
     .replace(/^../, "$&:")}`;
 const serviceData = (uuid: string, degrees: number) => [
@@ -41,8 +41,8 @@ async function until(holds: () => boolean): Promise<void> {
   }
 }
 
-/** D-Bus and BlueZ on one socket. Sender 0 is a phone, and all others are thermometers. */
-class Bluez {
+/** Fakes D-Bus and BlueZ on one socket. Sender 0 is a phone, and all others are thermometers. */
+class FakeBluez {
   readonly calls: string[] = [];
   /** The values that the adapter's `Powered` property was set to. */
   readonly powerRequests: boolean[] = [];
@@ -69,20 +69,20 @@ class Bluez {
   }
 
   count(member: string): number {
-    return this.calls.filter((one) => one === member).length;
+    return this.calls.filter((call) => call === member).length;
   }
 
   send(message: BusMessage): void {
     this.socket?.write(this.wire.marshall({ serial: 1, sender: OWNER, ...message }));
   }
 
-  packet(at: number): void {
-    this.send({ member: "DeviceFound", signature: "o", body: [`/${at}`] });
+  packet(device: number): void {
+    this.send({ member: "DeviceFound", signature: "o", body: [`/${device}`] });
   }
 
-  change(at: number, property: unknown, sender = OWNER): void {
+  change(device: number, property: unknown, sender = OWNER): void {
     const content = { signature: "sa{sv}", body: ["org.bluez.Device1", [property]] };
-    this.send({ ...content, sender, path: `/${at}`, member: "PropertiesChanged" });
+    this.send({ ...content, sender, path: `/${device}`, member: "PropertiesChanged" });
   }
 
   private answer({ member = "", serial, path = "", body = [] }: BusMessage): void {
@@ -93,13 +93,16 @@ class Bluez {
       this.isPowered = isOn && this.canPowerOn;
     }
 
-    const at = Number(path.slice(1));
+    const deviceNumber = Number(path.slice(1));
     const adapter = [
       ["org.bluez.Adapter1", [["Powered", ["b", this.isPowered]]]],
       ["org.bluez.AdvertisementMonitorManager1", []],
     ];
-    const uuid = at === 0 ? BTHOME.replace("fcd2", "feaa") : BTHOME;
-    const device = [["Address", ["s", addressOf(at).toUpperCase()]], serviceData(uuid, 20)];
+    const uuid = deviceNumber === 0 ? BTHOME.replace("fcd2", "feaa") : BTHOME;
+    const device = [
+      ["Address", ["s", addressOf(deviceNumber).toUpperCase()]],
+      serviceData(uuid, 20),
+    ];
     const content = {
       GetManagedObjects: { signature: "a{oa{sa{sv}}}", body: [[["/hci0", adapter]]] },
       GetAll: { signature: "a{sv}", body: [device] },
@@ -109,6 +112,7 @@ class Bluez {
   }
 }
 
+/** Creates a radio on this D-Bus socket. `said` collects the packets and problems it reports. */
 function radioAt(t: TestContext, path: string) {
   const files = new MemoryFiles();
   const timers = new ManualTimers(new ManualClock());
@@ -122,17 +126,19 @@ function radioAt(t: TestContext, path: string) {
   return { radio, files, timers, said, stop };
 }
 
-async function scanning(t: TestContext) {
+async function startScanning(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-bluez-"));
-  const bluez = new Bluez();
+  const bluez = new FakeBluez();
   const server = createServer((socket) => bluez.accept(socket)).listen(join(folder, "bus"));
   t.after(() => rmSync(folder, { recursive: true }));
   t.after(() => void server.close());
+
   const fixture = radioAt(t, join(folder, "bus"));
   await until(() => fixture.said.length === 1);
   fixture.files.put("/sys/class/bluetooth/hci0", { uevent: "" });
   fixture.timers.advance(5_000);
-  /** Waits for a scan with this number to hear a thermometer. */
+
+  /** Waits until `count` scans have been started, and checks that the last one receives packets. */
   const works = async (count: number) => {
     await until(() => bluez.count("RegisterMonitor") === count);
     fixture.said.length = 0;
@@ -153,32 +159,36 @@ async function scanning(t: TestContext) {
   return { ...fixture, bluez, works, staySilent };
 }
 
-test("without an adapter, the radio says so once and loads no D-Bus code", async (t) => {
+test("without an adapter, the radio reports each problem once and loads no D-Bus code", async (t) => {
   const { files, timers, said, stop } = radioAt(t, "/nowhere");
-  const again = async () => {
+  const retry = async () => {
     await until(() => timers.count === 1);
     timers.advance(5_000);
   };
-  await again();
-  await again();
+
+  await retry();
+  await retry();
+
   files.put("/sys/class/bluetooth/hci0/rfkill3", { state: "0" });
-  await again();
+  await retry();
   await until(() => said.length === 2);
   assert.doesNotMatch(Object.keys(require.cache).join(), /dbus-native/);
+
   files.put("/sys/class/bluetooth/hci0/rfkill3", { state: "1" });
-  await again();
+  await retry();
   await until(() => said.length === 3);
   assert.deepEqual(said, [
     diagnose("bluetooth-missing"),
     diagnose("bluetooth-blocked"),
     diagnose("bluez-failed", { reason: "no connection to D-Bus" }),
   ]);
+
   stop();
   assert.equal(timers.count, 0);
 });
 
-test("a steady sender is repeated every 30 s, but only while it sends", async (t) => {
-  const { bluez, timers, said } = await scanning(t);
+test("unchanged data is passed on every 30 s, but only while the device is sending", async (t) => {
+  const { bluez, timers, said } = await startScanning(t);
   bluez.packet(1);
   bluez.packet(2);
   await until(() => said.length > 0);
@@ -189,14 +199,14 @@ test("a steady sender is repeated every 30 s, but only while it sends", async (t
 });
 
 test("data that BlueZ signals again is not passed on again", async (t) => {
-  const { bluez, said } = await scanning(t);
+  const { bluez, said } = await startScanning(t);
   for (const degrees of [20, 21, 21, 22]) bluez.change(1, serviceData(BTHOME, degrees));
   await until(() => said.includes(`${addressOf(1)} 22`));
   assert.deepEqual(said, [`${addressOf(1)} 21`, `${addressOf(1)} 22`]);
 });
 
 test("phones, wrong types and other programs are ignored", async (t) => {
-  const { bluez, said } = await scanning(t);
+  const { bluez, said } = await startScanning(t);
   bluez.packet(0);
   bluez.change(1, serviceData(BTHOME, 99), ":1.66");
   bluez.change(1, ["ServiceData", ["s", "text"]]);
@@ -207,10 +217,11 @@ test("phones, wrong types and other programs are ignored", async (t) => {
   assert.deepEqual(said, [`${addressOf(2)} 20`, `${addressOf(1)} 21`]);
 });
 
-test("scanning starts anew after silence, and after a message that can't be read", async (t) => {
-  const { bluez, timers, works } = await scanning(t);
+test("scanning restarts after a long silence, and after an unreadable message", async (t) => {
+  const { bluez, timers, works } = await startScanning(t);
   timers.advance(300_000);
   await works(2);
+
   const message = bluez.wire.marshall({ serial: 1, signature: "u", body: [0] });
   bluez.socket?.write(Buffer.from(message.toString("latin1").replace("\x01u", "\x01h"), "latin1"));
   await until(() => bluez.socket?.destroyed === true);
@@ -219,7 +230,7 @@ test("scanning starts anew after silence, and after a message that can't be read
 });
 
 test("the adapter is turned off and on once if a new scan is silent too", async (t) => {
-  const { radio, bluez, said, works, staySilent } = await scanning(t);
+  const { radio, bluez, said, works, staySilent } = await startScanning(t);
   await staySilent();
   assert.equal(bluez.powerRequests.length, 0);
 
@@ -235,7 +246,7 @@ test("the adapter is turned off and on once if a new scan is silent too", async 
 });
 
 test("an adapter that stays off after a reset is reported, and tried again", async (t) => {
-  const { bluez, timers, said, works, staySilent } = await scanning(t);
+  const { bluez, timers, said, works, staySilent } = await startScanning(t);
   bluez.canPowerOn = false;
   await staySilent();
   timers.advance(300_000);
@@ -247,8 +258,8 @@ test("an adapter that stays off after a reset is reported, and tried again", asy
   await works(3);
 });
 
-test("overlapping windows are one active scan", async (t) => {
-  const { radio, bluez, timers } = await scanning(t);
+test("overlapping requests for an active scan are merged into one scan", async (t) => {
+  const { radio, bluez, timers } = await startScanning(t);
   for (const _ of [1, 2]) {
     radio.scanActively(30_000);
     timers.advance(20_000);
@@ -256,16 +267,18 @@ test("overlapping windows are one active scan", async (t) => {
   bluez.packet(2);
   await until(() => bluez.count("GetAll") === 2);
   assert.deepEqual([bluez.count("StartDiscovery"), bluez.count("StopDiscovery")], [1, 0]);
+
   timers.advance(10_000);
   await until(() => bluez.count("StopDiscovery") === 1);
 });
 
-test("a flood of senders pushes out the oldest ones", async (t) => {
-  const { bluez, said } = await scanning(t);
-  for (let at = 2; at < 514; at++) {
-    bluez.packet(at);
-    if (at % 16 === 1) await until(() => said.length === at - 1);
+test("a flood of senders evicts the oldest senders", async (t) => {
+  const { bluez, said } = await startScanning(t);
+  for (let device = 2; device < 514; device++) {
+    bluez.packet(device);
+    if (device % 16 === 1) await until(() => said.length === device - 1);
   }
+
   bluez.change(1, serviceData(BTHOME, 21));
   bluez.change(2, serviceData(BTHOME, 22));
   await until(() => said.length > 512);

@@ -29,22 +29,23 @@ function listening(more: Partial<Parameters<typeof bluetoothDriver>[0]> = {}) {
   const radio = new FakeRadio(clock);
   const deps = { clock, timers, hardware: { bluetooth: radio } } as unknown as PlatformDeps;
   const driver = bluetoothDriver({ mac, sends: "regularly", ...more }, deps);
-  const told: (number | string | undefined)[] = [];
+  const reports: (number | string | undefined)[] = [];
   const stop = driver.listen({
-    hear: ({ values }) => told.push(values[0]?.value),
-    fail: (found) => told.push(found.type),
+    hear: ({ values }) => reports.push(values[0]?.value),
+    fail: (found) => reports.push(found.type),
   });
   /** The values and problems that the driver reports for these packets. */
   const send = (...packets: Advertisement[]) => {
     for (const packet of packets) radio.receive(packet);
-    return told.splice(0);
+    return reports.splice(0);
   };
   return { timers, radio, driver, stop, send, scanner: scannerOf(radio, deps) };
 }
 
-const locked = (counter: number, key = KEY) => lockedThermometer(mac, counter % 100, key, counter);
+const encrypted = (counter: number, key = KEY) =>
+  lockedThermometer(mac, counter % 100, key, counter);
 
-test("of two temperatures the first counts, unless somebody chose the second", () => {
+test("the first of two temperatures is used, unless the second one is configured", () => {
   const serviceData = new Map([[0xfcd2, Buffer.from("40026608451e00", "hex")]]);
   const packet = { address: mac, serviceData, manufacturerData: new Map() };
   const { send, driver } = listening();
@@ -74,7 +75,7 @@ test("if resetting the adapter didn't help, only overdue sensors suggest a resta
   assert.deepEqual(healthAfterSilence("changes"), { state: "ok" });
 });
 
-test("a driver hears only its own address, and switches the radio off at its end", () => {
+test("a driver ignores other addresses, and turns the radio off when it stops", () => {
   const { send, stop, radio, driver } = listening();
   assert.deepEqual(send(thermometer(addressOf(2), 30), thermometer(mac, 21.5)), [21.5]);
   assert.equal(driver.silenceMs, 15 * MINUTE_MS);
@@ -84,10 +85,10 @@ test("a driver hears only its own address, and switches the radio off at its end
   assert.equal(radio.mode, "off");
 });
 
-test("problems with a key say what to do", () => {
-  assert.deepEqual(listening().send(locked(1)), ["bluetooth-key-missing"]);
+test("missing, wrong and unused encryption keys each have their own problem", () => {
+  assert.deepEqual(listening().send(encrypted(1)), ["bluetooth-key-missing"]);
   assert.deepEqual(listening({ password: "short" }).send(), ["bluetooth-key-wrong"]);
-  assert.deepEqual(listening({ password: "0".repeat(32) }).send(locked(1)), [
+  assert.deepEqual(listening({ password: "0".repeat(32) }).send(encrypted(1)), [
     "bluetooth-key-wrong",
   ]);
   assert.deepEqual(listening({ password: KEY }).send(thermometer(mac, 9)), [
@@ -95,22 +96,27 @@ test("problems with a key say what to do", () => {
   ]);
 });
 
-test("recorded and forged packets do not undo a newer one, but a restart counts", () => {
+test("replayed and forged packets are ignored, but a restarted counter is accepted", () => {
   const { send, timers } = listening({ password: KEY.toUpperCase() });
-  assert.deepEqual(send(locked(520), locked(521), locked(521)), [20, 21, 21]);
-  assert.deepEqual(send(locked(520), locked(130), thermometer(mac, 9)), []);
-  assert.deepEqual(send(locked(522, "0".repeat(32))), []);
-  // A recording from its first minutes would make all later ones count (bthome-ble#234).
-  assert.deepEqual(send(locked(3), locked(130)), []);
+  assert.deepEqual(send(encrypted(520), encrypted(521), encrypted(521)), [20, 21, 21]);
+  assert.deepEqual(send(encrypted(520), encrypted(130), thermometer(mac, 9)), []);
+  assert.deepEqual(send(encrypted(522, "0".repeat(32))), []);
+
+  // If a replayed packet with a low counter were taken for a restart, all packets recorded after it
+  // would be accepted too (bthome-ble#234).
+  assert.deepEqual(send(encrypted(3), encrypted(130)), []);
   timers.runFor(MINUTE_MS);
-  assert.deepEqual(send(locked(0), locked(9), locked(8), locked(910)), [0, 9, 10]);
-  // Some devices restart at a random number.
+  assert.deepEqual(send(encrypted(0), encrypted(9), encrypted(8), encrypted(910)), [0, 9, 10]);
+
+  // Some devices restart their counter at a random number.
   timers.runFor(16 * MINUTE_MS);
-  assert.deepEqual(send(locked(411)), [11]);
-  // A contact can't wait for that: it may be silent for days.
-  assert.deepEqual(send(locked(3_103_785_729), locked(33_221)), [29]);
+  assert.deepEqual(send(encrypted(411)), [11]);
+
+  // A contact sensor may be silent for days, which is too long to wait. So a much lower counter
+  // also counts as a restart after a short silence.
+  assert.deepEqual(send(encrypted(3_103_785_729), encrypted(33_221)), [29]);
   timers.runFor(MINUTE_MS);
-  assert.deepEqual(send(locked(33_221), locked(33_220)), [21]);
+  assert.deepEqual(send(encrypted(33_221), encrypted(33_220)), [21]);
 });
 
 test("an unchanged scan response counts only during an active scan", () => {
@@ -122,22 +128,24 @@ test("an unchanged scan response counts only during an active scan", () => {
   assert.deepEqual(send(scanResponse(mac, 20), scanResponse(mac, 21)), [21]);
 });
 
-test("a flood of addresses leaves the strongest senders and the office's own", () => {
+test("a flood of addresses evicts neither the strongest senders nor the office's sensors", () => {
   const { send, scanner } = listening();
   scanner.adopted = new Set([mac]);
-  const at = (number: number, signal: number) => ({
+  const packetFrom = (number: number, signal: number) => ({
     ...thermometer(addressOf(number), 20),
     signal,
   });
-  send(at(1, -100), at(2, -50));
-  for (let number = 10; number < 2_000; number++) send(at(number, -70 - (number % 20)));
-  send(at(3, -60));
+
+  send(packetFrom(1, -100), packetFrom(2, -50));
+  for (let number = 10; number < 2_000; number++) send(packetFrom(number, -70 - (number % 20)));
+  send(packetFrom(3, -60));
+
   const [first, second] = scanner.newSenders().map(({ packet }) => packet.address);
   assert.deepEqual([first, second], [addressOf(2), addressOf(3)]);
   assert.deepEqual([scanner.senders.size, scanner.senders.has(mac)], [33, true]);
 });
 
-test("a signal changes only when it has differed by 6 dB for a minute", () => {
+test("the reported signal strength only changes after differing by 6 dB for a minute", () => {
   const signal = new SteadySignal();
   let nowMs = 0;
   const after = (...samples: number[]) => {

@@ -18,7 +18,7 @@ const company = (id: number, hex: string, name?: string) =>
 const switchbot = (service: string, values: string) =>
   advertisement({ service: { 64829: service }, company: { 2409: `a4c138f00d12 0000 ${values}` } });
 
-/** The result in one line, such as "temperature 21.5, battery 90". */
+/** Decodes an advertisement into one line, such as "temperature 21.5, battery 90". */
 function read(ad: Advertisement, key?: Uint8Array): string | undefined {
   const decoded = decodeAdvertisement(ad, key);
   if (decoded === undefined) return undefined;
@@ -29,7 +29,7 @@ function read(ad: Advertisement, key?: Uint8Array): string | undefined {
     .join(", ");
 }
 
-/** Whether a monitor of BlueZ reports a field of this type. */
+/** Whether any of the patterns that we give to BlueZ's monitor matches this field. */
 function matches(wanted: number, field: Iterable<number>): boolean {
   const data = Buffer.from([...field]);
   return PATTERNS.some(
@@ -37,18 +37,18 @@ function matches(wanted: number, field: Iterable<number>): boolean {
   );
 }
 
-test("BTHome: values are scaled, and other objects are skipped", () => {
+test("BTHome values are scaled, and unsupported objects are skipped", () => {
   assert.equal(
     read(bthome("40 0007 015a 02dafd 03d011 04cd8b01 0cb80b 122003 53024869 5c18fcffff")),
     "temperature -5.5, humidity 45.6, pressure 1013.25, co2 800, power -10, battery 90",
   );
 });
 
-test("BTHome: several objects of one kind become parts", () => {
+test("several BTHome objects of one kind become separate parts", () => {
   assert.equal(read(bthome("40 026608 45c800")), "temperature 21.5, 2.temperature 20");
 });
 
-test("BTHome: an open door or window is contact 0, and occupancy is motion", () => {
+test("an open BTHome door or window is read as contact 0, and occupancy as motion", () => {
   for (const id of ["11", "1a", "2d"]) {
     assert.equal(read(bthome(`44 ${id}01`)), "contact 0");
     assert.equal(read(bthome(`44 ${id}00`)), "contact 1");
@@ -58,17 +58,17 @@ test("BTHome: an open door or window is contact 0, and occupancy is motion", () 
   assert.equal(decodeAdvertisement(bthome("40 2d01"))?.sendsOnlyChanges, false);
 });
 
-test("BTHome: the spare pin of a thermometer is no open window", () => {
+test("the spare pin of a BTHome thermometer isn't mistaken for an open window", () => {
   assert.equal(read(bthome("40 0007 0cb80b 1001 1101")), "");
   assert.equal(read(bthome("40 0007 1101 3e00000000")), "");
 });
 
-test("BTHome: reading stops at an unknown or cut object", () => {
+test("BTHome decoding stops at an unknown or truncated object", () => {
   assert.equal(read(bthome("40 026608 30 2101")), "temperature 21.5");
   assert.equal(read(bthome("40 026608 03d0")), "temperature 21.5");
 });
 
-test("BTHome: an encrypted packet needs its key and its sender's address", () => {
+test("an encrypted BTHome packet needs the right key and sender address", () => {
   const ad = bthome(encryptBthome("41", "026608", "05010000"));
   assert.equal(read(ad, KEY), "temperature 21.5");
   assert.equal(decodeAdvertisement(ad, KEY)?.counter, 261);
@@ -78,13 +78,13 @@ test("BTHome: an encrypted packet needs its key and its sender's address", () =>
   assert.equal(read({ ...ad, address: "a4:c1:38:f0:0d:13" }, KEY), "wrong-key");
 });
 
-test("with a key, plain packets of every format are refused", () => {
+test("unencrypted packets of every format are refused if a key is set", () => {
   for (const { ad, key } of generatePackets(3, 1)) {
     if (key === undefined) assert.equal(read(ad, KEY), "plain-refused");
   }
 });
 
-test("Aranet4: values, a calibration, and integrations that are off", () => {
+test("an Aranet4's values are decoded, unless it is calibrating or its integrations are off", () => {
   const aranet = (values: string) =>
     company(0x0702, `21130401000c0f01 ${values} 2d 5a 013c00100007`);
   assert.equal(
@@ -98,7 +98,7 @@ test("Aranet4: values, a calibration, and integrations that are off", () => {
   assert.equal(read(company(0x0702, "01130401000c0f")), "integrations-off");
 });
 
-test("SwitchBot: values and error codes", () => {
+test("SwitchBot values are decoded, and error codes become NaN", () => {
   assert.equal(
     read(switchbot("77 00 5a", "05 05 2d 00")),
     "temperature -5.5, humidity 45, battery 90",
@@ -115,7 +115,7 @@ test("SwitchBot: values and error codes", () => {
   );
 });
 
-test("Govee: values and error codes", () => {
+test("Govee values are decoded, and error codes become NaN", () => {
   const climate = "temperature 21.5, humidity 45.6";
   const failed = "temperature NaN, humidity NaN";
   assert.equal(read(company(0xec88, "00 0349a0 5a 00")), `${climate}, battery 90`);
@@ -129,7 +129,7 @@ test("Govee: values and error codes", () => {
   assert.equal(read(company(1, "0101 0349a0 0320 00", "GV51400D12")), `${climate}, co2 800`);
 });
 
-test("Ruuvi: values, and sensors that are missing or have failed", () => {
+test("Ruuvi values are decoded, even if some sensors are missing or have failed", () => {
   const tag = (values: string) =>
     company(0x0499, `05 ${values} 000000000000 8980 000000 a4c138f00d12`);
   const climate = "temperature 21.5, humidity 45.6, pressure 1013.25";
@@ -142,7 +142,7 @@ test("Ruuvi: values, and sensors that are missing or have failed", () => {
   );
 });
 
-test("Qingping: values, doors and motion", () => {
+test("Qingping climate, door and motion sensors are decoded", () => {
   assert.equal(
     read(qingping("88 33 120df038c1a4 0104d700c801 02015a 13022003")),
     "temperature 21.5, humidity 45.6, co2 800, battery 90",
@@ -154,7 +154,7 @@ test("Qingping: values, doors and motion", () => {
   assert.equal(read(qingping("08 12 120df038c1a4 0804 00 2c0100")), "motion 0, light 300");
 });
 
-test("pvvx and ATC: both plain formats are read, and the encrypted ones ask for BTHome", () => {
+test("plain pvvx and ATC packets are decoded, and encrypted ones ask for BTHome", () => {
   const pvvx = (hex: string) => read(advertisement({ service: { 6170: hex } }));
   assert.equal(
     pvvx("120df038c1a46608a811b80b5a0104"),
@@ -171,7 +171,7 @@ test("pvvx and ATC: both plain formats are read, and the encrypted ones ask for 
 const byName = (name: string, ...packets: string[]) =>
   read(advertisement({ name, company: Object.assign({}, ...packets.map(withoutId)) }));
 
-test("ThermoPro: it is known by its name, and its id is part of the temperature", () => {
+test("a ThermoPro is recognised by name, as its company ID holds part of the temperature", () => {
   assert.equal(
     byName("TP357 (0D12)", "c2d7002d022c"),
     "temperature 21.5, humidity 45, battery 100",
@@ -183,20 +183,20 @@ test("ThermoPro: it is known by its name, and its id is part of the temperature"
   assert.equal(byName("TP960 (0D12)", "c2d7002d022c"), undefined, "a meat probe");
 });
 
-test("Inkbird: it is known by its name, and its id is the temperature", () => {
+test("an Inkbird is recognised by name, as its company ID holds the temperature", () => {
   assert.equal(byName("sps", "6608a8110000005a08"), "temperature 21.5, humidity 45.2, battery 90");
   assert.equal(byName("tps", "660800000000005a08"), "temperature 21.5, battery 90");
   assert.equal(byName("sps", "0000ffff0000005a08"), "", "a garbled packet");
-  // 17.94 °C is the id of Aranet.
+  // A temperature of 17.94 °C has the same bytes as Aranet's company ID.
   assert.match(byName("sps", "0207a8110000005a08") ?? "", /^temperature 17.94/);
 });
 
-test("of several temperatures that BlueZ has collected as ids, none counts", () => {
+test("no temperature is used if BlueZ has collected several of them as company IDs", () => {
   assert.equal(byName("sps", "6608a8110000005a08", "0807a8110000005a08"), "");
   assert.equal(byName("TP357 (0D12)", "c2d7002d022c", "c2b4002d022c"), "");
 });
 
-test("Xiaomi: a thermometer with its stock firmware is recognised, and a watch is not", () => {
+test("a Xiaomi thermometer with stock firmware is recognised, but a watch is not", () => {
   const stock = { 65173: "3058 5b05 01 120df038c1a4 08" };
   assert.equal(read(advertisement({ service: stock })), "needs-bthome");
   assert.ok(matches(0x16, [0x95, 0xfe]) && matches(0x16, Buffer.from("30585b05", "hex")));
@@ -239,4 +239,4 @@ test("the patterns match each sender, in old and new versions of BlueZ", () => {
   }
 });
 
-test("random and changed packets break no decoder", () => fuzzDecoders(1_000, 1));
+test("random and mutated packets don't crash any decoder", () => fuzzDecoders(1_000, 1));

@@ -19,7 +19,7 @@ async function fixture(announced: object = {}, settings: { readonly may_heat?: b
   await discovery.connect();
 
   const discoveredDevices = () =>
-    [...discovery.devices.values()].flatMap((one): DetectedDevice[] => offersOf(one));
+    [...discovery.devices.values()].flatMap((device): DetectedDevice[] => offersOf(device));
   return {
     broker,
     unit,
@@ -47,7 +47,7 @@ test("an air conditioner is offered without its other entities, or refused with 
   }
 });
 
-test("it gets only what it lacks, in its steps and limits, and heats only if allowed", async () => {
+test("a unit gets only needed commands, within its limits, and heats only if allowed", async () => {
   const { unit, driver } = await fixture();
   await driver.read();
   await assert.rejects(driver.set(21, "heating"), /Turn on "Also use for heating"/);
@@ -74,7 +74,7 @@ test("a unit in Fahrenheit confirms the nearest setpoint", async () => {
   assert.deepEqual([unit.setpoint, setpoint, nearest(24)], [75, 23.89, 23.89]);
 });
 
-test("each job has its end of a range, and the other end makes room first", async () => {
+test("cooling and heating each set one end of a range, moving the other end first if needed", async () => {
   const low = { temp_lo_cmd_t: "low/set", temp_lo_stat_t: "low" };
   const high = { temp_hi_cmd_t: "high/set", temp_hi_stat_t: "high" };
   const range = { ...low, ...high, temp_cmd_t: undefined };
@@ -92,7 +92,7 @@ test("each job has its end of a range, and the other end makes room first", asyn
   assert.equal((await driver.read()).setpoint, 25);
 });
 
-test("without an action, only a known mode tells whether it cools", async () => {
+test("without an action topic, cooling is inferred only from a known mode", async () => {
   const { unit, driver } = await fixture({ act_t: undefined });
   for (const [mode, ...expected] of [
     ["off", "off", false],
@@ -107,7 +107,7 @@ test("without an action, only a known mode tells whether it cools", async () => 
   }
 });
 
-test("a command explains one change, and the same choice later is the remote", async () => {
+test("a command accounts for only one change, and later ones are attributed to the remote", async () => {
   const { unit, driver } = await fixture();
   await driver.read();
   await driver.set(24);
@@ -119,7 +119,7 @@ test("a command explains one change, and the same choice later is the remote", a
   }
 });
 
-test("a Faikin that lists no modes is no radiator valve", async () => {
+test("a Faikin that lists no modes isn't mistaken for a radiator valve", async () => {
   const { discoveredDevices } = await fixture({ modes: undefined, fan_mode_cmd_t: "~/fan" });
   assert.equal(discoveredDevices()[0]?.settings?.platform, "mqtt_climate");
 
@@ -127,7 +127,7 @@ test("a Faikin that lists no modes is no radiator valve", async () => {
   assert.equal(valve.discoveredDevices()[0]?.settings?.platform, "mqtt_valve");
 });
 
-test("mitsubishi2MQTT is read through its guards, without their made-up values", async () => {
+test("mitsubishi2MQTT's conditional templates are read without their fallback values", async () => {
   const has = (key: string) => `value_json is defined and value_json.${key} is defined`;
   const whole = "value_json.temperature|int";
   const limited =

@@ -19,7 +19,10 @@ import { settle } from "../../support/settle.ts";
 
 const WALL_MS = Date.UTC(2026, 5, 1);
 
-/** A broker and one Pi's discovery. `check` lets time pass, and runs the one timer that it has. */
+/**
+ * Creates a fake broker and one Pi's discovery. `check` advances the time and fires the discovery's
+ * only timer.
+ */
 function fixture() {
   const broker = new FakeBroker();
   const pi = { host: { process: 1 } };
@@ -42,23 +45,25 @@ function fixture() {
     due();
     await settle();
   };
-  const offers = () => [...discovery.devices.values()].flatMap((one): object[] => offersOf(one));
-  /** Opens a sensor. The returned function gives all that it has said since the last call. */
+  const offers = () =>
+    [...discovery.devices.values()].flatMap((device): object[] => offersOf(device));
+
+  /** Opens a sensor. The returned function lists the sensor's reports since the previous call. */
   const listen = (id: string) => {
-    const said: string[] = [];
+    const reports: string[] = [];
     new MqttSensor(deps, id).listen({
       hear: ({ values, battery }) => {
         const words = values.map(({ kind, value }) => `${kind} ${value}`).sort();
-        said.push([...words, ...(battery !== undefined ? [`${battery} %`] : [])].join(", "));
+        reports.push([...words, ...(battery !== undefined ? [`${battery} %`] : [])].join(", "));
       },
-      fail: (found) => said.push(found.type),
+      fail: (found) => reports.push(found.type),
     });
-    return () => said.splice(0);
+    return () => reports.splice(0);
   };
   return { broker, deps, pi, discovery, follower, check, offers, listen };
 }
 
-test("a Zigbee sensor gives the room's values in our units, and a door is 1 when closed", async () => {
+test("Zigbee readings are converted to our units, and a closed door is 1", async () => {
   const { broker, check, listen } = fixture();
   announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
   announceZigbee(broker, 2, "window", ZIGBEE_MODELS.window);
@@ -66,11 +71,13 @@ test("a Zigbee sensor gives the room's values in our units, and a door is 1 when
   const window = listen(zigbeeId(2));
   await check();
   await check();
+
   const others = { external_temperature: 4, voltage: 3000, linkquality: 120 };
   broker.publish("zigbee2mqtt/desk", { temperature: null, pressure: null, battery: null });
   broker.publish("zigbee2mqtt/desk", { ...others, temperature: 21.5, pressure: 101.3 });
   broker.publish("zigbee2mqtt/desk", { temperature: null, battery: 90 });
   assert.deepEqual(desk(), ["pressure 1013, temperature 21.5", "temperature NaN, 90 %"]);
+
   broker.publish("zigbee2mqtt/window", { contact: true, device_temperature: 31 });
   broker.publish("zigbee2mqtt/window", { contact: false });
   assert.deepEqual(window(), ["contact 1", "contact 0"]);
@@ -82,51 +89,55 @@ test("a Zigbee sensor gives the room's values in our units, and a door is 1 when
   assert.deepEqual(desk(), ["temperature 22"], "it follows a rename");
 });
 
-test("a battery that only says low or not counts, unless it has a level", async () => {
+test("a low-battery flag is used only if there is no battery level", async () => {
   const { broker, check, listen } = fixture();
   announceZigbee(broker, 1, "window", ZIGBEE_MODELS.window);
   const window = listen(zigbeeId(1));
   await check();
   await check();
+
   broker.publish("zigbee2mqtt/window", { battery: null, battery_low: true });
   broker.publish("zigbee2mqtt/window", { battery: null, battery_low: false });
   broker.publish("zigbee2mqtt/window", { battery: 80, battery_low: true });
   assert.deepEqual(window(), ["0 %", "100 %", "80 %"]);
 });
 
-test("a Zigbee plug gives its total energy, and no old power while it is off", async () => {
+test("a Zigbee plug reports its total energy, and zero power while it is off", async () => {
   const { broker, deps, check } = fixture();
   const today = ZIGBEE_MODELS.plug["sensor/energy"];
   announceZigbee(broker, 1, "plug", { "sensor/energy_today": today, ...ZIGBEE_MODELS.plug });
   const plug = new MqttSwitch({ discovery_id: zigbeeId(1), entity: "switch" }, deps);
   await check();
   await check();
+
   broker.publish("zigbee2mqtt/plug", { state: "ON", power: 900, energy: 12.5, energy_today: 1 });
   assert.deepEqual(await plug.read(), { state: "on", powerW: 900, energyKwh: 12.5 });
+
   broker.publish("zigbee2mqtt/plug", { state: "OFF", power: 900 });
   assert.deepEqual(await plug.read(), { state: "off", powerW: 0, energyKwh: 12.5 });
 });
 
-test("a device is offered by its name without spaces at the ends, or by its model", async () => {
+test("a device is offered under its trimmed name, or under its model if it has none", async () => {
   const { broker, discovery, check } = fixture();
   announceZigbee(broker, 1, "Desk ", ZIGBEE_MODELS.thermometer);
   announceZigbee(broker, 2, zigbeeAddress(2), ZIGBEE_MODELS.thermometer);
   await check();
-  const offered = [...discovery.devices.values()].flatMap((one): object[] => offersOf(one));
+  const offered = [...discovery.devices.values()].flatMap((device): object[] => offersOf(device));
   assert.match(JSON.stringify(offered), /"name":"Desk".*"name":"M1"/);
 });
 
-test("another broker has none of the devices of the one before", async () => {
+test("switching to another broker forgets the discovered devices", async () => {
   const { broker, discovery, check } = fixture();
   announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
   await check();
   assert.equal(discovery.devices.size, 1);
+
   broker.url = "mqtt://other";
   await check();
   assert.equal(discovery.devices.size, 0);
 });
 
-test("retained and cached values are not new, but a contact that is online holds", async () => {
+test("retained and cached values are ignored, except for a contact sensor that is online", async () => {
   const { broker, check, listen } = fixture();
   const withLastSeen = { ...ZIGBEE_MODELS.thermometer, "sensor/last_seen": {} };
   announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
@@ -134,12 +145,14 @@ test("retained and cached values are not new, but a contact that is online holds
   announceZigbee(broker, 3, "hall", withLastSeen);
   broker.publish("zigbee2mqtt/desk", { temperature: 19 }, "retained");
   broker.publish("zigbee2mqtt/window", { contact: true }, "retained");
+
   const desk = listen(zigbeeId(1));
   const window = listen(zigbeeId(2));
   const hall = listen(zigbeeId(3));
   await check();
   await check();
   assert.deepEqual([desk(), window()], [[], []]);
+
   broker.publish("zigbee2mqtt/window/availability", { state: "online" });
   await check(2 * HOUR_MS);
   assert.deepEqual(window(), ["contact 1", "contact 1"]);
@@ -158,7 +171,7 @@ test("retained and cached values are not new, but a contact that is online holds
   assert.deepEqual(hall(), ["temperature 20"]);
 });
 
-test("a sensor says that it is offline, removed or without a broker, and recovers", async () => {
+test("a sensor reports being offline, removed or without a broker, and then recovers", async () => {
   const { broker, pi, check, listen } = fixture();
   const entities = { "sensor/temperature": ZIGBEE_MODELS.thermometer["sensor/temperature"] };
   announceZigbee(broker, 1, "desk", entities);
@@ -169,22 +182,27 @@ test("a sensor says that it is offline, removed or without a broker, and recover
     return desk().join("; ");
   };
   assert.equal(await after(20), "");
+
   broker.publish("zigbee2mqtt/desk", { temperature: 19 });
   broker.publish("zigbee2mqtt/bridge/state", { state: "offline" });
   assert.equal(await after(20), "temperature 19; device-offline");
+
   broker.publish("zigbee2mqtt/bridge/state", { state: "online" });
   await check();
   assert.deepEqual(desk(), [""], "the last values hold after a short outage");
+
   broker.refused.add(pi);
   assert.equal(await after(600), "device-without-broker");
+
   broker.refused.clear();
   broker.retained.clear();
   assert.equal(await after(1), "sensor-awaited");
+
   broker.publish("homeassistant/sensor/0x00124b0000000001/temperature/config", "", "retained");
   assert.equal(await after(20), "device-unannounced");
 });
 
-test("a new sensor starts with what the discovery has heard, unless that may have changed", async () => {
+test("a new sensor starts with the values seen during discovery, unless they may be stale", async () => {
   const { broker, discovery, follower, check, listen } = fixture();
   announceZigbee(broker, 1, "desk", ZIGBEE_MODELS.thermometer);
   announceZigbee(broker, 2, "window", ZIGBEE_MODELS.window);
@@ -193,6 +211,7 @@ test("a new sensor starts with what the discovery has heard, unless that may hav
   broker.publish("zigbee2mqtt/desk", { temperature: 19 });
   broker.publish("zigbee2mqtt/window", { contact: true });
   assert.deepEqual(listen(zigbeeId(1))(), ["temperature 19"]);
+
   broker.publish("zigbee2mqtt/bridge/state", { state: "offline" });
   discovery.leave(follower);
   await check();
@@ -203,7 +222,7 @@ test("a new sensor starts with what the discovery has heard, unless that may hav
   assert.deepEqual(window(), []);
 });
 
-test("abbreviations, ~ and whole devices are understood, programs are not, our own are skipped", async () => {
+test("discovery reads abbreviated messages, but not complex templates or our own devices", async () => {
   const { broker, check, offers } = fixture();
   const announce = (source: string, message: unknown) =>
     broker.publish(`homeassistant/${source}/config`, message, "retained");
@@ -225,11 +244,13 @@ test("abbreviations, ~ and whole devices are understood, programs are not, our o
   announce("sensor/odd", { ...degrees, stat_t: "odd", val_tpl: "{{ value | int / 10 }}" });
   announce("sensor/broken", "{oops\u001b[2J");
   announce("device/watercooler_1_room", { dev: { ids: ["watercooler_1_room"] }, cmps: { a: {} } });
+
   await check();
   await check();
   broker.publish("esp/t", "68");
   broker.publish("air", { gas: { "co2.ppm": "612" }, all: [0, 100] });
   broker.publish("air/fan/is", "1");
+
   const air = { what: "Air (A1)", where: "MQTT 02:00" };
   const named = { name: "Air", discovery_id: "02:00" };
   assert.deepEqual(offers(), [
@@ -263,16 +284,16 @@ test("abbreviations, ~ and whole devices are understood, programs are not, our o
 const DEGREES = { device_class: "temperature", unit_of_measurement: "°C" };
 const PERCENT = { device_class: "humidity", unit_of_measurement: "%" };
 
-/** The discovered devices of a Zigbee device with these entities, after it has sent this state. */
-async function discoveredOf(entities: Parameters<typeof announceZigbee>[3], state: object) {
+/** Describes what is offered for a Zigbee device with these entities, once it has sent `state`. */
+async function discover(entities: Parameters<typeof announceZigbee>[3], state: object) {
   const { broker, discovery, check } = fixture();
   announceZigbee(broker, 1, "one", entities);
   await check();
   await check();
   broker.publish("zigbee2mqtt/one", state);
 
-  const discoveredDevices = [...discovery.devices.values()].flatMap((one): DetectedDevice[] =>
-    offersOf(one),
+  const discoveredDevices = [...discovery.devices.values()].flatMap((device): DetectedDevice[] =>
+    offersOf(device),
   );
   return discoveredDevices.map(({ what, settings, values = [] }) =>
     [what, settings?.platform, ...values.map(({ value }) => value)].filter(Boolean).join(" | "),
@@ -286,12 +307,12 @@ test("the dew point is not the room's temperature", async () => {
     "sensor/dew_point": DEGREES,
   };
   const state = { temperature: 22.5, humidity: 40, dew_point: 8.2 };
-  assert.deepEqual(await discoveredOf(entities, state), ["one (M1) | mqtt_sensor | 40 | 22.5"]);
+  assert.deepEqual(await discover(entities, state), ["one (M1) | mqtt_sensor | 40 | 22.5"]);
 });
 
-test("probes that compete are offered by their names, each with its own humidity", async () => {
+test("several temperature probes are offered by name, each with its own humidity", async () => {
   assert.deepEqual(
-    await discoveredOf({ "sensor/out": DEGREES, "sensor/room": DEGREES }, { out: 3, room: 21.5 }),
+    await discover({ "sensor/out": DEGREES, "sensor/room": DEGREES }, { out: 3, room: 21.5 }),
     ["one (M1), out | mqtt_sensor | 3", "one (M1), room | mqtt_sensor | 21.5"],
   );
 
@@ -300,25 +321,25 @@ test("probes that compete are offered by their names, each with its own humidity
     `sensor/${key}`,
     key[0] === "t" ? DEGREES : PERCENT,
   ]);
-  assert.deepEqual(await discoveredOf(Object.fromEntries(entities), state), [
+  assert.deepEqual(await discover(Object.fromEntries(entities), state), [
     "one (M1), temperature_1 | mqtt_sensor | 90 | 3",
     "one (M1), temperature_2 | mqtt_sensor | 40 | 21",
   ]);
 });
 
-test("a device says what is not understood, and no other value takes that place", async () => {
+test("an unsupported entity is reported, and no other value is used in its place", async () => {
   const entities = {
     "sensor/temperature": { ...DEGREES, value_template: "{{ value_json.t / 10 }}" },
     "sensor/dew_point": DEGREES,
     "sensor/humidity": PERCENT,
   };
-  assert.deepEqual(await discoveredOf(entities, { t: 225, dew_point: 8.2, humidity: 40 }), [
+  assert.deepEqual(await discover(entities, { t: 225, dew_point: 8.2, humidity: 40 }), [
     "one (M1) | mqtt_sensor | 40",
     "one (M1) is only partly supported (left out: sensor temperature °C)",
   ]);
 });
 
-test("a valve with a guarded path is a valve, and one with a program is no thermometer", async () => {
+test("a valve's template may have null checks, but any other logic makes it unsupported", async () => {
   const valve = (template: string) => ({
     "climate/climate": {
       modes: ["off", "heat", "auto"],
@@ -337,19 +358,19 @@ test("a valve with a guarded path is a valve, and one with a program is no therm
   const state = { local_temperature: 27 };
 
   const aqara = guarded(`value_json is defined and ${path} is defined and ${path} is not none`);
-  assert.deepEqual(await discoveredOf(valve(aqara), state), ["one (M1) | mqtt_valve"]);
+  assert.deepEqual(await discover(valve(aqara), state), ["one (M1) | mqtt_valve"]);
   for (const program of [
     `{{ ${path} / 2 }}`,
     guarded("value_json.id in [3]"),
     guarded(`${path} > 5`),
   ]) {
-    assert.deepEqual(await discoveredOf(valve(program), state), [
+    assert.deepEqual(await discover(valve(program), state), [
       "one (M1) isn't supported: climate climate",
     ]);
   }
 });
 
-test("any Bluetooth gateway may report a state, but a command has no wildcard", async () => {
+test("a state topic may contain wildcards, but a command topic may not", async () => {
   const { broker, check, listen, offers } = fixture();
   const thermometer = {
     stat_t: "+/+/BTtoMQTT/A4C1",
@@ -363,7 +384,8 @@ test("any Bluetooth gateway may report a state, but a command has no wildcard", 
     { stat_t: "+/is", cmd_t: "+/set" },
     "retained",
   );
-  const said = listen("A4C1-tempc");
+
+  const takeReports = listen("A4C1-tempc");
   await check();
   await check();
 
@@ -371,11 +393,11 @@ test("any Bluetooth gateway may report a state, but a command has no wildcard", 
   broker.publish("home/gw/BTtoMQTT/FFFF", { tempc: 30 });
   broker.publish("home/other/BTtoMQTT/A4C1", { tempc: 21.6 });
   broker.publish(`home/${"x".repeat(60_000)}/BTtoMQTT/A4C1`, { tempc: 30 });
-  assert.deepEqual(said(), ["temperature 21.5", "temperature 21.6"]);
+  assert.deepEqual(takeReports(), ["temperature 21.5", "temperature 21.6"]);
   assert.match(JSON.stringify(offers()), /plug isn't supported/);
 });
 
-test("the parts of a message don't each read a long list that they share", (context) => {
+test("a long list that a message's components share isn't read again for each of them", (context) => {
   let reads = 0;
   const modes = new Proxy(Array(50_000).fill(0), {
     get(list, key) {
@@ -383,7 +405,9 @@ test("the parts of a message don't each read a long list that they share", (cont
       return Reflect.get(list, key);
     },
   });
-  const cmps = Object.fromEntries(Array.from({ length: 200 }, (_, at) => [at, { p: "climate" }]));
+  const cmps = Object.fromEntries(
+    Array.from({ length: 200 }, (_, index) => [index, { p: "climate" }]),
+  );
   const parse = context.mock.method(JSON, "parse", () => ({ cmps, modes }));
   const { channels } = parseDiscovery("device/a/config", "{}");
   parse.mock.restore();
@@ -391,9 +415,10 @@ test("the parts of a message don't each read a long list that they share", (cont
   assert.ok(reads < 5_000, String(reads));
 });
 
-test("hostile messages crash nothing, and name no topic that would end the connection", async () => {
+test("hostile messages cause no crash, and no topic that would end the connection", async () => {
   const { broker, discovery, check, offers } = fixture();
   await check();
+
   const topics = [
     "#",
     "a/+",
@@ -421,12 +446,14 @@ test("hostile messages crash nothing, and name no topic that would end the conne
   });
   const message = fc.tuple(fields, fc.record({ dev: fields, cmps: fc.record({ a: fields }) }));
   const source = fc.constantFrom("device/a", "sensor/b", "switch/c/d", "climate/e");
-  const survives = fc.property(source, message, value, (from, [own, parts], state) => {
-    broker.publish(`homeassistant/${from}/config`, { ...own, ...parts });
+
+  const survives = fc.property(source, message, value, (from, [topLevel, parts], state) => {
+    broker.publish(`homeassistant/${from}/config`, { ...topLevel, ...parts });
     for (const device of discovery.devices.values()) {
       for (const { topic = "a", command = "a" } of device.channels) {
         const example = /^[+/]+$/.test(topic) ? topic : topic.replace(/(?<=^|\/)\+(?=$|\/)/g, "b");
-        for (const one of [example, command]) assert.match(one, /^[^$#+\0][^#+\0]{0,199}$/);
+        for (const usedTopic of [example, command])
+          assert.match(usedTopic, /^[^$#+\0][^#+\0]{0,199}$/);
         device.hear({ topic, text: JSON.stringify(state), isRetained: false });
       }
     }
@@ -434,8 +461,9 @@ test("hostile messages crash nothing, and name no topic that would end the conne
   });
   fc.assert(survives, { numRuns: 100 });
 
-  const cmps = Object.fromEntries(Array.from({ length: 300 }, (_, at) => [at, {}]));
-  for (let at = 0; at < 90; at++) broker.publish(`homeassistant/device/${at}/config`, { cmps });
+  const cmps = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [index, {}]));
+  for (let index = 0; index < 90; index++)
+    broker.publish(`homeassistant/device/${index}/config`, { cmps });
   assert.ok(discovery.isFull && discovery.devices.size < 90);
 });
 
@@ -443,30 +471,33 @@ test("a message is parsed once, however many devices name its topic", async (t) 
   const { broker, check } = fixture();
   const sensor = { stat_t: "all", dev_cla: "humidity", unit_of_meas: "%" };
   await check();
-  for (let at = 0; at < 50; at++) broker.publish(`homeassistant/sensor/${at}/config`, sensor);
+  for (let index = 0; index < 50; index++)
+    broker.publish(`homeassistant/sensor/${index}/config`, sensor);
   await check();
+
   const parse = t.mock.method(JSON, "parse");
   broker.publish("all", "40");
   assert.equal(parse.mock.callCount(), 1);
 });
 
-test("a sensor is not missing while its Pi still reads the announcements", async () => {
+test("a sensor isn't reported as missing while announcements are still arriving", async () => {
   const { check, listen, discovery } = fixture();
-  const said = listen(zigbeeId(1));
+  const takeReports = listen(zigbeeId(1));
   await check();
 
-  // The fake delivers retained messages at once. A slow Pi gets some in each second.
+  // The fake broker delivers all retained messages at once. Simulate a slow Pi, which only
+  // processes a few of them per second.
   const hear = Reflect.get(discovery, "hear").bind(discovery);
   for (let second = 0; second < 30; second++) {
     for (let count = 0; count < 30; count++) hear({ topic: "other", text: "", isRetained: true });
     await check();
   }
-  assert.deepEqual(said(), []);
+  assert.deepEqual(takeReports(), []);
 
   // A busy Pi can also pause for a few seconds.
   for (let second = 1; second < 10; second++) await check();
-  assert.deepEqual(said(), []);
+  assert.deepEqual(takeReports(), []);
 
   await check();
-  assert.equal(said().length, 1);
+  assert.equal(takeReports().length, 1);
 });

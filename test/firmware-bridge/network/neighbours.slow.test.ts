@@ -17,7 +17,7 @@ function ping(address: string): void {
   execFileSync("ip", ["netns", "exec", HERE, "ping", "-c1", "-W3", address], { stdio: "pipe" });
 }
 
-function whyNot(): string | false {
+function findSkipReason(): string | false {
   if (process.getuid?.() !== 0) return "needs root, for network namespaces";
   for (const [command, flag] of [
     ["ip", "-V"],
@@ -30,7 +30,7 @@ function whyNot(): string | false {
   return false;
 }
 
-function build(): void {
+function createLinkedNamespaces(): void {
   ip("netns", "add", HERE);
   ip("netns", "add", THERE);
   const far = ["peer", "name", "far", "address", MAC_THERE, "netns", THERE];
@@ -46,9 +46,11 @@ function build(): void {
   }
 }
 
-test("two hosts on a cable: MAC, IPv4, IPv6, a changed address", { skip: whyNot() }, async () => {
+test("a neighbour's MAC, IPv4 and IPv6 addresses are read, even after a change", {
+  skip: findSkipReason(),
+}, async () => {
   try {
-    build();
+    createLinkedNamespaces();
     const read = createIpNeigh({ interfaces: [], command: ["ip", "-n", HERE] });
     assert.deepEqual(await read(), []);
     // The list can also have a link-local address.
@@ -84,7 +86,7 @@ test("two hosts on a cable: MAC, IPv4, IPv6, a changed address", { skip: whyNot(
   }
 });
 
-test("an unreadable table gives one line", async () => {
+test("a failing or missing ip command gives a one-line error", async () => {
   const broken = createIpNeigh({ interfaces: [], command: ["false"] });
   await assert.rejects(broken(), /^Error: The "ip neigh" program failed \(/);
   const nothing = createIpNeigh({ interfaces: [], command: ["/nowhere/ip"] });

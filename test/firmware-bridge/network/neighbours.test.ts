@@ -21,7 +21,7 @@ const RECORDED = `[
 {"dst":"192.0.2.1","dev":"eth0","lladdr":"02:fc:00:00:00:05","used":5029,"confirmed":5013,"updated":4978,"probes":1,"state":["STALE"]},
 {"dst":"fd00::1","dev":"eth0","used":5890,"confirmed":5950,"updated":5887,"probes":6,"state":["FAILED"]}]`;
 
-test("reads only devices that the kernel has proof of", () => {
+test("only neighbours that have responded to the kernel are returned", () => {
   const found = [
     { mac: MAC, ip: "10.99.0.2", interface: "v1", confirmedMs: 2_000 },
     { mac: MAC, ip: "fd99::2", interface: "v1", confirmedMs: 1_000 },
@@ -31,7 +31,7 @@ test("reads only devices that the kernel has proof of", () => {
   assert.deepEqual(parseIpNeigh(JSON.parse(RECORDED), ["eth0"]), found.slice(2));
 });
 
-test("law: the parser never throws, and returns only devices", () => {
+test("the parser never throws, and returns only valid hosts for any input", () => {
   const entry = fc.record(
     {
       dst: fc.oneof(fc.ipV4(), fc.ipV6(), fc.string()),
@@ -53,7 +53,7 @@ test("law: the parser never throws, and returns only devices", () => {
   );
 });
 
-test("each address has one form; groups, broadcast and loopback are refused", () => {
+test("addresses are normalised, and multicast, broadcast and loopback ones are refused", () => {
   assert.equal(parseMac("EE-33-5E-E4-82-1F"), MAC);
   for (const mac of ["ff:ff:ff:ff:ff:ff", "33:33:00:00:00:16", "00:00:00:00:00:00", "ee:33", ""]) {
     assert.equal(parseMac(mac), undefined, mac);
@@ -69,16 +69,21 @@ test("each address has one form; groups, broadcast and loopback are refused", ()
   }
 });
 
-test("a Pi scans no loopback, link-local range or VPN, and IPv6 belongs to its IPv4", () => {
-  const at = (cidr: string, mac = MAC) => ({ address: cidr.split("/")[0], cidr, mac }) as never;
+test("scans skip loopback, link-local and VPN ranges, and group IPv6 with the IPv4 subnet", () => {
+  const interfaceAddress = (cidr: string, mac = MAC) =>
+    ({ address: cidr.split("/")[0], cidr, mac }) as never;
   const machine = {
-    lo: [at("127.0.0.1/8")],
-    wlan0: [at("10.20.30.42/22"), at("169.254.3.4/16")],
-    eth0: [at("10.20.30.41/22"), at("fd12::4/64"), at("fe80::1/64")],
-    wg0: [at("10.8.0.2/24", "00:00:00:00:00:00")],
-    tun0: [at("10.9.0.2/32")],
-    ztks57xvrq: [at("10.147.17.2/24")],
-    tap0: [at("10.10.0.2/24")],
+    lo: [interfaceAddress("127.0.0.1/8")],
+    wlan0: [interfaceAddress("10.20.30.42/22"), interfaceAddress("169.254.3.4/16")],
+    eth0: [
+      interfaceAddress("10.20.30.41/22"),
+      interfaceAddress("fd12::4/64"),
+      interfaceAddress("fe80::1/64"),
+    ],
+    wg0: [interfaceAddress("10.8.0.2/24", "00:00:00:00:00:00")],
+    tun0: [interfaceAddress("10.9.0.2/32")],
+    ztks57xvrq: [interfaceAddress("10.147.17.2/24")],
+    tap0: [interfaceAddress("10.10.0.2/24")],
   };
   const subnets = ownSubnets(ownAddresses([], machine));
   assert.deepEqual(
@@ -87,9 +92,9 @@ test("a Pi scans no loopback, link-local range or VPN, and IPv6 belongs to its I
   );
 });
 
-test("containers on this machine are no devices of the office", () => {
-  const entry = (dev: string, at: number) => ({
-    dst: `10.0.${at}.2`,
+test("containers on this machine are not listed as hosts", () => {
+  const entry = (dev: string, index: number) => ({
+    dst: `10.0.${index}.2`,
     dev,
     lladdr: MAC,
     confirmed: 1,
@@ -98,7 +103,7 @@ test("containers on this machine are no devices of the office", () => {
   const containers = ["docker0", "br-0123456789ab", "hassio", "veth12ab34c", "virbr0", "podman1"];
   const found = parseIpNeigh([...containers, "br0", "br-lan", "wlan0"].map(entry), []);
   assert.deepEqual(
-    found.map((one) => one.interface),
+    found.map((neighbour) => neighbour.interface),
     ["br0", "br-lan", "wlan0"],
   );
   assert.equal(parseIpNeigh([entry("docker0", 1)], ["docker0"]).length, 1, "if configured");

@@ -4,7 +4,7 @@ import { pickAmbient, pickChannels } from "#firmware-bridge/wireless/channels";
 
 const named = (kind: string, names: string) => names.split(" ").map((name) => ({ kind, name }));
 
-test("the plain value counts, whatever its maker calls it, and otherwise none", () => {
+test("the ambient channel is picked by its name, and none is picked if that is ambiguous", () => {
   const cases: readonly (readonly [kind: string, names: string, counts?: string])[] = [
     ["temperature", "dew_point temperature", "temperature"],
     ["temperature", "humidex wind_chill apparent_temperature temperature", "temperature"],
@@ -20,13 +20,13 @@ test("the plain value counts, whatever its maker calls it, and otherwise none", 
     ["temperature", "temperature_1 temperature_2"],
     ["temperature", "dew_point"],
   ];
-  for (const [kind, names, counts] of cases) {
+  for (const [kind, names, expected] of cases) {
     const { picked, choices } = pickChannels(named(kind, names), {});
-    assert.deepEqual([picked[0]?.name, choices[0]?.used], [counts, counts], names);
+    assert.deepEqual([picked[0]?.name, choices[0]?.used], [expected, expected], names);
   }
 });
 
-test("a probe does not replace a plain value that can't be read, nor a chosen one that is gone", () => {
+test("a probe doesn't replace an unreadable ambient channel or a missing chosen channel", () => {
   const probe = named("temperature", "probe");
   const unread = { kind: "temperature", name: "temperature", isUnread: true };
 
@@ -36,6 +36,6 @@ test("a probe does not replace a plain value that can't be read, nor a chosen on
 });
 
 test("a board keeps all its meters and contacts", () => {
-  const all = [...named("power", "0 1"), ...named("contact", "left right")];
-  assert.deepEqual(pickAmbient(all, {}), { picked: all, choices: [] });
+  const channels = [...named("power", "0 1"), ...named("contact", "left right")];
+  assert.deepEqual(pickAmbient(channels, {}), { picked: channels, choices: [] });
 });

@@ -1,3 +1,5 @@
+// Tests the sensors that the Linux kernel exposes as files: Industrial I/O (IIO), hwmon and 1-Wire.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { silentLog } from "#base/log";
@@ -17,7 +19,7 @@ const IIO = "/sys/bus/iio/devices";
 const HWMON = "/sys/class/hwmon";
 const W1 = "/sys/bus/w1/devices";
 
-test("iio: the kernel's BME280 driver gives the datasheet's example in our units", async () => {
+test("the kernel's BME280 values are converted to our units", async () => {
   const files = new MemoryFiles();
   files.put(`${IIO}/iio:device0`, {
     name: "bme280\n",
@@ -34,7 +36,7 @@ test("iio: the kernel's BME280 driver gives the datasheet's example in our units
   ]);
 });
 
-test("iio: a raw value uses its own offset and scale, or those of its type", async () => {
+test("a raw IIO value uses its channel's offset and scale, or those of its type", async () => {
   const files = new MemoryFiles();
   files.put(`${IIO}/iio:device3`, {
     name: "scd4x",
@@ -47,6 +49,7 @@ test("iio: a raw value uses its own offset and scale, or those of its type", asy
   const [co2, temperature] = await new IioDriver(files, "scd4x").measure();
   assert.deepEqual(co2, { kind: "co2", value: 612 });
   assert.ok(Math.abs((temperature?.value ?? 0) - 25) < 0.01);
+
   files.put(`${IIO}/iio:device4`, {
     name: "ads1015",
     in_voltage0_raw: "1000",
@@ -60,7 +63,7 @@ test("iio: a raw value uses its own offset and scale, or those of its type", asy
   ]);
 });
 
-/** Puts a chip where the kernel has it: a link to its place on an I2C bus. */
+/** Adds a chip as the kernel does, with a symbolic link to its address on an I2C bus. */
 function plug(files: MemoryFiles, id: string, place: string, chip: Record<string, string>) {
   const root = id.startsWith("hwmon") ? HWMON : IIO;
   const folder = `/sys/devices/platform/soc/fe804000.i2c/i2c-${place[0]}/${place}`;
@@ -69,15 +72,16 @@ function plug(files: MemoryFiles, id: string, place: string, chip: Record<string
   return folder;
 }
 
-test("iio: uses room sensors by itself, and other thermometers only by their name", async () => {
+test("room sensors are chosen automatically, and other thermometers only by name", async () => {
   const files = new MemoryFiles();
   const others = ["cpu_thermal", "ds3231", "mt7921_phy0", "nct6775", "spd5118", "nvme", "lm75"];
-  for (const [at, name] of others.entries()) {
-    files.put(`${HWMON}/hwmon${at}`, { name, temp1_input: "41250" });
+  for (const [index, name] of others.entries()) {
+    files.put(`${HWMON}/hwmon${index}`, { name, temp1_input: "41250" });
   }
   const motion = { name: "mpu6050", in_accel_x_raw: "1", in_temp_raw: "1", in_temp_scale: "1" };
   files.put(`${IIO}/iio:device0`, motion);
   files.put(`${HWMON}/hwmon9`, { name: "sht4x", temp1_input: "21430", humidity1_input: "48100" });
+
   assert.deepEqual(await new IioDriver(files, undefined).measure(), [
     { kind: "humidity", value: 48.1 },
     { kind: "temperature", value: 21.43 },
@@ -89,27 +93,30 @@ test("iio: uses room sensors by itself, and other thermometers only by their nam
   );
 });
 
-test("iio: tells two equal chips apart by bus and address", async () => {
+test("two identical chips are told apart by their bus and address", async () => {
   const files = new MemoryFiles();
   plug(files, "iio:device0", "1-0076", { name: "bme280", in_temp_input: "19500" });
   const old = new IioDriver(files, "bme280");
   assert.equal((await old.measure())[0]?.value, 19.5);
+
   plug(files, "iio:device1", "1-0077", { name: "bme280", in_temp_input: "27500" });
   const both = /Set "Device" to one of these: i2c-1 0x76, i2c-1 0x77\.$/;
   for (const device of ["bme280", undefined]) {
     await assert.rejects(new IioDriver(files, device).measure(), both);
   }
+
   const second = new IioDriver(files, "i2c-1 0x77");
   assert.equal((await second.measure())[0]?.value, 27.5);
   files.fail(`${IIO}/iio:device1/in_temp_input`, "EREMOTEIO");
   await assert.rejects(second.measure());
-  // The numbers are swapped after a boot.
+
+  // After a reboot, the kernel may number the chips the other way round.
   plug(files, "iio:device1", "1-0076", { name: "bme280", in_temp_input: "19500" });
   plug(files, "iio:device0", "1-0077", { name: "bme280", in_temp_input: "27600" });
   assert.equal((await second.measure())[0]?.value, 27.6);
 });
 
-test("iio: a driver that gives the place as the name has the name of its chip", async () => {
+test("a chip is found by its model, even if the kernel names it after its address", async () => {
   const files = new MemoryFiles();
   const folder = plug(files, "iio:device0", "1-0040", { name: "1-0040", in_temp_input: "21000" });
   files.put(folder, { name: "si7020" });
@@ -118,7 +125,7 @@ test("iio: a driver that gives the place as the name has the name of its chip", 
   }
 });
 
-test("iio: the values of dead chips stay impossible, whatever units are tried", async () => {
+test("the values of a broken chip stay implausible, whichever units are tried", async () => {
   const cases: readonly (readonly [file: string, text: string])[] = [
     ["in_temp_input", "-50000"],
     ["in_temp_input", "-45000"],
@@ -135,18 +142,20 @@ test("iio: the values of dead chips stay impossible, whatever units are tried", 
     files.put(`${IIO}/iio:device0`, chip);
     return (await new IioDriver(files, undefined).measure())[0] ?? assert.fail();
   };
+
   for (const name of ["some", "bme680", "mh-z19b"]) {
     for (const [file, text] of cases) {
       const { kind, value } = await measure({ name, [file]: text });
       assert.ok(!isPlausible(kind, value), `${name}: ${file}`);
     }
   }
+
   const unscaled = { name: "some", in_temp_raw: "7000", in_temp_scale: "0.000000000" };
   await assert.rejects(measure(unscaled), /in_temp_scale is 0/);
   assert.equal((await measure({ name: "htu21", in_humidityrelative_input: "101200" })).value, 100);
 });
 
-test("iio: a broken kind that is left out is no fault of the sensor", async () => {
+test("a sensor isn't failing if its only broken measurement is left out", async () => {
   const states: string[] = [];
   for (const leftOut of [[], ["humidity"]] as const) {
     const fixture = new Fixture();
@@ -157,6 +166,7 @@ test("iio: a broken kind that is left out is no fault of the sensor", async () =
     const config = { platform: "iio", name: "a", updateIntervalMs: 1_000, filters: {} } as const;
     const hardware = { i2c: () => assert.fail(), openLine: new MemoryHeader().open, files };
     const deps = { clock, timers, random: new SeededRandom(1), log: silentLog, hardware };
+
     const sensor = await createSensor({ ...config, leftOut }, deps);
     sensor.start(() => {});
     await fixture.pass(30_000);
@@ -166,35 +176,39 @@ test("iio: a broken kind that is left out is no fault of the sensor", async () =
   assert.deepEqual(states, ["failing", "ok"]);
 });
 
-test("iio: believes a driver that reports a fault", async () => {
+test("a fault flag from the kernel's driver is respected", async () => {
   const files = new MemoryFiles();
   const hwmon = { temp1_input: "21000", temp1_fault: "1", humidity1_input: "48000" };
   files.put(`${HWMON}/hwmon0`, { name: "sht3x", ...hwmon });
   assert.deepEqual(await new IioDriver(files, undefined).measure(), [
     { kind: "humidity", value: 48 },
   ]);
+
   const wire = { name: "max31856", in_temp_raw: "1", in_temp_scale: "7.8125", fault_oc: "1" };
   files.put(`${IIO}/iio:device0`, wire);
   await assert.rejects(new IioDriver(files, "max31856").measure(), /reports a fault \(fault_oc\)/);
 });
 
-test("iio: reports a missing chip, and finds it again under another number", async () => {
+test("a missing chip is reported, and found again under another device number", async () => {
   const files = new MemoryFiles();
   const bme = { name: "bme680", in_temp_input: "20000" };
   files.put(`${IIO}/iio:device0`, bme);
   const driver = new IioDriver(files, "bme680");
   await driver.measure();
+
   files.fail(`${IIO}/iio:device0/in_temp_input`, "EREMOTEIO");
   await assert.rejects(driver.measure(), /bme680 isn't responding \(EREMOTEIO\)/);
   files.remove(`${IIO}/iio:device0`);
   await assert.rejects(driver.measure(), /kernel has no sensor called/);
+
   files.put(`${IIO}/iio:device7`, bme);
   assert.deepEqual(await driver.measure(), [{ kind: "temperature", value: 20 }]);
+
   files.put(`${IIO}/iio:device7`, { in_temp_input: "" });
   await assert.rejects(driver.measure(), /didn't return a number in in_temp_input/);
 });
 
-test("channels: prefers calculated to raw values, and ignores unknown ones", () => {
+test("processed channels are preferred to raw ones, and unknown channels are ignored", () => {
   const files = ["in_temp_raw", "in_temp_input", "in_temp_scale", "in_accel_x_raw", "name"];
   assert.deepEqual(
     iioChannels(files).map(({ file, scaleFile }) => [file, scaleFile]),
@@ -205,21 +219,23 @@ test("channels: prefers calculated to raw values, and ignores unknown ones", () 
 
 const line = (hex: string, check: "YES" | "NO", milli: number) =>
   `${hex} : crc=3e ${check}\n${hex} t=${milli}\n`;
-const SOME = "72 01 4b 46 7f ff 0e 10 57";
+const VALID_BYTES = "72 01 4b 46 7f ff 0e 10 57";
 
-test("w1: refuses wrong checksums, the power-on value and a dead wire", async () => {
+test("the 1-Wire driver refuses wrong checksums, the power-on value and a dead wire", async () => {
   const files = new MemoryFiles();
   const id = "28-0316a2795f3c";
   const write = (text: string) => files.put(`${W1}/${id}`, { w1_slave: text });
   files.put(`${W1}/w1_bus_master1`, { name: "w1_bus_master1" });
   await assert.rejects(new W1Driver(files, undefined).measure(), /No 1-Wire thermometer/);
-  write(line(SOME, "YES", 23_125));
+
+  write(line(VALID_BYTES, "YES", 23_125));
   const driver = new W1Driver(files, undefined);
   assert.deepEqual(await driver.measure(), [{ kind: "temperature", value: 23.125 }]);
-  write(line(SOME, "YES", -1_250));
+  write(line(VALID_BYTES, "YES", -1_250));
   assert.deepEqual(await driver.measure(), [{ kind: "temperature", value: -1.25 }]);
+
   for (const [text, reason] of [
-    [line(SOME, "NO", 23_125), /invalid checksum/],
+    [line(VALID_BYTES, "NO", 23_125), /invalid checksum/],
     [line("00 00 00 00 00 00 00 00 00", "YES", 0), /invalid checksum/],
     [line("50 05 4b 46 7f ff 0c 10 1c", "YES", 85_000), /lost power/],
     ["", /invalid checksum/],
@@ -227,7 +243,8 @@ test("w1: refuses wrong checksums, the power-on value and a dead wire", async ()
     write(text);
     await assert.rejects(driver.measure(), reason);
   }
-  files.put(`${W1}/10-000802b4ba0e`, { w1_slave: line(SOME, "YES", 1) });
+
+  files.put(`${W1}/10-000802b4ba0e`, { w1_slave: line(VALID_BYTES, "YES", 1) });
   await assert.rejects(
     new W1Driver(files, undefined).measure(),
     /Set "Id" to one of these: 10-0008/,
@@ -244,26 +261,28 @@ test("two sensors that start together can read the same file", async () => {
 test("a file that hangs blocks one thread and no other file", async () => {
   const fixture = new Fixture();
   const budget = new BlockingBudget();
-  const asked: string[] = [];
+  const readPaths: string[] = [];
   let release = (_text: string) => {};
   const files = new LinuxFiles({
     timers: fixture.timers,
     budget,
     readText: (path) => {
-      asked.push(path);
+      readPaths.push(path);
       if (path !== "/bad") return Promise.resolve("21000\n");
       return new Promise((resolve) => {
         release = resolve;
       });
     },
   });
+
   await assert.rejects(fixture.finish(files.read("/bad")), /\/bad took more than 10 seconds/);
   for (let turn = 0; turn < 5; turn++) {
     await assert.rejects(fixture.finish(files.read("/bad")), /took more than/);
     assert.equal(await fixture.finish(files.read("/good")), "21000");
   }
-  assert.equal(asked.filter((path) => path === "/bad").length, 1);
+  assert.equal(readPaths.filter((path) => path === "/bad").length, 1);
   assert.equal(budget.busy, 1);
+
   release("22000");
   await fixture.pass(10);
   const again = files.read("/bad");

@@ -32,12 +32,14 @@ function assertOutput(output: Buffer): void {
     return readSerialLine({ name: "box" }, event.text, 0);
   });
   assert.deepEqual(lines[0], { type: "hello", name: "box", firmware: "1.0" });
+
   const readings = lines.slice(1).flatMap((line) => {
     assert.equal(line.type, "readings", JSON.stringify(line));
     return line.type === "readings" ? line.readings : [];
   });
   const values = (sensor: string) =>
     readings.filter((reading) => reading.sensor === `box.${sensor}`).map(({ value }) => value);
+
   assert.deepEqual(values("pir"), [0, 1, 1, 1]);
   assert.deepEqual([values("noise").length, values("light").length], [3, 3]);
   for (const decibels of values("noise"))

@@ -51,6 +51,7 @@ test("a BCM number is added to the base of the header's chip", async () => {
   });
   const old = await folderOf(chip("gpiochip0", 0, "pinctrl-bcm2835", 54));
   const none = await folderOf(chip("gpiochip0", 0, "INT33FC:00", 98));
+
   try {
     assert.equal(await sysfsNumber({ pin: 17 }, pi5), 588);
     assert.equal(await sysfsNumber({ pin: 17 }, pi4), 529);
@@ -82,20 +83,23 @@ test("a line that a killed process left open in sysfs is released for libgpiod",
   }
 });
 
-test("the error of a line says what to do", () => {
+test("each GPIO error explains how to fix it", () => {
   const device = "/dev/none";
-  const says = (pin: number, detail: string) => lineError({ pin }, detail, device);
-  assert.match(says(17, "EACCES: permission denied"), /Add its user to the gpio group/);
-  assert.match(says(17, "Operation not permitted"), /service isn't allowed to use \/dev\/none/);
-  assert.match(says(17, "Device or resource busy"), /in use/);
-  assert.match(says(99, "EINVAL"), /Set "Pin" to a valid GPIO \(BCM\) number/);
+  const messageFor = (pin: number, detail: string) => lineError({ pin }, detail, device);
+  assert.match(messageFor(17, "EACCES: permission denied"), /Add its user to the gpio group/);
+  assert.match(
+    messageFor(17, "Operation not permitted"),
+    /service isn't allowed to use \/dev\/none/,
+  );
+  assert.match(messageFor(17, "Device or resource busy"), /in use/);
+  assert.match(messageFor(99, "EINVAL"), /Set "Pin" to a valid GPIO \(BCM\) number/);
 });
 
 function depsOf({ clock, timers }: Fixture, { open: openLine }: MemoryHeader) {
   return { clock, timers, random: new SeededRandom(1), log: silentLog, hardware: { openLine } };
 }
 
-function motion(header: MemoryHeader, wiring: "high means yes" | "low means yes") {
+function startMotionSensor(header: MemoryHeader, wiring: "high means yes" | "low means yes") {
   const fixture = new Fixture();
   const config = {
     name: "door",
@@ -112,32 +116,38 @@ function motion(header: MemoryHeader, wiring: "high means yes" | "low means yes"
   return { fixture, sensor, readings, values };
 }
 
-test("gpio: reports a change at once, ignores bounces, and repeats a steady value", async () => {
+test("a GPIO sensor reports changes at once, ignores bounces, and repeats a steady value", async () => {
   const header = new MemoryHeader();
-  const { fixture, sensor, values } = motion(header, "high means yes");
+  const { fixture, sensor, values } = startMotionSensor(header, "high means yes");
   await fixture.until(() => header.isOpen(17));
   assert.deepEqual(values(), [0]);
+
   await fixture.pass(100);
   header.drive(17, 1);
   assert.deepEqual(values(), [0, 1], "at once");
+
   for (const level of [0, 1, 0, 1] as const) header.drive(17, level);
   await fixture.pass(200);
   assert.deepEqual(values(), [0, 1]);
+
   for (const level of [0, 1, 0] as const) header.drive(17, level);
   await fixture.pass(200);
   assert.deepEqual(values(), [0, 1, 0]);
+
   await fixture.pass(30_000);
   assert.equal(values().length, 6, "repeated at every interval");
+
   await fixture.finish(sensor.stop());
   assert.equal(header.isOpen(17), false);
   assert.equal(fixture.timers.count, 0);
 });
 
-test("gpio: reports a value that changed back once it is steady", async () => {
+test("a value that changes back while debouncing is reported once it is steady", async () => {
   const header = new MemoryHeader();
-  const { fixture, sensor, values } = motion(header, "low means yes");
+  const { fixture, sensor, values } = startMotionSensor(header, "low means yes");
   await fixture.until(() => header.isOpen(17));
   assert.deepEqual(values(), [1]);
+
   await fixture.pass(100);
   header.drive(17, 1);
   header.drive(17, 0);
@@ -147,11 +157,12 @@ test("gpio: reports a value that changed back once it is steady", async () => {
   await fixture.finish(sensor.stop());
 });
 
-test("gpio: 1,000 changes a second give one report, and one at the end", async () => {
+test("a burst of 1,000 changes per second is reported only at its start and its end", async () => {
   const header = new MemoryHeader();
-  const { fixture, sensor, values } = motion(header, "high means yes");
+  const { fixture, sensor, values } = startMotionSensor(header, "high means yes");
   await fixture.until(() => header.isOpen(17));
   await fixture.pass(100);
+
   for (let edge = 0; edge < 4_000; edge++) {
     header.drive(17, edge % 2 === 0 ? 1 : 0);
     fixture.timers.advance(1);
@@ -162,24 +173,27 @@ test("gpio: 1,000 changes a second give one report, and one at the end", async (
   await fixture.finish(sensor.stop());
 });
 
-test("gpio: a change that was missed while the line was opened is noticed later", async () => {
+test("a change that was missed while opening the line is noticed later", async () => {
   const header = new MemoryHeader();
   header.canMissChange = true;
-  const { fixture, sensor, values } = motion(header, "high means yes");
+  const { fixture, sensor, values } = startMotionSensor(header, "high means yes");
   await fixture.until(() => header.isOpen(17));
+
   header.driveUnseen(17, 1);
   await fixture.pass(70_000);
   assert.equal(values().at(-1), 1);
   assert.deepEqual(sensor.health(), { state: "ok" });
+
   await fixture.finish(sensor.stop());
   assert.equal(header.isOpen(17), false);
   assert.equal(fixture.timers.count, 0);
 });
 
-test("gpio: a lost line fails with the reason, and recovers", async () => {
+test("a sensor whose line is lost reports the reason, and later recovers", async () => {
   const header = new MemoryHeader();
-  const { fixture, sensor, values } = motion(header, "high means yes");
+  const { fixture, sensor, values } = startMotionSensor(header, "high means yes");
   await fixture.until(() => header.isOpen(17));
+
   header.unplug("GPIO17: gpiomon has ended");
   assert.deepEqual(sensor.health(), { state: "ok" }, "the last value is fresh");
   const reported = values().length;
@@ -188,9 +202,11 @@ test("gpio: a lost line fails with the reason, and recovers", async () => {
     state: "failing",
     fault: diagnosis("GPIO17: gpiomon has ended"),
   });
+
   await fixture.pass(120_000);
   assert.equal(values().length, reported, "no values from a lost line");
   assert.ok(header.attempts <= 10, `${header.attempts} tries in 2 min`);
+
   header.plugIn();
   header.drive(17, 1);
   await fixture.pass(70_000);
@@ -199,7 +215,10 @@ test("gpio: a lost line fails with the reason, and recovers", async () => {
   await fixture.finish(sensor.stop());
 });
 
-/** The changes of the two beams for one person, 50 ms apart. */
+/**
+ * Feeds changes of the two beams to a doorway, 50 ms apart, and returns the detected passages. In
+ * `steps`, "o" is the outside beam and "i" the inside beam, "+" breaks it and "-" clears it.
+ */
 function walk(steps: string, doorway = new Doorway()): (PassageDirection | undefined)[] {
   let nowMs = 0;
   return steps.split(" ").flatMap((step) => {
@@ -221,11 +240,11 @@ test("a doorway finds the direction, and ignores people who turn back", () => {
   assert.deepEqual(walk("o- i- o+ i+ o- i-"), ["in"], "levels at the start are not a passage");
 });
 
-test("law: counts each person once when people go in and out", () => {
+test("each person is counted once, for any sequence of people going in and out", () => {
   const ways = { in: "o+ i+ o- i-", out: "i+ o+ i- o-", back: "o+ i+ i- o-" } as const;
-  const one = fc.constantFrom(...(["in", "out", "back"] as const));
+  const anyWay = fc.constantFrom(...(["in", "out", "back"] as const));
   fc.assert(
-    fc.property(fc.array(one), (people) => {
+    fc.property(fc.array(anyWay), (people) => {
       const doorway = new Doorway();
       const reported = people.flatMap((person) => walk(ways[person], doorway));
       assert.deepEqual(
@@ -236,7 +255,7 @@ test("law: counts each person once when people go in and out", () => {
   );
 });
 
-test("door_counter: counts people in the room, never below 0", async () => {
+test("a door counter counts the people in a room, and never goes below 0", async () => {
   const header = new MemoryHeader();
   for (const pin of [17, 27]) header.drive(pin, 1);
   const fixture = new Fixture();
@@ -248,6 +267,7 @@ test("door_counter: counts people in the room, never below 0", async () => {
   sensor.onPassage((passage) => passages.push(passage));
   sensor.start((reading) => readings.push(reading));
   await fixture.until(() => header.isOpen(17) && header.isOpen(27));
+
   const pass = async (order: readonly number[]) => {
     for (const level of [0, 1] as const) {
       for (const pin of order) {
@@ -256,13 +276,16 @@ test("door_counter: counts people in the room, never below 0", async () => {
       }
     }
   };
+
   await pass([27, 17]);
   await pass([17, 27]);
   await pass([17, 27]);
   await pass([27, 17]);
+
   const { value, kind } = readings.at(-1) ?? {};
   assert.deepEqual({ value, kind }, { value: 1, kind: "count" });
   assert.equal(Math.max(...readings.map((reading) => reading.value)), 2);
+
   const reported = passages.map(({ sensor: name, ins, outs }) => [name, ins, outs]);
   assert.deepEqual(reported[0], ["people", 0, 0], "the first report has no people");
   const ways = reported.slice(1).map(([, ins, outs]) => [ins, outs]);
@@ -272,13 +295,14 @@ test("door_counter: counts people in the room, never below 0", async () => {
     [1, 0],
     [0, 1],
   ]);
+
   await fixture.finish(sensor.stop());
   assert.equal(fixture.timers.count, 0);
 });
 
-const WHY = "gpiod-without-sysfs";
+const GPIOD_REASON = "gpiod-without-sysfs";
 
-/** Fake gpiod tools with the output of a version. A file stands for a line. */
+/** Creates fake gpiod tools that behave like this version. The file `line` holds the level. */
 async function fakeTools(version: "1.6.3" | "2.2.1", line: string): Promise<string> {
   const isOld = version.startsWith("1");
   const check = isOld
@@ -301,7 +325,7 @@ async function fakeTools(version: "1.6.3" | "2.2.1", line: string): Promise<stri
 }
 
 for (const version of ["1.6.3", "2.2.1"] as const) {
-  test(`gpiod ${version}: gives the level, the changes and the end of a line`, async () => {
+  test(`gpiod ${version} reports a line's level, its changes and its loss`, async () => {
     const folder = await folderOf({ line: "0\n" });
     const line = join(folder, "line");
     const tools = await fakeTools(version, line);
@@ -314,28 +338,35 @@ for (const version of ["1.6.3", "2.2.1"] as const) {
       await writeFile(`${line}.next`, `${level}\n`);
       await rename(`${line}.next`, line);
     };
+
     try {
       const events = {
         level: (level: number) => levels.push(level),
         closed: (reason: string) => ends.push(reason),
       };
-      const first = await openGpiodLine({ pin: 17, pull: "up" }, events, WHY);
+      const first = await openGpiodLine({ pin: 17, pull: "up" }, events, GPIOD_REASON);
       assert.match(readFileSync(`${line}.get`, "utf8"), /--bias=pull-up /);
       await until("the line to be watched", () => existsSync(`${line}.watched`));
+
       await drive(1);
       await until("the second level", () => levels.length === 2);
       await drive(0);
       await until("the third level", () => levels.length === 3);
       assert.deepEqual(levels, [0, 1, 0]);
+
       await first.close();
       assert.deepEqual(ends, [], "closing does not report a lost line");
+
       await rm(`${line}.watched`);
-      await openGpiodLine({ pin: 17 }, events, WHY);
+      await openGpiodLine({ pin: 17 }, events, GPIOD_REASON);
       await until("the line to be watched", () => existsSync(`${line}.watched`));
       await rm(line);
       await until("the end of the watch", () => ends.length === 1);
       assert.equal(ends[0], "GPIO17 isn't working (gone away). If this continues, restart the Pi.");
-      await assert.rejects(openGpiodLine({ pin: 17, chip: "pinctrl-x" }, events, WHY), /pinctrl-x/);
+      await assert.rejects(
+        openGpiodLine({ pin: 17, chip: "pinctrl-x" }, events, GPIOD_REASON),
+        /pinctrl-x/,
+      );
     } finally {
       process.env.PATH = path;
       for (const root of [folder, tools]) await rm(root, { recursive: true });
@@ -343,11 +374,12 @@ for (const version of ["1.6.3", "2.2.1"] as const) {
   });
 }
 
-test("gpiod: no gpiomon is left after the node was killed", async () => {
+test("no gpiomon process is left after the node is killed", async () => {
   const folder = await folderOf({ line: "0\n" });
   const line = join(folder, "line");
   const tools = await fakeTools("1.6.3", line);
   for (const tool of ["gpiodetect", "gpioget", "gpiomon"]) await chmod(join(tools, tool), 0o755);
+
   const module = new URL("../../../firmware-bridge/src/buses/gpio/gpiod.ts", import.meta.url).href;
   const program = `const { openGpiodLine } = await import(${JSON.stringify(module)});
     await openGpiodLine({ pin: 17 }, { level: () => {}, closed: () => {} }, "");
@@ -357,6 +389,7 @@ test("gpiod: no gpiomon is left after the node was killed", async () => {
   const node = spawn(process.execPath, args, { env, stdio: "ignore" });
   const pidFile = `${line}.watched`;
   const pid = () => (existsSync(pidFile) ? Number(readFileSync(pidFile, "utf8")) : 0);
+
   try {
     await until("the watcher to start", () => pid() > 0);
     assert.ok(existsSync(`/proc/${pid()}`));
@@ -368,13 +401,13 @@ test("gpiod: no gpiomon is left after the node was killed", async () => {
   }
 });
 
-test("gpiod: without its tools, the error says how to install them", async () => {
+test("the error for missing gpiod tools explains how to install them", async () => {
   const path = process.env.PATH;
   process.env.PATH = "/nonexistent";
   try {
     const events = { level: () => {}, closed: () => {} };
     await assert.rejects(
-      openGpiodLine({ pin: 17 }, events, WHY),
+      openGpiodLine({ pin: 17 }, events, GPIOD_REASON),
       /sudo apt-get install gpiod" on the Pi\.$/,
     );
   } finally {

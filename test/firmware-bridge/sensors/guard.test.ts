@@ -10,8 +10,8 @@ import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
 import type { Sensor } from "#firmware-bridge/sensors/sensor";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
-/** A sensor with filters whose driver gives the test's values. */
-function chip(
+/** Starts a filtered sensor with a fake driver, which emits the values passed to `measure`. */
+function startSensor(
   filters: { readonly [K in Kind]?: readonly FilterSpec[] } = {},
   lastFault?: Fault,
   guard: "chip" | "wireless" = "chip",
@@ -44,7 +44,7 @@ function chip(
 }
 
 test("a temperature offset corrects the humidity", () => {
-  const { readings, measure } = chip({ temperature: [{ offset: -4 }] });
+  const { readings, measure } = startSensor({ temperature: [{ offset: -4 }] });
   measure("temperature", 26);
   measure("humidity", 40);
   assert.deepEqual(
@@ -57,14 +57,14 @@ test("a temperature offset corrects the humidity", () => {
 });
 
 test("without an offset the humidity is not changed", () => {
-  const { readings, measure } = chip({ temperature: [{ median: 3 }] });
+  const { readings, measure } = startSensor({ temperature: [{ median: 3 }] });
   measure("temperature", 26);
   measure("humidity", 40);
   assert.equal(readings[1]?.value, 40);
 });
 
 test("spikes and implausible values are dropped, counted and logged", () => {
-  const { sensor, readings, measure, lines } = chip();
+  const { sensor, readings, measure, lines } = startSensor();
   measure("temperature", 21);
   for (const value of [55, 21, -20, 21, Number.NaN, 21.5]) measure("temperature", value);
   assert.deepEqual(
@@ -82,8 +82,8 @@ test("spikes and implausible values are dropped, counted and logged", () => {
   ]);
 });
 
-test("a value that has not changed for a day is not used until it changes, also after a restart", () => {
-  const { sensor, readings, measure, timers } = chip();
+test("a value that is stuck for a day is ignored until it changes, even after a restart", () => {
+  const { sensor, readings, measure, timers } = startSensor();
   measure("temperature", 21.53);
   for (let hour = 0; hour < 25; hour++) {
     timers.advance(HOUR_MS);
@@ -92,11 +92,12 @@ test("a value that has not changed for a day is not used until it changes, also 
   const stuck = fault("sensor-stuck", { kind: "temperature", value: 21.53, stuck_s: 86_400 });
   assert.deepEqual(sensor.health(), { state: "failing", fault: stuck });
   assert.equal(readings.at(-1)?.everyMs, 0, "it is stale");
+
   measure("temperature", 21.54);
   assert.deepEqual(sensor.health(), { state: "ok" });
   assert.equal(readings.at(-1)?.value, 21.54);
 
-  const restarted = chip({}, stuck);
+  const restarted = startSensor({}, stuck);
   restarted.measure("temperature", 21.53);
   assert.deepEqual(restarted.sensor.health(), { state: "failing", fault: stuck });
   assert.deepEqual(restarted.readings, []);
@@ -104,8 +105,8 @@ test("a value that has not changed for a day is not used until it changes, also 
   assert.deepEqual(restarted.sensor.health(), { state: "ok" });
 });
 
-test("one wild temperature of a wireless sensor is ignored, also after an hour and if repeated at once", () => {
-  const { sensor, readings, measure } = chip({}, undefined, "wireless");
+test("a wireless temperature spike is ignored, even after an hour's gap or if it is resent", () => {
+  const { sensor, readings, measure } = startSensor({}, undefined, "wireless");
   measure("temperature", 22.4);
   measure("temperature", 0, HOUR_MS);
   // Zigbee2MQTT sends all values again when the humidity arrives.
@@ -121,8 +122,8 @@ test("one wild temperature of a wireless sensor is ignored, also after an hour a
   );
 });
 
-test("one wild temperature is ignored although four advertisements carry it", () => {
-  const { readings, measure } = chip({}, undefined, "wireless");
+test("a temperature spike is ignored even if four advertisements carry it", () => {
+  const { readings, measure } = startSensor({}, undefined, "wireless");
   for (const value of [22.4, 0, 0, 0, 0, 22.3]) measure("temperature", value, 2_500);
   assert.deepEqual(
     readings.map(({ value }) => value),
@@ -132,7 +133,7 @@ test("one wild temperature is ignored although four advertisements carry it", ()
 
 test("a temperature that climbs by more than 5 °C per reading is followed", () => {
   for (const guard of ["chip", "wireless"] as const) {
-    const { sensor, readings, measure } = chip({}, undefined, guard);
+    const { sensor, readings, measure } = startSensor({}, undefined, guard);
     for (const value of [22, 28, 34, 40, 46, 52, 58]) {
       measure("temperature", value);
       assert.equal(sensor.health().state, "ok");

@@ -13,16 +13,17 @@ import { underLoad } from "../../support/until.ts";
 
 /** Opening a pipe without a writer blocks a thread, as a hanging driver does. */
 const HANGING_COUNT = 6;
-/** The time limit for a small file on a loaded machine. */
+/** The time limit for reading a small file on a busy machine. */
 const READ_MS_MAX = 5_000;
 
 test("files stay readable while six sensors hang in the kernel", async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-hang-"));
   context.after(() => rmSync(folder, { recursive: true, force: true }));
-  const pipes = Array.from({ length: HANGING_COUNT }, (_, at) => join(folder, `pipe${at}`));
+  const pipes = Array.from({ length: HANGING_COUNT }, (_, index) => join(folder, `pipe${index}`));
   execFileSync("mkfifo", pipes);
   const plain = join(folder, "plain");
   writeFileSync(plain, "21000\n");
+
   const files = new LinuxFiles({ timers: systemTimers, budget: new BlockingBudget() });
   const reads = pipes.map((pipe) => files.read(pipe).then(() => "read", String));
   try {
@@ -36,8 +37,8 @@ test("files stay readable while six sensors hang in the kernel", async (context)
       /took more than 10 seconds\. Check the sensor's wiring/,
     );
   } finally {
-    // A short connection of a writer releases a thread that reads. One that stays releases the
-    // threads that wait to open the pipe.
+    // Unblock the threads. Opening a writer releases those that wait to open the pipe, and closing
+    // it releases those that wait for data.
     const writers = pipes.map((pipe) => openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK));
     for (const writer of writers) closeSync(writer);
     rmSync(folder, { recursive: true, force: true });

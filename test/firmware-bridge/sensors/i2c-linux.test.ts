@@ -4,7 +4,7 @@ import type { PromisifiedBus } from "i2c-bus";
 import { LinuxI2cBus } from "#firmware-bridge/buses/i2c/linux";
 import { I2cError, i2cError } from "#firmware-bridge/buses/i2c/port";
 
-/** Records the calls to the package, and answers with 1, 2, 3, ... */
+/** Fakes the `i2c-bus` package. It records all calls, and fills read buffers with 1, 2, 3, ... */
 function fakePackage() {
   const calls: unknown[][] = [];
   let failing: NodeJS.ErrnoException | undefined;
@@ -12,7 +12,7 @@ function fakePackage() {
     calls.push(call);
     if (failing !== undefined) throw failing;
   };
-  const fill = (buffer: Uint8Array) => buffer.map((_byte, at) => at + 1);
+  const fill = (buffer: Uint8Array) => buffer.map((_byte, index) => index + 1);
   const bus: PromisifiedBus = {
     i2cRead: async (address, length, buffer) => {
       await note("i2cRead", address, length);
@@ -50,7 +50,7 @@ function fakePackage() {
   return { calls, opened, open, fail };
 }
 
-test("opens the bus once and uses the matching call of the package", async () => {
+test("the bus is opened once, and each operation uses the matching call of i2c-bus", async () => {
   const { calls, opened, open } = fakePackage();
   const bus = new LinuxI2cBus(3, open);
   assert.deepEqual([...(await bus.read(0x62, 3))], [1, 2, 3]);
@@ -62,6 +62,7 @@ test("opens the bus once and uses the matching call of the package", async () =>
   await bus.writeRegister(0x48, 1, Uint8Array.of(0x85, 0x83));
   await bus.probe(0x76);
   await bus.probe(0x50);
+
   assert.deepEqual(calls, [
     ["i2cRead", 0x62, 3],
     ["receiveByte", 0x62],
@@ -76,7 +77,7 @@ test("opens the bus once and uses the matching call of the package", async () =>
   assert.deepEqual(opened, [3]);
 });
 
-test("reports the reason of a failure, and opens the bus again", async () => {
+test("a failure is reported with its reason, and the bus is reopened", async () => {
   const { opened, open, fail } = fakePackage();
   const bus = new LinuxI2cBus(1, open);
   for (const [code, reason] of [
@@ -96,13 +97,14 @@ test("reports the reason of a failure, and opens the bus again", async () => {
       return true;
     });
   }
+
   fail(undefined);
   await bus.read(0x76, 2);
   assert.equal(opened.length, 8);
   await assert.rejects(bus.readRegister(0x76, 0xff, 4), /only 1 of 4 bytes/);
 });
 
-test("a missing permission names the group", () => {
+test("a permission error names the group that grants access", () => {
   const { message } = i2cError(1, 0x76, "EACCES: permission denied, open '/dev/i2c-1'");
   assert.match(message, /permission to use \/dev\/i2c-1\. Add its user to the i2c group/);
 });

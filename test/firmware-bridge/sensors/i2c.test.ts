@@ -54,8 +54,8 @@ function commandChip(answers: ReadonlyMap<string, readonly number[]>) {
   return { chip, written };
 }
 
-test("recognises a chip that does not answer, also by the Pi's error text", () => {
-  // The texts of i2c-bus. Node has no name for the code of the first one.
+test("a chip that doesn't respond is recognised from either error text", () => {
+  // These are the error texts of i2c-bus. Node.js has no name for the first one's error code.
   for (const detail of [", Remote I/O error", "ENXIO ENXIO, No such device or address"]) {
     const error = i2cError(1, 0x76, detail);
     assert.equal(error.reason, "no answer", detail);
@@ -69,25 +69,26 @@ test("Sensirion's checksum of 0xBEEF is 0x92, as in the datasheet", () => {
   assert.deepEqual(wordsOf(Uint8Array.of(0xbe, 0xef, 0x92)), [0xbeef]);
 });
 
-test("law: the checksum detects every change of up to two bits in a word", () => {
+test("the checksum detects every change of up to two bits in a word", () => {
   const bit = fc.integer({ min: 0, max: 23 });
   fc.assert(
-    fc.property(fc.integer({ min: 0, max: 0xffff }), bit, bit, (word, one, other) => {
+    fc.property(fc.integer({ min: 0, max: 0xffff }), bit, bit, (word, firstBit, secondBit) => {
       const bytes = Uint8Array.from(wordWithCrc(word));
-      for (const at of new Set([one, other])) {
-        bytes[at >> 3] = (bytes[at >> 3] ?? 0) ^ (1 << (at & 7));
+      for (const position of new Set([firstBit, secondBit])) {
+        bytes[position >> 3] = (bytes[position >> 3] ?? 0) ^ (1 << (position & 7));
       }
       assert.throws(() => wordsOf(bytes), /invalid checksum/);
     }),
   );
 });
 
-test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", async () => {
+test("a BME280 gives 25.08 °C and 1006.53 hPa for the datasheet's example", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const chip = bme280();
   wire.plugIn(0x76, chip);
   const driver = new Bme280Driver(BME280, { bus, timers: fixture.timers });
+
   const values = await fixture.finish(driver.measure());
   assert.deepEqual(values[0], { kind: "temperature", value: 25.08 });
   assert.deepEqual(values[2], { kind: "pressure", value: 1006.53 });
@@ -95,11 +96,12 @@ test("bme280: the datasheet's example gives 25.08 degC and 100653 Pa", async () 
   assert.equal(chip.registers[0xf4] ?? 0, 0b01101101, "measured once, then asleep");
 });
 
-test("law: bme280: the humidity matches the datasheet for all calibrations", async () => {
+test("a BME280's humidity matches the datasheet's formula for any calibration", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const chip = bme280();
   wire.plugIn(0x76, chip);
+
   const signed = (bits: number) =>
     fc.integer({ min: -(2 ** (bits - 1)), max: 2 ** (bits - 1) - 1 });
   const trim = fc.record({
@@ -110,13 +112,14 @@ test("law: bme280: the humidity matches the datasheet for all calibrations", asy
     h5: signed(10),
     h6: signed(8),
   });
+
   await fc.assert(
     fc.asyncProperty(trim, fc.integer({ min: 15_000, max: 50_000 }), async (words, raw) => {
       for (const [register, bytes] of humidityRegisters(words)) chip.load(register, bytes);
       chip.load(0xfd, [raw >> 8, raw & 0xff]);
       const driver = new Bme280Driver(BME280, { bus, timers: fixture.timers });
       const values = await fixture.finish(driver.measure());
-      // t_fine of the datasheet's example.
+      // 128,422 is the value of `t_fine` in the datasheet's example.
       const expected = humidityOf(raw, 128_422, words);
       assert.ok(Math.abs((values[1]?.value ?? Number.NaN) - expected) < 0.05);
     }),
@@ -124,7 +127,7 @@ test("law: bme280: the humidity matches the datasheet for all calibrations", asy
   );
 });
 
-test("bme280: a BMP280 has no humidity; the altitude gives the pressure at sea level", async () => {
+test("a BMP280 reports no humidity, and its pressure is corrected to sea level", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const chip = bme280();
@@ -132,6 +135,7 @@ test("bme280: a BMP280 has no humidity; the altitude gives the pressure at sea l
   wire.plugIn(0x77, chip);
   const config = { i2cBus: 1, address: 0x77, altitude: 100 };
   const driver = new Bme280Driver(config, { bus, timers: fixture.timers });
+
   const values = await fixture.finish(driver.measure());
   assert.deepEqual(
     values.map(({ kind }) => kind),
@@ -140,41 +144,47 @@ test("bme280: a BMP280 has no humidity; the altitude gives the pressure at sea l
   assert.ok(Math.abs((values[1]?.value ?? 0) - 1018.55) < 0.05, `${values[1]?.value}`);
 });
 
-test("bme280: refuses another chip, no calibration and no measurement", async () => {
+test("the BME280 driver refuses other chips, and missing calibration or measurements", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const chip = bme280();
   wire.plugIn(0x76, chip);
   const driver = new Bme280Driver(BME280, { bus, timers: fixture.timers });
+
   chip.load(0xd0, [0x61]);
   await assert.rejects(fixture.finish(driver.measure()), /is a BME680.* iio platform/);
+
   chip.load(0xd0, [0xff]);
   await assert.rejects(
     fixture.finish(driver.measure()),
     /isn't a BME280 or BMP280 \(its ID is 0xff\)/,
   );
+
   chip.load(0xd0, [0x60]);
   chip.load(0xf7, [0x80, 0, 0, 0x80, 0, 0, 0x80, 0]);
   await assert.rejects(fixture.finish(driver.measure()), /returned no measurement/);
+
   chip.load(0x88, new Uint8Array(24));
   await assert.rejects(fixture.finish(driver.measure()), /0x76 has no calibration data/);
 });
 
-test("sht3x: uses the formula of the datasheet, and refuses wrong checksums", async () => {
+test("the SHT3x driver uses the datasheet's formula, and refuses wrong checksums", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const answer = [...wordWithCrc(0x6667), ...wordWithCrc(0x8000)];
   const answers = new Map([["2400", answer]]);
   wire.plugIn(0x44, commandChip(answers).chip);
   const driver = new Sht3xDriver({ i2cBus: 1, address: 0x44 }, { bus, timers: fixture.timers });
+
   const [temperature, humidity] = await fixture.finish(driver.measure());
   assert.ok(Math.abs((temperature?.value ?? 0) - 25) < 0.005);
   assert.ok(Math.abs((humidity?.value ?? 0) - 50) < 0.005);
+
   answers.set("2400", [...answer.slice(0, 5), 0]);
   await assert.rejects(fixture.finish(driver.measure()), /invalid checksum/);
 });
 
-test("scd4x: the datasheet's example is 500 ppm, 25 degC and 37 %", async () => {
+test("an SCD4x gives 500 ppm, 25 °C and 37 % for the datasheet's example", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const answers = new Map([
@@ -185,47 +195,53 @@ test("scd4x: the datasheet's example is 500 ppm, 25 degC and 37 %", async () => 
   wire.plugIn(0x62, chip);
   const config = { i2cBus: 1, address: 0x62, altitude: 1_950 };
   const driver = new Scd4xDriver(config, { bus, timers: fixture.timers });
+
   const [co2, temperature, humidity] = await fixture.finish(driver.measure());
   assert.deepEqual(co2, { kind: "co2", value: 500 });
   assert.ok(Math.abs((temperature?.value ?? 0) - 25) < 0.01);
   assert.ok(Math.abs((humidity?.value ?? 0) - 37) < 0.01);
   // The datasheet's example of an altitude (3.6.3).
   assert.deepEqual(written.slice(0, 3), ["3f86", "2427079e09", "21b1"]);
+
   answers.set("e4b8", [...wordWithCrc(0x8000)]);
   await assert.rejects(fixture.finish(driver.measure()), /isn't sending any data/);
+
   answers.set("e4b8", [0x80, 0x06, 0x04]);
   await fixture.finish(driver.measure());
   assert.equal(written.filter((line) => line === "21b1").length, 2, "set up again after a failure");
 });
 
-test("scd4x: gives no CO2 of 0, and tells the chip its settings and the air pressure", async () => {
+test("the SCD4x driver sends its settings and the air pressure, and drops 0 ppm of CO₂", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const sample = (co2: number) => [co2, 0x6667, 0x5eb9].flatMap(wordWithCrc);
   const answers = new Map([["e4b8", [0x80, 0x06, 0x04]]]);
   const { chip, written } = commandChip(answers);
-  const given = [0, 612, 0, 0];
+  const co2Samples = [0, 612, 0, 0];
   const read = chip.read.bind(chip);
   chip.read = (length) => {
-    if (written.at(-1) === "ec05") answers.set("ec05", sample(given.shift() ?? 0));
+    if (written.at(-1) === "ec05") answers.set("ec05", sample(co2Samples.shift() ?? 0));
     return read(length);
   };
   wire.plugIn(0x62, chip);
+
   const place = { i2cBus: 1, address: 0x62 };
   const air = { pressure: 987.4 };
   const config = { ...place, temperatureOffset: 5.4, selfCalibration: false };
   const driver = new Scd4xDriver(config, { bus, timers: fixture.timers, air });
+
   assert.deepEqual((await fixture.finish(driver.measure()))[0], { kind: "co2", value: 612 });
   // The offset is the datasheet's example (3.6.1), 0x03db is 987 hPa.
   const settings = ["3f86", "241d07e648", "2416000081", "21b1", "e00003db42"];
   assert.deepEqual(written.slice(0, 5), settings);
   assert.deepEqual(driver.missing(), []);
+
   const kinds = (await fixture.finish(driver.measure())).map(({ kind }) => kind);
   assert.deepEqual(kinds, ["temperature", "humidity"], "a weak supply is only too weak for CO2");
   assert.match(driver.missing()[0]?.reason ?? "", /0 ppm of CO₂\. Check that its power supply/);
 });
 
-test("sht3x: ends the periodic measurements that another program started", async () => {
+test("the SHT3x driver stops periodic measurements that another program started", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   let state = "periodic";
@@ -237,11 +253,12 @@ test("sht3x: ends the periodic measurements that another program started", async
     },
     read: () => answer,
   });
+
   const driver = new Sht3xDriver({ i2cBus: 1, address: 0x44 }, { bus, timers: fixture.timers });
   assert.equal((await fixture.finish(driver.measure())).length, 2);
 });
 
-test("bh1750: the datasheet's example, 0x8390 is 28067 lx", async () => {
+test("a BH1750 gives 28,067 lx for the datasheet's example", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   wire.plugIn(0x23, commandChip(new Map([["20", [0x83, 0x90]]])).chip);
@@ -270,7 +287,7 @@ function ads1115(volts: () => number) {
   return { chip, mux: () => (config >> 12) & 7, once: () => (config & 0x100) !== 0 };
 }
 
-test("ads1115: measures positive and negative voltages, times the scale", async () => {
+test("an ADS1115 measures positive and negative voltages, and applies the scale", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   let volts = 1.5;
@@ -280,15 +297,17 @@ test("ads1115: measures positive and negative voltages, times the scale", async 
   const config = { i2cBus: 1, address: 0x48, channel: 2, gain: 2.048, windowMs: 250 } as const;
   const access = { bus, timers, clock };
   const driver = new Ads1115Driver({ ...config, kind: "light", scale: 1_000 }, access);
+
   const [light] = await fixture.finish(driver.measure());
   assert.ok(Math.abs((light?.value ?? 0) - 1_500) < 0.1);
   assert.equal(mux(), 0b110);
+
   volts = -0.25;
   const [below] = await fixture.finish(driver.measure());
   assert.ok(Math.abs((below?.value ?? 0) + 250) < 0.1);
 });
 
-test("ads1115: inputs that are measured together each report their own voltage", async () => {
+test("ADS1115 inputs that are measured together each report their own voltage", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   const inputs = [0.5, 3, 1, 2];
@@ -314,7 +333,7 @@ test("ads1115: inputs that are measured together each report their own voltage",
   );
 });
 
-test("ads1115: the sound level does not depend on the bias", async () => {
+test("an ADS1115's sound level doesn't depend on the microphone's bias voltage", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   let sample = 0;
@@ -326,6 +345,7 @@ test("ads1115: the sound level does not depend on the bias", async () => {
   const config = { i2cBus: 1, address: 0x48, channel: 0, gain: 4.096, windowMs: 250 } as const;
   const access = { bus, timers, clock: { monotonicMs } };
   const driver = new Ads1115Driver({ ...config, kind: "sound", scale: 1 }, access);
+
   const [sound] = await fixture.finish(driver.measure());
   assert.ok(Math.abs((sound?.value ?? 0) + 20) < 0.1, `${sound?.value} dB for 0.1 V RMS`);
   assert.ok(sample >= 250 && once(), "measured for the window, then stopped");
@@ -335,8 +355,8 @@ test("a bus runs one transaction at a time", async () => {
   const fixture = new Fixture();
   const { wire, bus } = busOf(fixture);
   wire.plugIn(0x20, new RegisterChip());
-  const all = Array.from({ length: 50 }, (_, at) => bus.readRegister(0x20, at, 1));
-  await fixture.finish(Promise.all(all));
+  const reads = Array.from({ length: 50 }, (_, register) => bus.readRegister(0x20, register, 1));
+  await fixture.finish(Promise.all(reads));
   assert.equal(wire.mostAtOnce, 1);
   assert.equal(wire.transactions, 50);
 });
@@ -350,21 +370,27 @@ test("a bus that hangs stops only its own sensors", async () => {
   const sensorOn = ({ bus }: typeof bad, i2cBus: number) =>
     fixture.sensor(new Bme280Driver({ ...BME280, i2cBus }, { bus, timers: fixture.timers }), 1_000);
   const hung = sensorOn(bad, 1);
-  const well = sensorOn(good, 3);
-  await fixture.until(() => hung.readings.length > 0 && well.readings.length > 0);
+  const healthy = sensorOn(good, 3);
+  await fixture.until(() => hung.readings.length > 0 && healthy.readings.length > 0);
+
   bad.wire.hang();
-  const before = well.readings.length;
-  const asked = bad.wire.transactions;
+  const before = healthy.readings.length;
+  const transactionsBefore = bad.wire.transactions;
   await fixture.pass(30_000);
+
   assert.match(JSON.stringify(hung.sensor.health()), /"failing".*i2c-1 bus is stuck/);
-  assert.equal(well.sensor.health().state, "ok");
-  assert.ok(well.readings.length - before >= 75, `${well.readings.length - before} in 30 s`);
-  assert.ok(bad.wire.transactions - asked <= 2, "no further transactions on a dead bus");
+  assert.equal(healthy.sensor.health().state, "ok");
+  assert.ok(healthy.readings.length - before >= 75, `${healthy.readings.length - before} in 30 s`);
+  assert.ok(
+    bad.wire.transactions - transactionsBefore <= 2,
+    "no further transactions on a dead bus",
+  );
   assert.ok(budget.busy <= 2, "one place for the dead bus, at most one for the other");
+
   bad.wire.recover();
   await fixture.until(() => hung.sensor.health().state === "ok");
   await hung.sensor.stop();
-  await well.sensor.stop();
+  await healthy.sensor.stop();
 });
 
 test("a missing sensor is retried with growing pauses, and recovers", async () => {
@@ -374,36 +400,41 @@ test("a missing sensor is retried with growing pauses, and recovers", async () =
     new Sht3xDriver({ i2cBus: 1, address: 0x44 }, { bus, timers: fixture.timers }),
     1_000,
   );
+
   await fixture.pass(1_100);
   assert.match(sentenceOfHealth(sensor.health()), /No chip responds at 0x44 on i2c-1/);
+
   await fixture.pass(16_000);
   const early = wire.transactions;
   assert.ok(early >= 7 && early <= 9, `${early} tries in 17 s`);
   await fixture.pass(120_000);
   assert.ok(wire.transactions - early <= 4, `${wire.transactions - early} in 2 min more`);
+
   const answer = [...wordWithCrc(0x6667), ...wordWithCrc(0x8000)];
   wire.plugIn(0x44, commandChip(new Map([["2400", answer]])).chip);
   await fixture.pass(70_000);
   assert.deepEqual(sensor.health(), { state: "ok" });
   assert.ok(readings.length >= 2);
+
   await fixture.finish(sensor.stop());
   assert.equal(fixture.timers.count, 0);
 });
 
-/** Node's threads for files and look-ups, without UV_THREADPOOL_SIZE. */
+/** The default size of Node's thread pool for files and DNS lookups (UV_THREADPOOL_SIZE). */
 const LIBUV_THREADS = 4;
 
-test("operations that hang leave one thread of Node free", async () => {
+test("hanging operations leave one thread of Node's thread pool free", async () => {
   const budget = new BlockingBudget();
   const releases: (() => void)[] = [];
   const hang = () => new Promise<void>((resolve) => releases.push(resolve));
-  const all = Array.from({ length: 6 }, () => budget.run(hang));
+  const operations = Array.from({ length: 6 }, () => budget.run(hang));
   await settle();
   assert.equal(releases.length, BLOCKING_COUNT_MAX);
   assert.ok(BLOCKING_COUNT_MAX < LIBUV_THREADS);
-  for (let at = 0; at < 6; at++) {
-    releases[at]?.();
-    await all[at];
+
+  for (let index = 0; index < 6; index++) {
+    releases[index]?.();
+    await operations[index];
     await settle();
   }
   assert.equal(budget.busy, 0);
@@ -414,6 +445,7 @@ test("the time limit of five seconds includes the wait in the queue", async () =
   const { wire, bus } = busOf(fixture);
   wire.plugIn(0x20, new RegisterChip());
   wire.hang();
+
   const startedMs = fixture.clock.monotonicMs();
   const first = bus.readRegister(0x20, 0, 1);
   const second = bus.readRegister(0x20, 0, 1);
@@ -421,6 +453,7 @@ test("the time limit of five seconds includes the wait in the queue", async () =
   await assert.rejects(fixture.finish(first), /0x20 on i2c-1 didn't respond within 5 seconds/);
   await assert.rejects(fixture.finish(second), /^Error: The i2c-1 bus is stuck/);
   assert.ok(fixture.clock.monotonicMs() - startedMs <= OPERATION_MS_MAX + 100);
+
   wire.recover();
   await fixture.finish(bus.readRegister(0x20, 0, 1));
   assert.equal(wire.transactions, 2, "a transaction that timed out in the queue is not run");

@@ -1,10 +1,14 @@
+// The kernel's sensor drivers report their values in different units. These tables hold each
+// driver's sysfs files for the same room, and the tests check that all of them give the same
+// readings.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { kernelDevices } from "#firmware-bridge/buses/sysfs/devices";
 import { IioDriver } from "#firmware-bridge/sensors/drivers/iio";
 import { MemoryFiles } from "../../support/fakes/sysfs.ts";
 
-/** The room in which all these chips are. */
+/** The true values, which every chip below is measuring. */
 const ROOM = {
   temperature: 23.4,
   humidity: 45,
@@ -22,14 +26,14 @@ const CHANNELS = {
   light: ["in_illuminance"],
 };
 /** `INPUT`, or `RAW * SCALE`, or `RAW + OFFSET * SCALE`: the contents of a channel's files. */
-type Shown = Partial<Record<keyof typeof ROOM, string>>;
-type Table = readonly (readonly [names: string, shown: Shown])[];
+type ChannelContents = Partial<Record<keyof typeof ROOM, string>>;
+type Table = readonly (readonly [names: string, shown: ChannelContents])[];
 
 const MILLI = { temperature: "23400", humidity: "45000" };
 const BAROMETER = { temperature: "23400", pressure: "101.325000" };
 const TI = { temperature: "25182 + -15887.515151 * 2.517700195", humidity: "29491 * 1.525878906" };
 
-/** Each driver's files in sysfs, from drivers/iio of Linux 6.12 unless a comment differs. */
+/** Each driver's files in sysfs, from drivers/iio of Linux 6.12 unless noted otherwise. */
 const ROOM_CHIPS: Table = [
   ["am2315", { temperature: "234 * 100", humidity: "450 * 100" }],
   ["dht11@4 htu21", MILLI],
@@ -37,7 +41,7 @@ const ROOM_CHIPS: Table = [
   ["ens210 ens213a", { temperature: "18979 + -17481.6 * 15.625", humidity: "23040 * 1.953125" }],
   ["hdc1080 hdc2010", TI],
   ["hdc3020", { temperature: "25615 + -16852 * 2.670288085", humidity: "29491 * 1.525878906" }],
-  // Its first version: whole degrees and percent.
+  // The first version of this driver used degrees and percent instead of thousandths.
   ["hdc3020", { temperature: "25615 + -16852 * 0.002670288", humidity: "29491 * 0.001525878" }],
   [
     "hts221",
@@ -116,10 +120,11 @@ for (const [title, table, folder, use] of [
           const channel = CHANNELS[kind][table === HWMON_CHIPS ? 1 : 0] ?? "";
           files.put(folder, { name, ...filesOf(channel, text) });
         }
+
         assert.equal((await kernelDevices(files))[0]?.use, use, name);
         const measured = await new IioDriver(files, undefined).measure();
         for (const [kind] of kinds) {
-          const value = measured.find((one) => one.kind === kind)?.value ?? 0;
+          const value = measured.find((measurement) => measurement.kind === kind)?.value ?? 0;
           assert.ok(Math.abs(value / ROOM[kind] - 1) < 0.005, `${name}: ${kind} ${value}`);
         }
       }

@@ -14,26 +14,26 @@ import {
 const temperature = fc.double({ min: -10, max: 50, noNaN: true });
 const humidity = fc.double({ min: 1, max: 99, noNaN: true });
 
-/** The Magnus formula (Sonntag 1990), in degC. */
+/** Calculates the dew point in °C with the Magnus formula (Sonntag 1990). */
 function dewPoint(degrees: number, percent: number): number {
   const gamma = Math.log(percent / 100) + (17.62 * degrees) / (243.12 + degrees);
   return (243.12 * gamma) / (17.62 - gamma);
 }
 
-test("the dew point of 20 degC and 50 % is 9.3 degC, as in tables", () => {
+test("the test's dew point formula agrees with reference tables", () => {
   assert.ok(Math.abs(dewPoint(20, 50) - 9.27) < 0.05);
   assert.ok(Math.abs(dewPoint(25, 60) - 16.7) < 0.05);
   assert.ok(Math.abs(dewPoint(21, 100) - 21) < 1e-9);
 });
 
-test("law: the humidity at another temperature has the same dew point, or is 100 %", () => {
+test("converting humidity to another temperature keeps the dew point, up to 100 %", () => {
   fc.assert(
     fc.property(temperature, temperature, humidity, (measured, truth, percent) => {
-      const mended = humidityAt(percent, measured, truth);
-      assert.ok(mended >= 0 && mended <= 100);
-      if (mended === 100) return;
-      assert.ok(Math.abs(dewPoint(truth, mended) - dewPoint(measured, percent)) < 1e-6);
-      assert.ok(Math.abs(humidityAt(mended, truth, measured) - percent) < 1e-6);
+      const corrected = humidityAt(percent, measured, truth);
+      assert.ok(corrected >= 0 && corrected <= 100);
+      if (corrected === 100) return;
+      assert.ok(Math.abs(dewPoint(truth, corrected) - dewPoint(measured, percent)) < 1e-6);
+      assert.ok(Math.abs(humidityAt(corrected, truth, measured) - percent) < 1e-6);
     }),
   );
 });
@@ -42,7 +42,7 @@ test("a sensor warmed by 4 degrees measures a humidity that is a fifth too low",
   assert.ok(Math.abs(humidityAt(40, 26, 22) - 50.9) < 0.3);
 });
 
-test("calibrate_linear: the line lies between the points", () => {
+test("calibrate_linear fits a straight line to scattered points", () => {
   const datapoints = [
     [0, 0],
     [10, 20],
@@ -52,11 +52,14 @@ test("calibrate_linear: the line lies between the points", () => {
   assert.ok(Math.abs(line(10) - 14) < 1e-9 && Math.abs(line(20) - 25) < 1e-9);
 });
 
-test("law: calibrate_linear of points on a line gives that line", () => {
+test("calibrate_linear reproduces any line from points that lie on it", () => {
   const slope = fc.double({ min: 0.1, max: 3, noNaN: true });
-  const lefts = fc.uniqueArray(fc.integer({ min: -50, max: 50 }), { minLength: 2, maxLength: 6 });
+  const rawValues = fc.uniqueArray(fc.integer({ min: -50, max: 50 }), {
+    minLength: 2,
+    maxLength: 6,
+  });
   fc.assert(
-    fc.property(slope, temperature, lefts, temperature, (a, b, xs, value) => {
+    fc.property(slope, temperature, rawValues, temperature, (a, b, xs, value) => {
       const datapoints = xs.map((x) => [x, a * x + b] as const);
       const result = calibrateLinear(datapoints)(value);
       assert.ok(Math.abs(result - (a * value + b)) < 1e-6);
@@ -76,7 +79,7 @@ test("a calibration uses only the calibrating filters", () => {
   assert.equal(calibrated([], 10.25), 10.25);
 });
 
-/** The output of a chain for values at given times. */
+/** Feeds `[time in ms, value]` pairs to a filter chain, and returns its output in that form. */
 function play(specs: readonly FilterSpec[], steps: readonly (readonly [number, number])[]) {
   const chain = createFilterChain(specs);
   const reported: [number, number][] = [];
@@ -90,6 +93,7 @@ function play(specs: readonly FilterSpec[], steps: readonly (readonly [number, n
       if (value !== undefined) reported.push([dueMs, value]);
     }
   };
+
   for (const [atMs, input] of steps) {
     ticks(atMs);
     const value = chain.input(input, atMs);
@@ -99,7 +103,7 @@ function play(specs: readonly FilterSpec[], steps: readonly (readonly [number, n
   return reported;
 }
 
-test("delayed_on, delayed_off: a short value is not reported", () => {
+test("delayed_on and delayed_off suppress values that don't last", () => {
   const steps = [
     [0, 0],
     [10, 1],
@@ -134,7 +138,7 @@ test("delayed_on, delayed_off: a short value is not reported", () => {
   );
 });
 
-test("settle: reports a change at once, the next when the line was steady", () => {
+test("settle reports a change at once, and the next one only when the input is steady", () => {
   const steps = [
     [0, 0],
     [200, 1],
@@ -166,7 +170,7 @@ test("settle: reports a change at once, the next when the line was steady", () =
 
 const edge = fc.record({ gapMs: fc.integer({ min: 1, max: 300 }), level: fc.constantFrom(0, 1) });
 
-test("law: binary filters end on the last level, and settle limits the reports", () => {
+test("binary filters always end on the last level, and settle limits the rate of reports", () => {
   const spec = fc.constantFrom<FilterSpec>(
     { settle: 100 },
     { delayed_on: 100 },
@@ -179,56 +183,62 @@ test("law: binary filters end on the last level, and settle limits the reports",
         atMs += gapMs;
         return [atMs, level] as const;
       });
+
       const reported = play([filter], steps);
       assert.equal(reported.at(-1)?.[1], steps.at(-1)?.[1]);
       if (!("settle" in filter)) return;
-      const changes = reported.filter(([, value], at) => value !== reported[at - 1]?.[1]);
-      for (const [at, [whenMs]] of changes.entries()) {
-        const beforeMs = changes[at - 2]?.[0] ?? -Infinity;
+
+      const changes = reported.filter(([, value], index) => value !== reported[index - 1]?.[1]);
+      for (const [index, [whenMs]] of changes.entries()) {
+        const beforeMs = changes[index - 2]?.[0] ?? -Infinity;
         assert.ok(whenMs - beforeMs >= 100);
       }
     }),
   );
 });
 
-test("spikes: drops 99 % of the wrong values, and no good one", () => {
+test("the spike filter drops 99 % of wrong values, and almost no good ones", () => {
   let seed = 7;
   const next = () => {
     seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
     return seed / 2 ** 31;
   };
+
   const gate = createSpikeGate("temperature", "chip");
   const count = { wild: 0, caught: 0, good: 0, lost: 0 };
-  for (let at = 0; at < 20_000; at++) {
-    const truth = 21 + 2 * Math.sin(at / 500) + 0.1 * next();
-    const isWild = at > 0 && next() < 0.01;
+  for (let index = 0; index < 20_000; index++) {
+    const truth = 21 + 2 * Math.sin(index / 500) + 0.1 * next();
+    const isWild = index > 0 && next() < 0.01;
     const value = isWild ? truth + (10 + 60 * next()) * (next() < 0.5 ? -1 : 1) : truth;
-    const passed = gate(value, at * 10_000) === "believed";
+    const passed = gate(value, index * 10_000) === "believed";
     count[isWild ? "wild" : "good"]++;
     if (isWild && !passed) count.caught++;
     if (!isWild && !passed) count.lost++;
   }
+
   assert.ok(count.wild > 150 && count.caught / count.wild >= 0.99, JSON.stringify(count));
   assert.ok(count.lost / count.good <= 0.001, JSON.stringify(count));
 });
 
-test("spikes: accepts a step at its second reading, and any value after a long silence", () => {
+test("a jump is accepted at its second reading, and any value after a long silence", () => {
   const gate = createSpikeGate("temperature", "chip");
   assert.equal(gate(21, 0), "believed");
   assert.equal(gate(35, 10_000), "spike");
   assert.equal(gate(35.2, 20_000), "believed");
   assert.equal(gate(5, 20_000 + 600_000), "believed");
+
   const light = createSpikeGate("light", "chip");
   light(0, 0);
   assert.equal(light(100_000, 1), "believed", "a lamp is not a spike");
 });
 
-test("stuck: reports the same temperature for a day, but not the same switch", () => {
+test("a temperature counts as stuck after a day without change, but a contact never does", () => {
   const watch = createStuckDetector("temperature");
   assert.equal(watch(21.5, 0), false);
   assert.equal(watch(21.5, STUCK_MS - 1), false);
   assert.equal(watch(21.5, STUCK_MS), true);
   assert.equal(watch(21.6, STUCK_MS + 1), false);
+
   const door = createStuckDetector("contact");
   assert.equal(door(1, 0) || door(1, 10 * STUCK_MS), false);
 });

@@ -4,10 +4,10 @@ import fc from "fast-check";
 import type { FilterSpec } from "#firmware-bridge/sensors/filters/filter-spec";
 import { createFilterChain } from "#firmware-bridge/sensors/filters/filters";
 
-/** The output of a chain for values a second apart. */
+/** Returns a filter chain's output for values that arrive one second apart. */
 function outputs(specs: readonly FilterSpec[], values: readonly number[]): (number | undefined)[] {
   const chain = createFilterChain(specs);
-  return values.map((value, at) => chain.input(value, at * 1_000));
+  return values.map((value, index) => chain.input(value, index * 1_000));
 }
 
 test("each filter works as in ESPHome, in the order of the list", () => {
@@ -28,7 +28,7 @@ test("each filter works as in ESPHome, in the order of the list", () => {
   assert.deepEqual(outputs([{ round: 1 }], [21.26, -0.04]), [21.3, 0]);
 });
 
-test("the heartbeat is a new measurement, and stops with its sensor", () => {
+test("a heartbeat passes on a new measurement, and stops when the measurements stop", () => {
   const chain = createFilterChain([{ delta: 1 }, { heartbeat: 300 }], 100);
   assert.equal(chain.input(20, 0), 20);
   assert.equal(chain.input(20.1, 201), undefined);
@@ -37,11 +37,11 @@ test("the heartbeat is a new measurement, and stops with its sensor", () => {
   assert.deepEqual([chain.dueMs(), chain.tick(10_000)], [undefined, undefined]);
 });
 
-test("delayed_off reports a first no at once, so that a new motion sensor shows a value", () => {
+test("delayed_off reports an initial 0 at once, so that a new motion sensor shows a value", () => {
   assert.deepEqual(outputs([{ delayed_off: 60_000 }], [0, 1, 0]), [0, 1, undefined]);
 });
 
-test("a long delayed_off keeps its yes alive while the sensor works", () => {
+test("heartbeats keep repeating 1 during a long delayed_off", () => {
   const specs = [{ delayed_off: 9_000 }, { heartbeat: 2_000 }];
   assert.deepEqual(outputs(specs, [1, 0, 0, 0, 0]), [1, undefined, 1, undefined, 1]);
 });
@@ -58,6 +58,7 @@ function drive(specs: readonly FilterSpec[], steps: readonly { value: number; ga
   const note = (result: number | undefined, atMs: number, by: "input" | "tick") => {
     if (result !== undefined) reported.push({ value: result, atMs, by });
   };
+
   for (const { value: input, gapMs } of steps) {
     for (let dueMs = chain.dueMs(); dueMs !== undefined && dueMs <= nowMs + gapMs; ) {
       note(chain.tick(dueMs), dueMs, "tick");
@@ -72,7 +73,7 @@ function drive(specs: readonly FilterSpec[], steps: readonly { value: number; ga
   return { reported, times };
 }
 
-test("law: a chain with a heartbeat is never silent for longer", () => {
+test("a chain is never silent for longer than its heartbeat interval", () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 1 }), (steps) => {
       const { reported, times } = drive([{ median: 3 }, { delta: 50 }, { heartbeat: 500 }], steps);
@@ -84,12 +85,12 @@ test("law: a chain with a heartbeat is never silent for longer", () => {
   );
 });
 
-test("law: reported values differ by delta, except for heartbeats", () => {
+test("reported values differ by at least delta, except for heartbeats", () => {
   fc.assert(
     fc.property(fc.array(step), fc.double({ min: 0.1, max: 40, noNaN: true }), (steps, delta) => {
       const { reported } = drive([{ delta }, { heartbeat: 500 }], steps);
-      for (const [at, item] of reported.entries()) {
-        const before = reported[at - 1];
+      for (const [index, item] of reported.entries()) {
+        const before = reported[index - 1];
         if (before === undefined || item.atMs - before.atMs >= 500) continue;
         assert.ok(Math.abs(item.value - before.value) >= delta);
       }
@@ -97,14 +98,14 @@ test("law: reported values differ by delta, except for heartbeats", () => {
   );
 });
 
-test("law: a median is within the values of its window", () => {
+test("a median always lies within the values of its window", () => {
   fc.assert(
     fc.property(
       fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), { minLength: 1 }),
       fc.integer({ min: 1, max: 9 }),
       (values, size) => {
-        for (const [at, result] of outputs([{ median: size }], values).entries()) {
-          const window = values.slice(Math.max(0, at - size + 1), at + 1);
+        for (const [index, result] of outputs([{ median: size }], values).entries()) {
+          const window = values.slice(Math.max(0, index - size + 1), index + 1);
           assert.ok(result !== undefined);
           assert.ok(result >= Math.min(...window) && result <= Math.max(...window));
         }
@@ -126,12 +127,12 @@ const anySpec: fc.Arbitrary<FilterSpec> = fc.oneof(
   fc.record({ round: fc.nat(9) }),
 );
 
-test("law: no chain returns NaN, an infinity or minus zero", () => {
+test("no filter chain returns NaN, infinity or negative zero", () => {
   fc.assert(
     fc.property(fc.array(anySpec), fc.array(fc.double()), (specs, values) => {
       const chain = createFilterChain(specs);
-      for (const [at, input] of values.entries()) {
-        for (const result of [chain.input(input, at * 700), chain.tick(at * 700 + 350)]) {
+      for (const [index, input] of values.entries()) {
+        for (const result of [chain.input(input, index * 700), chain.tick(index * 700 + 350)]) {
           if (result === undefined) continue;
           assert.ok(Number.isFinite(result) && !Object.is(result, -0));
         }

@@ -14,7 +14,7 @@ import { MemoryFiles } from "../../support/fakes/sysfs.ts";
 import { Fixture } from "./bridge-hardware-fixture.ts";
 
 /** A simulated Pi with these buses. */
-function pi(...numbers: readonly number[]) {
+function fakePi(...numbers: readonly number[]) {
   const fixture = new Fixture();
   const files = new MemoryFiles();
   const buses = new Map(numbers.map((number) => [number, new MemoryI2cBus(number)]));
@@ -45,22 +45,22 @@ function wordsChip(registers: Readonly<Record<number, readonly number[]>>) {
   };
 }
 
-/** A chip of Sensirion that answers only one command. */
+/** Fakes a Sensirion chip that only responds to this command. */
 function sensirion(command: string) {
-  let heard = "";
+  let lastCommand = "";
   return {
     write: (bytes: Uint8Array) => {
-      heard = Buffer.from(bytes).toString("hex");
+      lastCommand = Buffer.from(bytes).toString("hex");
     },
     read: () => {
-      if (heard !== command) throw new Error("ENXIO");
+      if (lastCommand !== command) throw new Error("ENXIO");
       return Uint8Array.from(wordWithCrc(0x8010));
     },
   };
 }
 
-test("identifies each chip", async () => {
-  const { bus, scan } = pi(1);
+test("a scan identifies each supported I2C chip", async () => {
+  const { bus, scan } = fakePi(1);
   bus(1).plugIn(0x76, chipWith({ 208: [0x60] }));
   bus(1).plugIn(0x77, chipWith({ 208: [0x60] }));
   bus(1).plugIn(0x44, sensirion("f32d"));
@@ -70,6 +70,7 @@ test("identifies each chip", async () => {
   bus(1).plugIn(0x49, wordsChip({ 2: [0x4b, 0], 3: [0x50, 0] }));
   bus(1).plugIn(0x23, chipWith({}));
   bus(1).plugIn(0x68, chipWith({}));
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ where, use }) => [where, use]),
@@ -92,6 +93,7 @@ test("identifies each chip", async () => {
       { platform: "bme280", name: "bme280 i2c-1 0x77", i2c_bus: 1, address: 0x77 },
     ],
   );
+
   const measured = found.filter(({ isCertain }) => isCertain).map(({ where }) => where.slice(-2));
   assert.deepEqual(
     measured,
@@ -100,12 +102,13 @@ test("identifies each chip", async () => {
   );
 });
 
-test("lists kernel devices first, then thermometers and serial ports", async () => {
-  const { files, bus, scan } = pi(0);
+test("a scan lists kernel devices first, and serial ports last", async () => {
+  const { files, bus, scan } = fakePi(0);
   bus(0).plugIn(0x76, chipWith({ 208: [0x58] }));
   files.put("/sys/bus/iio/devices/iio:device0", { name: "bme680", in_temp_input: "1" });
   files.put("/sys/bus/w1/devices/28-0316a2795f3c", { w1_slave: "" });
   files.put("/dev/serial/by-id", { "usb-Raspberry_Pi_Pico-if00": "" });
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ settings }) => settings),
@@ -122,11 +125,12 @@ test("lists kernel devices first, then thermometers and serial ports", async () 
   );
 });
 
-test("reports buses that can't be used, and skips those of screens", async () => {
-  const { files, bus, scan } = pi(1, 3, 20);
+test("a scan reports unusable buses, and skips those of HDMI ports", async () => {
+  const { files, bus, scan } = fakePi(1, 3, 20);
   bus(1).plugIn(0x76, chipWith({ 208: [0x60] }));
   files.put("/sys/class/i2c-dev/i2c-20", { name: "fef04500.i2c hdmi" });
   bus(3).probe = () => Promise.reject(new I2cError("permission", "no permission on /dev/i2c-3"));
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ what }) => what),
@@ -135,8 +139,8 @@ test("reports buses that can't be used, and skips those of screens", async () =>
   assert.equal(bus(20).transactions, 0);
 });
 
-test("lists a chip of a kernel driver once, and only if it measures the room", async () => {
-  const { files, bus, scan } = pi(1);
+test("a chip with a kernel driver is listed once, and only if it measures the room", async () => {
+  const { files, bus, scan } = fakePi(1);
   const inUse = new I2cError("in use", "in use");
   const probe = bus(1).probe.bind(bus(1));
   bus(1).probe = (address) =>
@@ -145,6 +149,7 @@ test("lists a chip of a kernel driver once, and only if it measures the room", a
   const air = "/sys/bus/iio/devices/iio:device0";
   files.put(air, { name: "bme680", in_temp_input: "21000" });
   files.link(air, "/sys/devices/i2c-1/1-0076/iio:device0");
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ where, what, use }) => [where, what, use]),
@@ -152,11 +157,12 @@ test("lists a chip of a kernel driver once, and only if it measures the room", a
   );
 });
 
-test("says which dtoverlay a chip needs", async () => {
-  const { bus, scan } = pi(1);
+test("a scan says which dtoverlay a chip needs", async () => {
+  const { bus, scan } = fakePi(1);
   bus(1).plugIn(0x38, { write: () => {}, read: () => Uint8Array.of(0x1c, 1, 2, 3, 4, 5, 0xff) });
   bus(1).plugIn(0x76, chipWith({ 0: [0x60] }));
   bus(1).plugIn(0x77, chipWith({ 208: [0x61] }));
+
   const found = await scan();
   const lines = found.map(({ what }) => /add (.*) to \S+config.txt/.exec(what)?.[1]);
   assert.deepEqual(lines, [
@@ -167,7 +173,7 @@ test("says which dtoverlay a chip needs", async () => {
 });
 
 test("the advice for every address is published in full, with lines that can be pasted", async () => {
-  const { bus, scan } = pi(1);
+  const { bus, scan } = fakePi(1);
   for (let address = 0x08; address <= 0x77; address++) bus(1).plugIn(address, chipWith({}));
 
   const found = await scan();
@@ -179,8 +185,8 @@ test("the advice for every address is published in full, with lines that can be 
   assert.ok(lines.includes("dtoverlay=i2c-sensor,hdc100x"));
 });
 
-test("scans the header of a Pi 3 or Zero 2 W, but not its screen", async () => {
-  const { files, bus, scan } = pi(1, 2);
+test("a scan covers the pin header of a Pi 3 or Zero 2 W, but not its HDMI port", async () => {
+  const { files, bus, scan } = fakePi(1, 2);
   files.put("/sys/class/i2c-dev/i2c-1", { name: "bcm2835 (i2c@7e804000)" });
   files.put("/sys/class/i2c-dev/i2c-2", { name: "bcm2835 (i2c@7e805000)" });
   bus(1).plugIn(0x44, sensirion("f32d"));
@@ -193,10 +199,11 @@ test("scans the header of a Pi 3 or Zero 2 W, but not its screen", async () => {
   );
 });
 
-test("offers no other chip as a BH1750", async () => {
-  const { bus, scan } = pi(1);
+test("other chips at a BH1750's addresses aren't mistaken for one", async () => {
+  const { bus, scan } = fakePi(1);
   bus(1).plugIn(0x23, chipWith({ 134: [0x92, 0x05] }));
   bus(1).plugIn(0x5c, wordsChip({ 15: [0xbd] }));
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ what }) => what),
@@ -204,7 +211,7 @@ test("offers no other chip as a BH1750", async () => {
   );
 });
 
-/** Like the Pi's HDMI ports: an empty write always succeeds, a read only with a chip. */
+/** Imitates a Pi's HDMI bus, where an empty write always succeeds, but a read needs a chip. */
 function answersAnywhere(bus: MemoryI2cBus): void {
   const readOnly = (address: number) => (address & 0x78) === 0x30 || (address & 0x70) === 0x50;
   bus.probe = async (address) => {
@@ -212,16 +219,17 @@ function answersAnywhere(bus: MemoryI2cBus): void {
   };
 }
 
-test("finds nothing on the HDMI ports of a Pi 4 and a Pi 5", async () => {
+test("a scan finds nothing on the HDMI ports of a Pi 4 and a Pi 5", async () => {
   const names = ["fef04500.i2c", "fef09500.i2c", "107d508200.i2c", "107d508280.i2c", "new.i2c"];
-  const { files, bus, scan } = pi(1, 2, 3, 4, 5);
-  for (const [at, name] of names.entries()) {
-    files.put(`/sys/class/i2c-dev/i2c-${at + 1}`, { name });
-    answersAnywhere(bus(at + 1));
+  const { files, bus, scan } = fakePi(1, 2, 3, 4, 5);
+  for (const [index, name] of names.entries()) {
+    files.put(`/sys/class/i2c-dev/i2c-${index + 1}`, { name });
+    answersAnywhere(bus(index + 1));
   }
   bus(1).plugIn(0x76, chipWith({ 208: [0x60] }));
   bus(5).plugIn(0x44, sensirion("f32d"));
   bus(5).plugIn(0x23, chipWith({}));
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ where }) => where),
@@ -230,11 +238,12 @@ test("finds nothing on the HDMI ports of a Pi 4 and a Pi 5", async () => {
   );
 });
 
-test("finds chips through an adapter that can't send an empty write", async () => {
-  const { bus, scan } = pi(1);
+test("a scan finds chips through an adapter that can't send an empty write", async () => {
+  const { bus, scan } = fakePi(1);
   bus(1).probe = (address) => Promise.reject(i2cError(1, address, "ENOTSUP"));
   bus(1).plugIn(0x62, sensirion("e4b8"));
   bus(1).plugIn(0x76, chipWith({ 208: [0x60] }));
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ what }) => what),
@@ -242,17 +251,18 @@ test("finds chips through an adapter that can't send an empty write", async () =
   );
 });
 
-test("reports a bus whose data line is held low", async () => {
-  const { bus, scan } = pi(1);
-  // One circuit makes all higher addresses answer, but not its own.
+test("a scan reports a bus whose data line is held low", async () => {
+  const { bus, scan } = fakePi(1);
+  // A faulty circuit can make all higher addresses respond, but not its own.
   for (let address = 5; address < 0x80; address++) bus(1).plugIn(address, chipWith({}));
+
   const found = await scan();
   assert.equal(found.length, 1);
   assert.match(found[0]?.what ?? "", /^Every address on i2c-1 responds\. Check that SDA/);
 });
 
-test("lists a chip once that answers on several channels of a multiplexer", async () => {
-  const { files, bus, scan } = pi(1, 11, 12);
+test("a chip that responds on several channels of a multiplexer is listed once", async () => {
+  const { files, bus, scan } = fakePi(1, 11, 12);
   for (const channel of [11, 12]) {
     const name = `i2c-1-mux (chan_id ${channel - 11})`;
     files.put(`/sys/class/i2c-dev/i2c-${channel}`, { name });
@@ -261,6 +271,7 @@ test("lists a chip once that answers on several channels of a multiplexer", asyn
   // 0x77 is on the bus of the multiplexer. 0x76 is on channel 12, which was used last.
   for (const number of [1, 11, 12]) bus(number).plugIn(0x77, climate());
   for (const number of [1, 12]) bus(number).plugIn(0x76, climate());
+
   const found = await scan();
   assert.deepEqual(
     found.map(({ where, use }) => [where, use]),
@@ -271,22 +282,23 @@ test("lists a chip once that answers on several channels of a multiplexer", asyn
   );
 });
 
-test("finds equal sensors on seven channels of a multiplexer", async () => {
+test("a scan finds identical sensors on seven channels of a multiplexer", async () => {
   const channels = [33, 34, 35, 36, 37, 38, 39, 40];
-  const { files, bus, scan } = pi(1, ...channels);
-  for (const [at, channel] of channels.entries()) {
-    files.put(`/sys/class/i2c-dev/i2c-${channel}`, { name: `i2c-1-mux (chan_id ${at})` });
-    if (at < 7) bus(channel).plugIn(0x23, chipWith({}));
+  const { files, bus, scan } = fakePi(1, ...channels);
+  for (const [index, channel] of channels.entries()) {
+    files.put(`/sys/class/i2c-dev/i2c-${channel}`, { name: `i2c-1-mux (chan_id ${index})` });
+    if (index < 7) bus(channel).plugIn(0x23, chipWith({}));
   }
+
   const found = await scan();
   const buses = found
     .flatMap(({ settings }) => (settings ? sensorConfig({ ...settings, name: "light" }) : []))
-    .map((one) => ("i2cBus" in one ? one.i2cBus : undefined));
+    .map((config) => ("i2cBus" in config ? config.i2cBus : undefined));
   assert.deepEqual(buses, channels.slice(0, 7), "with valid settings");
 });
 
-test("names equal USB adapters by their sockets", async () => {
-  const { files, scan } = pi();
+test("identical USB adapters are identified by their sockets", async () => {
+  const { files, scan } = fakePi();
   const link = (path: string, port: string) => {
     const folder = path.slice(0, path.lastIndexOf("/"));
     files.put(folder, { [path.slice(folder.length + 1)]: "" });
@@ -294,10 +306,12 @@ test("names equal USB adapters by their sockets", async () => {
   };
   const socket = (number: number) =>
     `/dev/serial/by-path/platform-xhci-hcd.${number}-usb-0:1:1.0-port0`;
+
   link("/dev/serial/by-id/usb-1a86_USB_Serial-if00-port0", "ttyUSB1");
   link(socket(1), "ttyUSB1");
   const paths = async () => (await scan()).map(({ settings }) => settings?.path);
   assert.deepEqual(await paths(), ["/dev/serial/by-id/usb-1a86_USB_Serial-if00-port0"]);
+
   link(socket(0), "ttyUSB0");
   assert.deepEqual((await paths()).sort(), [socket(0), socket(1)]);
 });

@@ -47,6 +47,7 @@ async function serialBox() {
     },
     { ...deps, openSerial: () => device.open },
   );
+
   const readings: Reading[] = [];
   sensor.start((reading) => readings.push(reading));
   await fixture.pass(10);
@@ -56,7 +57,7 @@ async function serialBox() {
 
 const errorOf = (sensor: Sensor) => sentenceOfHealth(sensor.health());
 
-test("a sensor whose every other read fails is ok, with one line in the log", async () => {
+test("a sensor stays healthy and logs only one line if every second read fails", async () => {
   const { fixture, lines, deps } = machine();
   let reads = 0;
   const driver: PolledDriver = {
@@ -72,14 +73,17 @@ test("a sensor whose every other read fails is ok, with one line in the log", as
   sensor.start(() => {
     values++;
   });
+
   for (let step = 0; step < 300; step++) {
     await fixture.pass(1_000);
     states.add(sensor.health().state);
   }
+
   assert.deepEqual([...states], ["ok"]);
   assert.ok(values >= 135, `${values} values in 5 min, retried at once`);
   assert.equal(lines.length, 1, lines.join("\n"));
   assert.match(lines[0] ?? "", /^sensor is unreliable/);
+
   await fixture.finish(sensor.stop());
   assert.equal(fixture.timers.count, 1, "only the timer of the log");
 });
@@ -92,6 +96,7 @@ test("a chip that answers without ever measuring anything is failing", async () 
   };
   const sensor = new PolledSensor("scd4x", driver, { name: "air", updateIntervalMs: 10_000 }, deps);
   sensor.start(() => {});
+
   await fixture.pass(MINUTE_MS);
   assert.equal(errorOf(sensor), "");
   await fixture.pass(2 * MINUTE_MS);
@@ -99,7 +104,7 @@ test("a chip that answers without ever measuring anything is failing", async () 
   await fixture.finish(sensor.stop());
 });
 
-test("a loose cable does not change the state, and fills no log", async () => {
+test("a loose cable neither changes the sensor's state nor floods the log", async () => {
   const { fixture, lines, device, sensor } = await serialBox();
   const states = new Set<string>();
   for (let turn = 0; turn < 300; turn++) {
@@ -110,8 +115,10 @@ test("a loose cable does not change the state, and fills no log", async () => {
     await fixture.pass(2_000);
     states.add(sensor.health().state);
   }
+
   assert.deepEqual([...states], ["ok"]);
   assert.ok(lines.length <= 2, lines.join("\n"));
+
   device.unplug("the device is gone");
   await fixture.pass(6_000);
   assert.equal(errorOf(sensor), "the device is gone");
@@ -129,7 +136,7 @@ test("a port that opens and closes again at once is failing", async () => {
   await fixture.finish(sensor.stop());
 });
 
-test("repeated messages: five at once, then one an hour, the last state at the end", async () => {
+test("a repeated message is logged five times, and then summarised once an hour", async () => {
   const { fixture, lines, deps } = machine();
   for (let turn = 0; turn < 100; turn++) {
     deps.log.write("info", "connected", { peer: "a" });
@@ -137,11 +144,13 @@ test("repeated messages: five at once, then one an hour, the last state at the e
   }
   deps.log.write("warn", "lost", { peer: "b" });
   assert.equal(lines.length, 11);
+
   fixture.timers.advance(HOUR_MS);
   assert.deepEqual(lines.slice(11), [
     'connected {"peer":"a","lines":95}',
     'lost {"peer":"a","reason":"99","lines":95}',
   ]);
+
   deps.log.write("warn", "lost", { peer: "a" });
   assert.equal(lines.length, 13);
   fixture.timers.advance(2 * HOUR_MS);
@@ -149,7 +158,7 @@ test("repeated messages: five at once, then one an hour, the last state at the e
   assert.equal(lines.length, 15, "at once again after a quiet hour");
 });
 
-test("a box that sends only lines of another format says so, with one of them", async () => {
+test("a board that only sends unsupported lines is reported, with an example line", async () => {
   const formats = {
     "45.30\t21.40": /45\.30 21\.40.*No readings were found/,
     '{"a":21.4,"b":45.3}': /No label clearly names/,
@@ -163,9 +172,11 @@ test("a box that sends only lines of another format says so, with one of them", 
     device.send('torn":1}\n');
     await fixture.pass(2_000);
     assert.equal(errorOf(sensor), "", "the port was opened in the middle of a line");
+
     device.send(`${text}\r\n`);
     await fixture.pass(2_000);
     assert.match(errorOf(sensor), expected);
+
     device.send('{"kind":"sound","value":41.5}\n');
     assert.deepEqual(sensor.health(), { state: "ok" });
     assert.deepEqual(values(), [["box", "sound", 41.5]]);
@@ -173,7 +184,7 @@ test("a box that sends only lines of another format says so, with one of them", 
   }
 });
 
-test("the boot messages of an ESP32 are no problem, a board that says nothing is one", async () => {
+test("an ESP32's boot messages are ignored, but a board that stays silent is reported", async () => {
   const { fixture, device, sensor } = await serialBox();
   device.send("ets Jul 29 2019 12:21:46\r\n\r\nrst:0x1 (POWERON_RESET),boot:0x13\r\n");
   device.send("mode:DIO, clock div:1\r\nload:0x3fff0030,len:1184\r\nentry 0x400805e4\r\n");
@@ -185,17 +196,19 @@ test("the boot messages of an ESP32 are no problem, a board that says nothing is
   await fixture.finish(sensor.stop());
 });
 
-test("a line in another unit is converted, and one with an old time is not new", async () => {
+test("a line in another unit is converted, and a line with an old timestamp is dropped", async () => {
   const { fixture, device, sensor, values } = await serialBox();
-  const at = (agoMs: number) => new Date(fixture.clock.wallMs() - agoMs).toISOString();
+  const timestampAgo = (agoMs: number) => new Date(fixture.clock.wallMs() - agoMs).toISOString();
   const line = (fields: object) => device.send(`${JSON.stringify(fields)}\n`);
+
   line({ sensor: "us", kind: "temperature", value: 71.6, unit: "F" });
   line({ sensor: "ru", kind: "pressure", value: 753.3, unit: "mmHg" });
-  line({ sensor: "late", kind: "temperature", value: 19.5, at: at(HOUR_MS) });
-  line({ sensor: "new", kind: "temperature", value: 19.5, at: at(1_000), unit: null });
+  line({ sensor: "late", kind: "temperature", value: 19.5, at: timestampAgo(HOUR_MS) });
+  line({ sensor: "new", kind: "temperature", value: 19.5, at: timestampAgo(1_000), unit: null });
   line({ sensor: "uptime", kind: "co2", value: 600, at: 81_234 });
   line({ sensor: "unset", kind: "co2", value: 610, at: "2000-01-01T00:00:12Z" });
   line({ sensor: "door", kind: "contact", value: true, unit: "" });
+
   assert.deepEqual(values(), [
     ["box.us", "temperature", 22],
     ["box.ru", "pressure", 1004.3176],
@@ -207,7 +220,7 @@ test("a line in another unit is converted, and one with an old time is not new",
   await fixture.finish(sensor.stop());
 });
 
-test("units as boards write them", () => {
+test("units are converted in the spellings that boards use", () => {
   const cases = [
     ["temperature", 295.15, "K", 22],
     ["temperature", 22, "°C", 22],
@@ -239,19 +252,20 @@ test("a bus whose module loads slowly does not hang", async () => {
   await assert.rejects(fixture.finish(bus.probe(0x77)), /No chip responds at 0x77/);
 });
 
-test("the reason for a denied device is the real one", () => {
-  // The kernel answers EPERM if the service's list of devices lacks it.
+test("the advice for a denied device matches the real cause", () => {
+  // The kernel returns EPERM if the device isn't in the service's list of allowed devices.
   const listed = deniedAdvice("/dev/ttyACM0", "EPERM", "dialout");
   assert.match(listed, /service isn't allowed to use .*DeviceAllow=\/dev\/ttyACM0 rw/);
   assert.doesNotMatch(listed, /group/);
+
   // The group of this file is one of ours, so adding the user to it does not help.
-  const own = deniedAdvice(process.execPath, "EACCES", "dialout");
-  assert.match(own, /^(?:Only root has|Watercooler doesn't have) permission to use /);
+  const ownGroupAdvice = deniedAdvice(process.execPath, "EACCES", "dialout");
+  assert.match(ownGroupAdvice, /^(?:Only root has|Watercooler doesn't have) permission to use /);
   assert.match(deniedAdvice("/dev/none", "EACCES", "gpio"), /Add its user to the gpio group/);
 });
 
 test("an answer that arrived while the process was busy is not late", async () => {
-  // One system call, so the whole answer arrives during the busy time.
+  // `stat` is a single system call, so it completes while the event loop is blocked.
   const answer = withDeadline(systemTimers, 500, stat("/proc"), () => "no answer");
   const endMs = performance.now() + 1_000;
   while (performance.now() < endMs);

@@ -19,8 +19,8 @@ import { settle } from "../../support/settle.ts";
 
 const SERIAL = { platform: "serial", path: "/dev/ttyACM0", baud: 115_200 } as const;
 
-/** A started sensor called `box`; a push sensor unless the settings say otherwise. */
-async function make(settings: Partial<SensorConfig> = {}, files = new MemoryFiles()) {
+/** Starts a sensor called `box`. It is a push sensor unless the settings say otherwise. */
+async function startSensor(settings: Partial<SensorConfig> = {}, files = new MemoryFiles()) {
   const clock = new ManualClock();
   const timers = new ManualTimers(clock);
   const device = new MemoryDevice();
@@ -31,9 +31,11 @@ async function make(settings: Partial<SensorConfig> = {}, files = new MemoryFile
     ...deps,
     openSerial: () => device.open,
   });
+
   const readings: Reading[] = [];
   sensor.start((reading) => readings.push(reading));
   await settle();
+
   /** Returns why the values were refused, or an empty text. */
   const pushAll = (values: readonly PushedValue[]) => {
     assert.ok(sensor instanceof PushSensor);
@@ -48,8 +50,8 @@ async function make(settings: Partial<SensorConfig> = {}, files = new MemoryFile
   return { sensor, readings, values, clock, timers, device, push, pushAll, line, problem };
 }
 
-test("push: a backlog does not replace a newer value, but a slow request does", async () => {
-  const { values, pushAll } = await make();
+test("a pushed backlog doesn't replace a newer value, but a slightly delayed value does", async () => {
+  const { values, pushAll } = await startSensor();
   pushAll([
     { kind: "co2", value: 500, ageMs: 2 * MINUTE_MS },
     { kind: "co2", value: 600 },
@@ -59,9 +61,9 @@ test("push: a backlog does not replace a newer value, but a slow request does", 
   assert.deepEqual(values(), [500, 600, 800]);
 });
 
-test("push: uses plausible readings, and refuses others with a reason", async () => {
+test("a push sensor accepts plausible readings, and refuses others with a reason", async () => {
   const filters = { temperature: [{ offset: 1 }, { delta: 0.5 }] };
-  const { sensor, readings, timers, push, pushAll } = await make({ filters });
+  const { sensor, readings, timers, push, pushAll } = await startSensor({ filters });
   assert.equal(push("temperature", 20) + push("temperature", 20.2), "");
   assert.equal(pushAll([{ kind: "motion", value: true }]), "");
   const reported = { sensor: "box", simulated: false, everyMs: 300_000, ageMs: 0 };
@@ -72,22 +74,24 @@ test("push: uses plausible readings, and refuses others with a reason", async ()
       { ...reported, kind: "motion", value: 1 },
     ],
   );
+
   for (const value of [Number.NaN, Infinity, 200, 69.5]) {
     assert.match(push("temperature", value), /is not a possible temperature \(from -35 to 70 °C\)/);
   }
+
   await sensor.stop();
   assert.equal(timers.count, 0);
   assert.match(push("co2", 500), /isn't running/);
 });
 
-test("a freezer and a summer's day are plausible, the values of dead chips are not", async () => {
-  const { push } = await make();
+test("freezer and summer temperatures are plausible, but those of broken chips are not", async () => {
+  const { push } = await startSensor();
   const refused = [-50, -45, -40, -28, 48, 85].filter((value) => push("temperature", value) !== "");
   assert.deepEqual(refused, [-50, -45, -40, 85]);
 });
 
 test("a kind that is left out is not reported, and can't fail", async () => {
-  const { readings, line, problem } = await make({ ...SERIAL, leftOut: ["temperature"] });
+  const { readings, line, problem } = await startSensor({ ...SERIAL, leftOut: ["temperature"] });
   for (const value of [31, 85, 85]) line({ kind: "temperature", value });
   line({ kind: "co2", value: 500 });
   assert.deepEqual(
@@ -98,7 +102,7 @@ test("a kind that is left out is not reported, and can't fail", async () => {
 });
 
 for (const way of ["serial", "push", "iio"] as const) {
-  test(`${way}: CO2 that no air has is refused and named, and the last good value ends`, async () => {
+  test(`impossible CO₂ values over ${way} are reported, and the last good one becomes stale`, async () => {
     const files = new MemoryFiles();
     const show = (co2: number) =>
       files.put("/sys/bus/iio/devices/iio:device0", {
@@ -108,29 +112,33 @@ for (const way of ["serial", "push", "iio"] as const) {
         in_concentration_co2_scale: "0.0001",
       });
     show(600);
-    const made = await make(way === "serial" ? SERIAL : { platform: way }, files);
+    const fixture = await startSensor(way === "serial" ? SERIAL : { platform: way }, files);
     const measure = async (co2: number) => {
       show(co2);
-      made.timers.advance(10_000);
+      fixture.timers.advance(10_000);
       await settle();
-      for (const one of [
+      for (const measurement of [
         { kind: "co2", value: co2 },
         { kind: "temperature", value: 21 },
       ] as const) {
-        if (way === "serial") made.line(one);
-        if (way === "push") made.pushAll([one]);
+        if (way === "serial") fixture.line(measurement);
+        if (way === "push") fixture.pushAll([measurement]);
       }
     };
+
     await measure(700);
     await measure(0);
-    assert.equal(made.problem(), "", "one bad value is a lost bit");
+    assert.equal(fixture.problem(), "", "one bad value is a lost bit");
+
     await measure(0);
-    assert.match(made.problem(), /^The CO. reading of 0 ppm .* \(300 to 20000 ppm\)\. Check/);
+    assert.match(fixture.problem(), /^The CO. reading of 0 ppm .* \(300 to 20000 ppm\)\. Check/);
     await measure(150);
-    assert.match(made.problem(), /^The CO. reading of 150 ppm is outside/);
+    assert.match(fixture.problem(), /^The CO. reading of 150 ppm is outside/);
+
     await measure(700);
-    assert.equal(made.problem(), "");
-    const co2 = made.readings.filter(({ kind }) => kind === "co2").slice(-3);
+    assert.equal(fixture.problem(), "");
+
+    const co2 = fixture.readings.filter(({ kind }) => kind === "co2").slice(-3);
     assert.deepEqual(
       co2.map(({ value, ageMs, everyMs }) => [value, ageMs, everyMs]),
       [
@@ -142,13 +150,14 @@ for (const way of ["serial", "push", "iio"] as const) {
   });
 }
 
-test("a script that stops has its last value marked as stale, and its sensor says so", async () => {
-  const { readings, timers, push, problem } = await make();
+test("when a script stops pushing, its last value becomes stale and a problem is reported", async () => {
+  const { readings, timers, push, problem } = await startSensor();
   push("temperature", 18);
   timers.advance(1_000);
   push("temperature", 18);
   timers.advance(119_000);
   assert.deepEqual([problem(), readings.length], ["", 1]);
+
   timers.advance(HOUR_MS);
   assert.deepEqual(
     readings.map(({ ageMs, everyMs }) => [ageMs, everyMs]),
@@ -160,9 +169,9 @@ test("a script that stops has its last value marked as stale, and its sensor say
   assert.match(problem(), problemPattern("sensor-without-values", { silent_s: "2 min" }));
 });
 
-test("a script may send seldom if it says so, and motion may be silent", async () => {
-  const hourly = await make({ updateIntervalMs: HOUR_MS });
-  const motion = await make();
+test("silence is no problem within the configured interval, or for a motion sensor", async () => {
+  const hourly = await startSensor({ updateIntervalMs: HOUR_MS });
+  const motion = await startSensor();
   motion.push("motion", 1);
   for (let hour = 0; hour < 3; hour++) {
     hourly.push("temperature", 18);
@@ -177,7 +186,7 @@ test("a script may send seldom if it says so, and motion may be silent", async (
 
 test("no filter sends an old value as new", async () => {
   const after = async (spec: FilterSpec, steps: readonly [value: number, waitMs: number][]) => {
-    const { readings, timers, push } = await make({ filters: { temperature: [spec] } });
+    const { readings, timers, push } = await startSensor({ filters: { temperature: [spec] } });
     for (const [value, waitMs] of steps) {
       push("temperature", value);
       timers.advance(waitMs);
@@ -187,14 +196,15 @@ test("no filter sends an old value as new", async () => {
   };
   const often = (value: number, count: number): [number, number][] =>
     Array.from({ length: count }, () => [value, MINUTE_MS]);
+
   assert.equal(await after({ delta: 5 }, [...often(18, 1), ...often(19, 6)]), "18 0, 19 0");
   assert.equal(await after({ delayed_on: 90_000 }, [[18, HOUR_MS]]), "18 90000");
   const steps = [...often(18, 1), [18, HOUR_MS] as [number, number], ...often(25, 1)];
   assert.equal(await after({ median: 5 }, steps), "18 0, 18 0, 25 0");
 });
 
-test("a line with its own time has that age", async () => {
-  const { readings, clock, line } = await make(SERIAL);
+test("a serial line's timestamp determines the age of its reading", async () => {
+  const { readings, clock, line } = await startSensor(SERIAL);
   line({ kind: "co2", value: 700, at: new Date(clock.wallMs() - 90_000).toISOString() });
   line({ kind: "co2", value: 800, at: new Date(clock.wallMs() + 90_000).toISOString() });
   assert.deepEqual(
@@ -203,8 +213,8 @@ test("a line with its own time has that age", async () => {
   );
 });
 
-test("a new offset shows at once, with the age of the value, and corrects the humidity", async () => {
-  const { sensor, readings, timers, push } = await make();
+test("a new offset applies at once, keeps the reading's age, and corrects the humidity", async () => {
+  const { sensor, readings, timers, push } = await startSensor();
   push("humidity", 40);
   push("temperature", 26);
   timers.advance(MINUTE_MS);
@@ -219,7 +229,7 @@ test("a new offset shows at once, with the age of the value, and corrects the hu
 });
 
 test("a humidity that comes before its temperature is corrected too", async () => {
-  const { sensor, values, push } = await make();
+  const { sensor, values, push } = await startSensor();
   sensor.calibrate?.("box", "temperature", -4);
   push("humidity", 40);
   push("temperature", 26);
@@ -227,7 +237,7 @@ test("a humidity that comes before its temperature is corrected too", async () =
 });
 
 test("an offset neither makes a value impossible nor hides a dead chip", async () => {
-  const { sensor, values, push } = await make();
+  const { sensor, values, push } = await startSensor();
   sensor.calibrate?.("box", "light", -5);
   sensor.calibrate?.("box", "co2", 400);
   assert.equal(push("light", 0), "");
@@ -235,28 +245,29 @@ test("an offset neither makes a value impossible nor hides a dead chip", async (
   assert.deepEqual(values(), [0]);
 });
 
-test("law: the old offset plus the reference minus the shown value gives the reference", async () => {
+test("adjusting the offset by the displayed error always gives the reference value", async () => {
   const between = (min: number, max: number) => fc.double({ min, max, noNaN: true });
   const kinds = fc.constantFrom<Kind>("temperature", "humidity");
   const small = between(-3, 3);
   const value = between(15, 30);
   await fc.assert(
-    fc.asyncProperty(kinds, small, small, between(0.8, 1.5), value, value, async (...all) => {
-      const [kind, old, offset, multiply, raw, reference] = all;
+    fc.asyncProperty(kinds, small, small, between(0.8, 1.5), value, value, async (...args) => {
+      const [kind, old, offset, multiply, raw, reference] = args;
       const specs = [{ offset }, { multiply }, { median: 3 }, { round: 1 }];
-      const made = await make({ filters: { temperature: specs, humidity: specs } });
-      const shown = () => made.readings.findLast((one) => one.kind === kind)?.value ?? 0;
-      made.sensor.calibrate?.("box", kind, old);
-      made.push("temperature", 22);
-      made.push(kind, raw);
-      made.sensor.calibrate?.("box", kind, old + reference - shown());
+      const fixture = await startSensor({ filters: { temperature: specs, humidity: specs } });
+      const shown = () => fixture.readings.findLast((reading) => reading.kind === kind)?.value ?? 0;
+
+      fixture.sensor.calibrate?.("box", kind, old);
+      fixture.push("temperature", 22);
+      fixture.push(kind, raw);
+      fixture.sensor.calibrate?.("box", kind, old + reference - shown());
       assert.ok(Math.abs(shown() - reference) < 1e-6);
     }),
   );
 });
 
-test("serial: each sensor of a box has its own filters", async () => {
-  const { readings, line } = await make(SERIAL);
+test("each sensor of a serial board has its own filters", async () => {
+  const { readings, line } = await startSensor(SERIAL);
   for (const sensor of ["a", "b", "a"]) line({ sensor, kind: "co2", value: 700 });
   assert.deepEqual(
     readings.map(({ sensor }) => sensor),
@@ -264,16 +275,16 @@ test("serial: each sensor of a box has its own filters", async () => {
   );
 });
 
-test("serial: a box can have 64 sensors and 256 values, and says when it has more", async () => {
+test("a serial board is limited to 64 sensors and 256 values, and any excess is reported", async () => {
   const kinds = ["count", "voltage", "sound", "light", "motion"];
   for (const [sensors, kindsEach, used] of [
     [65, 1, 64],
     [52, 5, 256],
   ] as const) {
-    const { readings, line, problem } = await make(SERIAL);
-    for (let at = 0; at < sensors; at++) {
+    const { readings, line, problem } = await startSensor(SERIAL);
+    for (let index = 0; index < sensors; index++) {
       assert.equal(problem(), "");
-      for (const kind of kinds.slice(0, kindsEach)) line({ sensor: `s${at}`, kind, value: 1 });
+      for (const kind of kinds.slice(0, kindsEach)) line({ sensor: `s${index}`, kind, value: 1 });
     }
     assert.equal(readings.length, used);
     assert.match(
@@ -283,20 +294,21 @@ test("serial: a box can have 64 sensors and 256 values, and says when it has mor
   }
 });
 
-test("serial: a radar and a silent MH-Z19 are told how to connect", async () => {
-  const radar = await make(SERIAL);
+test("the errors for an LD2410 radar and a silent MH-Z19 explain how to connect them", async () => {
+  const radar = await startSensor(SERIAL);
   const frame = Buffer.from("f4f3f2f10d0002aa0251000048003b00005500f8f7f6f5", "hex");
   for (let turn = 0; turn < 5; turn++) radar.device.send(frame);
   radar.timers.advance(2_000);
   assert.match(radar.problem(), /LD2410 radar.* Connect its OUT pin to a GPIO pin/);
   assert.doesNotMatch(radar.problem(), /baud/);
-  const silent = await make(SERIAL);
+
+  const silent = await startSensor(SERIAL);
   silent.timers.advance(6 * MINUTE_MS);
   assert.match(silent.problem(), /An MH-Z19 sensor can't be connected directly: it needs a board/);
 });
 
-test("simulated: reports only changes, so far fewer readings than measurements", async () => {
-  const { sensor, readings, timers } = await make({
+test("a simulated sensor reports far fewer readings than it measures", async () => {
+  const { sensor, readings, timers } = await startSensor({
     platform: "simulated",
     updateIntervalMs: 1_000,
     kinds: ["temperature", "co2"],

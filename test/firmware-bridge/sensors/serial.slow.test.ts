@@ -46,7 +46,9 @@ async function unplug({ process, device }: Cable): Promise<void> {
   await device.close();
 }
 
-test("a serial box on a real terminal: readings, garbage, unplugged, back", { skip }, async () => {
+test("a serial sensor on a real terminal survives garbage and being unplugged", {
+  skip,
+}, async () => {
   const folder = await mkdtemp(join(tmpdir(), "watercooler-serial-"));
   let cable = await plugIn(folder);
   const config: SensorConfig = {
@@ -62,6 +64,7 @@ test("a serial box on a real terminal: readings, garbage, unplugged, back", { sk
   const deps = { clock, timers: systemTimers, random: new SeededRandom(1), log: silentLog };
   const sensor = await createSensor(config, deps);
   const readings: Reading[] = [];
+
   try {
     sensor.start((reading) => readings.push(reading));
     const say = (text: string) => cable.device.write(text);
@@ -73,6 +76,7 @@ test("a serial box on a real terminal: readings, garbage, unplugged, back", { sk
         return readings.at(-1)?.value === value;
       });
     await sayUntilRead("noise", "sound", 41.5);
+
     await say(`${"x".repeat(3_000)}\nnot json\n{"sensor":"a","kind":"smell","value":1}\n`);
     await say('{"sensor":"air","kind":"co2","value":612}\n');
     await until("the reading after garbage", () => readings.at(-1)?.value === 612);
@@ -101,7 +105,7 @@ test("a device that is unplugged between two reads is noticed", { skip }, async 
   const cable = await plugIn(path);
   let reason: string | undefined;
   const stream = await serialPort({ path: join(path, "host"), baud: 9_600 })({
-    // The event loop stands still until the terminal has hung up.
+    // Block the event loop until the terminal has hung up.
     data: () => void spawnSync("sh", ["-c", `kill ${cable.process.pid}; sleep 0.3`]),
     closed: (why) => {
       reason = why;
@@ -112,12 +116,13 @@ test("a device that is unplugged between two reads is noticed", { skip }, async 
     await unplug(cable);
     await rm(path, { recursive: true });
   });
+
   await cable.device.write("x");
   await until("the port to say that it is gone", () => reason !== undefined);
   assert.match(reason ?? "", /Plug it in again/);
 });
 
-test("the errors of a missing port and of another file say what to do", async () => {
+test("the errors for a missing port and for an ordinary file explain the problem", async () => {
   const folder = await mkdtemp(join(tmpdir(), "watercooler-serial-"));
   const events = { data: () => {}, closed: () => {} };
   try {

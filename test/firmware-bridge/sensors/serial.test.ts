@@ -17,11 +17,12 @@ import { MemoryDevice } from "../../support/fakes/byte-stream.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 import { settle } from "../../support/settle.ts";
 
-test("a line can have 512 bytes; a longer one is skipped", () => {
+test("a line that is longer than 512 bytes is skipped", () => {
   const fits = JSON.stringify("x".repeat(LINE_BYTES_MAX - 2));
   const lines = new TextLines();
   assert.equal(fits.length, LINE_BYTES_MAX);
   assert.equal(lines.feed(utf8(`${fits}\r\n`))[0]?.type, "line");
+
   const feed = (text: string) =>
     lines
       .feed(utf8(text))
@@ -32,7 +33,7 @@ test("a line can have 512 bytes; a longer one is skipped", () => {
   assert.deepEqual(feed("\ufeff3\r4\r\n\n  \n\t5\n"), [3, 4, 5], "old line ends, blank lines");
 });
 
-test("law: the result does not depend on the chunks, and nothing throws", () => {
+test("any bytes give the same lines, however they are split into chunks", () => {
   const piece = fc.oneof(
     fc.uint8Array({ maxLength: 700 }),
     fc.json({ maxDepth: 1 }).map((text) => utf8(`${text}\n`)),
@@ -41,15 +42,16 @@ test("law: the result does not depend on the chunks, and nothing throws", () => 
     fc.property(
       fc.array(piece),
       fc.infiniteStream(fc.integer({ min: 1, max: 90 })),
-      (all, cuts) => {
-        const bytes = Uint8Array.from(all.flatMap((item) => [...item]));
+      (pieces, cuts) => {
+        const bytes = Uint8Array.from(pieces.flatMap((item) => [...item]));
         const whole = new TextLines().feed(bytes);
+
         const parser = new TextLines();
         const cut = [];
-        for (let at = 0; at < bytes.length; ) {
+        for (let offset = 0; offset < bytes.length; ) {
           const size = cuts.next().value;
-          cut.push(...parser.feed(bytes.subarray(at, at + size)));
-          at += size;
+          cut.push(...parser.feed(bytes.subarray(offset, offset + size)));
+          offset += size;
         }
         assert.deepEqual(cut, whole);
       },
@@ -57,7 +59,7 @@ test("law: the result does not depend on the chunks, and nothing throws", () => 
   );
 });
 
-test("law: any JSON is a reading, a hello or bad", () => {
+test("any JSON value is classified as readings, a greeting or a bad line", () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       assert.ok(
@@ -91,12 +93,11 @@ const skipReasons = (logged: readonly string[]) =>
     (line) => /^skipped a line .*"reason":"([^.]*)/.exec(line)?.[1]?.replaceAll("\\", "") ?? [],
   );
 
-/** Runs the promises that are ready. */
-
-test("gives readings, and logs why it skips lines", async () => {
+test("the driver reports readings, and logs why it skips invalid lines", async () => {
   const { timers, device, logged, readings, driver } = fixture();
   driver.start((reading) => readings.push(reading));
   await settle();
+
   device.send('{"hello":"box","firmware":"1.0"}\ngarbage\n');
   device.send('{"sensor":"noise","kind":"sound","value":41.5}\n');
   device.send('Altitude: 5 m\n{"sensor":"x","kind":"smell","value":1}\n{]\n');
@@ -104,6 +105,7 @@ test("gives readings, and logs why it skips lines", async () => {
     '{"sensor":"No!","kind":"sound","value":1}\n{"sensor":"x","kind":"co2","value":"five"}\n',
   );
   device.send('{"sensor":"pir","kind":"motion","value":true}\n');
+
   assert.deepEqual(
     readings.map(({ sensor, kind, value }) => [sensor, kind, value]),
     [
@@ -118,11 +120,12 @@ test("gives readings, and logs why it skips lines", async () => {
     'The field "sensor" is invalid',
     '"five" is not a number',
   ]);
+
   await driver.stop();
   assert.equal(timers.count, 0);
 });
 
-test("a torn first line is ignored, and good lines don't hide a missing unit", async () => {
+test("an incomplete first line is ignored, and good lines don't hide a missing unit", async () => {
   const { timers, device, readings, driver } = fixture();
   driver.start((reading) => readings.push(reading));
   await settle();
@@ -138,7 +141,7 @@ test("a torn first line is ignored, and good lines don't hide a missing unit", a
   await driver.stop();
 });
 
-test("a box can report people at a door", async () => {
+test("a serial board can report people passing through a door", async () => {
   const { device, logged, readings, driver } = fixture();
   const passages: Passage[] = [];
   driver.onPassage((passage) => passages.push(passage));
@@ -146,11 +149,13 @@ test("a box can report people at a door", async () => {
   await settle();
   const line = (value: number, passage: unknown, kind = "count") =>
     device.send(`${JSON.stringify({ sensor: "door", kind, value, passage })}\n`);
+
   line(1, "in");
   line(2, "out");
   for (const bad of [0, -1, 1.5, 101]) line(bad, "in");
   line(1, "through");
   line(20, "in", "temperature");
+
   assert.deepEqual(passages, [
     { sensor: "box.door", ins: 1, outs: 0 },
     { sensor: "box.door", ins: 0, outs: 2 },
@@ -160,7 +165,7 @@ test("a box can report people at a door", async () => {
   await driver.stop();
 });
 
-test("retries the port with growing pauses up to 30 s, and quickly again after a success", async () => {
+test("retries of a port back off to 30 s, and speed up again after a success", async () => {
   const { timers, device, readings, driver } = fixture();
   device.unplug("no device");
   driver.start((reading) => readings.push(reading));
@@ -173,15 +178,18 @@ test("retries the port with growing pauses up to 30 s, and quickly again after a
     }
     return device.attempts - before;
   };
+
   const early = await attemptsWithin(10_000);
   assert.deepEqual(driver.health(), { state: "failing", fault: diagnosis("no device") });
   assert.ok(early >= 3 && early <= 4, `${early} in the first 10 s`);
   await attemptsWithin(50_000);
   const late = await attemptsWithin(150_000);
   assert.ok(late >= 4 && late <= 6, `${late} in 150 s`);
+
   device.plugIn();
   assert.equal(await attemptsWithin(36_000), 1);
   assert.deepEqual(driver.health(), { state: "ok" });
+
   device.send('{"sensor":"a","kind":"count","value":1}\n');
   device.unplug("gone");
   assert.deepEqual(driver.health(), { state: "ok" }, "the last reading is fresh");
@@ -189,15 +197,17 @@ test("retries the port with growing pauses up to 30 s, and quickly again after a
   assert.equal(await attemptsWithin(1_300), 1);
   device.send('{"sensor":"a","kind":"count","value":2}\n');
   assert.equal(readings.length, 2);
+
   device.unplug("gone");
   await attemptsWithin(5_100);
   assert.deepEqual(driver.health(), { state: "failing", fault: diagnosis("gone") });
+
   await driver.stop();
   assert.equal(timers.count, 0);
   assert.equal(device.isOpen, false);
 });
 
-test("the error of a port says what to do", () => {
+test("each serial port error explains how to fix it", () => {
   const path = "/dev/ttyACM0";
   assert.match(openingError(path, "EACCES"), /to use \/dev\/ttyACM0\. Add its user to/);
   assert.match(openingError(path, "ENOENT"), /Plug in the board/);

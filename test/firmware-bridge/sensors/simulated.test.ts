@@ -11,7 +11,12 @@ import type { SimulatedKind } from "#firmware-bridge/sensors/simulated-office";
 import { SIMULATED_KINDS } from "#firmware-bridge/sensors/simulated-office";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
 
-function live(seed: number, startMs: number, spanMs: number, updateIntervalMs: number): Reading[] {
+function simulate(
+  seed: number,
+  startMs: number,
+  spanMs: number,
+  updateIntervalMs: number,
+): Reading[] {
   const clock = new ManualClock(startMs);
   const timers = new ManualTimers(clock);
   const kinds: readonly SimulatedKind[] = SIMULATED_KINDS;
@@ -31,10 +36,10 @@ function range(readings: readonly Reading[], kind: Kind) {
   return { min: Math.min(...values), max: Math.max(...values), set: new Set(values) };
 }
 
-test("law: a simulated week has only plausible values, all marked as simulated", () => {
+test("a simulated week has only plausible values, all marked as simulated", () => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
-      const week = live(seed, Date.UTC(2026, 0, 5), 7 * 24 * HOUR_MS, 5 * MINUTE_MS);
+      const week = simulate(seed, Date.UTC(2026, 0, 5), 7 * 24 * HOUR_MS, 5 * MINUTE_MS);
       for (const { kind, value, simulated } of week) {
         assert.ok(simulated);
         assert.ok(isPlausible(kind, value), `${kind} ${value}`);
@@ -48,18 +53,18 @@ test("law: a simulated week has only plausible values, all marked as simulated",
   );
 });
 
-test("people come and go within half an hour, also at night", () => {
-  let alive = 0;
+test("simulated people come and go within half an hour, even at night", () => {
+  let activeRuns = 0;
   for (let seed = 0; seed < 20; seed++) {
-    const night = live(seed, new Date(2026, 0, 5, 3).getTime(), 30 * MINUTE_MS, 10_000);
-    if (range(night, "motion").set.size === 2 && range(night, "co2").set.size > 50) alive++;
+    const night = simulate(seed, new Date(2026, 0, 5, 3).getTime(), 30 * MINUTE_MS, 10_000);
+    if (range(night, "motion").set.size === 2 && range(night, "co2").set.size > 50) activeRuns++;
   }
-  assert.ok(alive >= 18, `${alive} of 20`);
+  assert.ok(activeRuns >= 18, `${activeRuns} of 20`);
 });
 
 test("the same seed and clock give the same office", () => {
   const start = Date.UTC(2026, 0, 5);
-  const once = live(7, start, HOUR_MS, 10_000);
-  assert.deepEqual(live(7, start, HOUR_MS, 10_000), once);
-  assert.notDeepEqual(live(8, start, HOUR_MS, 10_000), once);
+  const once = simulate(7, start, HOUR_MS, 10_000);
+  assert.deepEqual(simulate(7, start, HOUR_MS, 10_000), once);
+  assert.notDeepEqual(simulate(8, start, HOUR_MS, 10_000), once);
 });

@@ -9,7 +9,7 @@ import { Fixture } from "./bridge-hardware-fixture.ts";
 /** From a real chip: 31.67 °C and 23.19 %. */
 const AHT20 = [0x1c, 0x3b, 0x5e, 0x86, 0x88, 0xb2, 0xd2];
 
-/** A chip that gives these answers in turn, and repeats the last. */
+/** Connects a driver to a fake chip that gives these answers in turn, and repeats the last. */
 function wired(Driver: I2cDriverClass<object>, ...answers: (readonly number[])[]) {
   const fixture = new Fixture();
   const place = { i2cBus: 1, address: 0x38 };
@@ -27,7 +27,7 @@ function wired(Driver: I2cDriverClass<object>, ...answers: (readonly number[])[]
   return { commands, measure, identify: () => fixture.finish(Driver.identify(place, access)) };
 }
 
-test("sht4x: gives the datasheet's values, with humidity from 0 to 100 %", async () => {
+test("an SHT4x gives the datasheet's values, with humidity limited to 0 to 100 %", async () => {
   for (const [words, values] of [
     [[0x6666, 0x8000], "25.00 56.50"],
     [[0, 0], "-45.00 0.00"],
@@ -38,7 +38,7 @@ test("sht4x: gives the datasheet's values, with humidity from 0 to 100 %", async
   }
 });
 
-test("aht20: loads its calibration only if needed, and waits while it is busy", async () => {
+test("the AHT20 driver loads the calibration only if needed, and waits for a busy chip", async () => {
   const ready = wired(Aht20Driver, AHT20);
   assert.deepEqual([await ready.measure(), ready.commands], ["31.67 23.19", ["ac3300"]]);
 
@@ -50,20 +50,20 @@ test("aht20: loads its calibration only if needed, and waits while it is busy", 
   await assert.rejects(wired(Aht20Driver, [0x98]).measure, /didn't finish/);
 });
 
-test("both refuse an answer with any wrong byte", async () => {
+test("the AHT20 and SHT4x drivers refuse a response with any corrupted byte", async () => {
   for (const [Driver, answer] of [
     [Aht20Driver, AHT20],
     [Sht4xDriver, [0xbe, 0xef, 0x92, 0xbe, 0xef, 0x92]],
   ] as const) {
     assert.equal((await wired(Driver, answer).measure()).split(" ").length, 2);
     for (const wrong of answer.keys()) {
-      const damaged = answer.map((byte, at) => (at === wrong ? byte ^ 1 : byte));
+      const damaged = answer.map((byte, index) => (index === wrong ? byte ^ 1 : byte));
       await assert.rejects(wired(Driver, damaged).measure, /invalid checksum/);
     }
   }
 });
 
-test("aht20: is recognised, and a relay board at its address gets no command", async () => {
+test("an AHT20 is identified without sending commands to a relay board at its address", async () => {
   assert.equal((await wired(Aht20Driver, AHT20).identify())?.match, "certain");
 
   const relays = wired(Aht20Driver, Array(7).fill(0x1c));

@@ -1,4 +1,5 @@
-// False and foreign devices. `test/system/esphome` has the tests with real firmware.
+// Tests the ESPHome drivers against a fake device, which can also misbehave or be the wrong device.
+// The tests with real firmware are in `test/system/esphome`.
 
 import assert from "node:assert/strict";
 import { type AddressInfo, createServer, type Socket } from "node:net";
@@ -20,7 +21,8 @@ const MAC = "06:35:69:ab:f6:79";
 const KEY = Buffer.alloc(32, 7).toString("base64");
 const deps = { clock: new ManualClock(), timers };
 
-/** Protocol Buffers and frames of the native API, for sizes below 128. */
+// These helpers encode Protocol Buffers fields and frames of ESPHome's native API. They only work
+// for sizes below 128.
 const text = (field: number, value: string) => [
   field * 8 + 2,
   Buffer.byteLength(value),
@@ -36,7 +38,7 @@ const frame = (type: number, ...fields: number[][]) => [
 const lamp = frame(17, key(2, 1), text(3, "Lamp"));
 const restart = frame(17, key(2, 2), text(3, "Restart"), [8 * 8, 1]);
 
-/** A device without encryption. `answers` has the frames that follow each type of request. */
+/** Starts a fake device without encryption. `answers` maps each request type to its response. */
 async function serve(context: TestContext) {
   const answers: Record<number, number[]> = {
     1: frame(2, [8, 1, 16, 14]),
@@ -46,19 +48,21 @@ async function serve(context: TestContext) {
     20: [...frame(26, key(1, 1)), ...frame(26, key(1, 2))],
     33: frame(26, key(1, 1), [16, 1]),
   };
+
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket.on("close", () => open.delete(socket)).on("error", () => {}));
     socket.on("data", (bytes: Buffer) => {
       if (bytes[0] !== 0) socket.destroy();
-      for (let at = 0; at < bytes.length; at += 3 + (bytes[at + 1] ?? 0)) {
-        socket.write(Buffer.from(answers[bytes[at + 2] ?? 0] ?? []));
+      for (let offset = 0; offset < bytes.length; offset += 3 + (bytes[offset + 1] ?? 0)) {
+        socket.write(Buffer.from(answers[bytes[offset + 2] ?? 0] ?? []));
       }
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+
   const switchFor = (config: object) => {
     const driver = esphomeSwitch({ address, mac: MAC, entity: "lamp", ...config }, deps);
     context.after(() => driver.close());
@@ -69,20 +73,22 @@ async function serve(context: TestContext) {
   return { address, answers, open, switchFor, probe, isFree };
 }
 
-test("switches share one connection, and one for a restart is never used", async (context) => {
+test("switches share one connection, and a restart switch is never used", async (context) => {
   const { open, switchFor, probe, isFree } = await serve(context);
   const offered = (await probe()).map(({ settings }) => settings?.entity);
   assert.deepEqual(offered, ["lamp"]);
   await isFree();
-  const one = switchFor({});
-  const other = switchFor({ entity: "restart" });
-  assert.deepEqual(await one.read?.(), { state: "off" });
-  await assert.rejects(other.switch("on", 0), /no switch called "restart"/);
+
+  const lampSwitch = switchFor({});
+  const restartSwitch = switchFor({ entity: "restart" });
+  assert.deepEqual(await lampSwitch.read?.(), { state: "off" });
+  await assert.rejects(restartSwitch.switch("on", 0), /no switch called "restart"/);
   assert.equal(open.size, 1);
-  await other.close();
-  await one.switch("on", 0);
-  assert.deepEqual(await one.read?.(), { state: "on" });
-  await one.close();
+
+  await restartSwitch.close();
+  await lampSwitch.switch("on", 0);
+  assert.deepEqual(await lampSwitch.read?.(), { state: "on" });
+  await lampSwitch.close();
   await isFree();
 });
 
@@ -100,7 +106,7 @@ test("a binary moisture sensor is a leak sensor, unless it detects rain", async 
   );
 });
 
-test("an air conditioner is offered alone, and a strange mode is unknown", async (context) => {
+test("an air conditioner is offered without its other entities, and an odd mode is unknown", async (context) => {
   const { address, answers, probe } = await serve(context);
   const offOrCool = [7 * 8, 0, 7 * 8, 2];
   const unit = frame(46, key(2, 3), text(3, "Split"), offOrCool);
@@ -112,6 +118,7 @@ test("an air conditioner is offered alone, and a strange mode is unknown", async
     ...frame(47, key(1, 3), [16, 99]),
   ];
   answers[48] = frame(47, key(1, 3));
+
   const offered = (await probe()).map(({ settings }) => settings?.platform);
   assert.deepEqual(offered, ["esphome_climate"]);
 
@@ -122,7 +129,7 @@ test("an air conditioner is offered alone, and a strange mode is unknown", async
   assert.equal((await driver.read()).mode, "off");
 });
 
-test("another device is not switched, nor one that does not know the key", async (context) => {
+test("a device isn't switched if its MAC address differs or it doesn't use the key", async (context) => {
   const { switchFor, isFree } = await serve(context);
   await assert.rejects(
     switchFor({ mac: "06:00:00:00:00:01" }).switch("on", 0),
@@ -137,7 +144,7 @@ test("another device is not switched, nor one that does not know the key", async
   await isFree();
 });
 
-test("a device with encryption is offered by its announcement", async (context) => {
+test("an encrypted device is offered with the details from its announcement", async (context) => {
   const { answers, probe } = await serve(context);
   answers[1] = [1, 0, 1, 1];
   const settings = { platform: "esphome", mac: MAC };
@@ -157,12 +164,13 @@ test("a probe gives up on a list of entities that is too long", async (context) 
   await isFree();
 });
 
-test("a device that floods an open connection loses it, but not for its states", async (context) => {
+test("a flood of messages ends the connection, but ordinary state updates don't", async (context) => {
   const { open, switchFor, isFree } = await serve(context);
   const driver = switchFor({});
   const send = (frames: number[][]) => {
     for (const socket of open) socket.write(Buffer.from(frames.flat()));
   };
+
   await driver.read?.();
   const [connection] = open;
   for (let round = 0; round < 600; round++) {
@@ -170,7 +178,9 @@ test("a device that floods an open connection loses it, but not for its states",
     await driver.read?.();
   }
   assert.ok(connection && open.has(connection));
-  // Entities, pings whose answers pile up, and an image without an end (aioesphomeapi#1643).
+
+  // Flood with entities, with pings whose replies pile up, and with an endless image
+  // (aioesphomeapi#1643).
   const camera = frame(43, key(2, 9), text(3, "Camera"));
   for (const flood of [lamp, frame(7), frame(44, key(1, 9), text(2, "image"))]) {
     await driver.read?.();
@@ -191,7 +201,7 @@ test("a device that sends thousands of states at once loses its connection", asy
   await isFree();
 });
 
-test("a length without an end is refused (aioesphomeapi#1642)", async (context) => {
+test("an endless or huge frame length is refused (aioesphomeapi#1642)", async (context) => {
   const { answers, probe, isFree } = await serve(context);
   for (const length of [Array(1_000).fill(0x80), [0xff, 0xff, 0xff, 0xff, 0x0f, 2]]) {
     answers[1] = [0, ...length];
@@ -200,12 +210,13 @@ test("a length without an end is refused (aioesphomeapi#1642)", async (context) 
   }
 });
 
-test("a value ages while its board answers and its sensor sends nothing", async (context) => {
+test("a value ages if its sensor sends nothing, even though the board still responds", async (context) => {
   const { address, answers, open } = await serve(context);
   const air = frame(16, key(2, 3), text(3, "Air"), text(6, "°C"), text(9, "temperature"));
   // 17 as a float.
   const state = frame(25, key(1, 3), [2 * 8 + 5, 0, 0, 0x88, 0x41]);
   Object.assign(answers, { 11: [...air, ...frame(19)], 20: state });
+
   const clock = new ManualClock();
   const config = { name: "air", updateIntervalMs: 20, address, mac: MAC };
   let last: Measurement | undefined;

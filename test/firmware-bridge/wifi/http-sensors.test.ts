@@ -39,7 +39,7 @@ function setUp(model: PlugModel = "shelly-plus", options: PlugOptions = {}) {
   return { lan, plug, deps, listen };
 }
 
-test("a later Shelly gives its meter and its add-on, with one login, at any address", async () => {
+test("a Shelly Plus reports its meter and add-on with one login, even at a new address", async () => {
   const password = "secret";
   const { lan, plug, deps, listen } = setUp("shelly-plus", { password });
   plug.more = LATER_SENSORS;
@@ -48,6 +48,7 @@ test("a later Shelly gives its meter and its add-on, with one login, at any addr
   );
   const first = { ".power": 1_512.5, ".energy": 123.4567, signal: -57 };
   assert.deepEqual(await next(), { ...first, ".temperature": 4.5 });
+
   lan.add("two", new FakePlug("shelly-plus", { mac: "A8032A000002" }));
   lan.swap("one", "two");
   plug.more = { ...LATER_SENSORS, "temperature:101": { id: 101, tC: null, errors: ["read"] } };
@@ -68,7 +69,7 @@ test("a later Shelly gives its meter and its add-on, with one login, at any addr
   });
 });
 
-test("neither of two probes on a Shelly counts until somebody chooses", async () => {
+test("neither of a Shelly's two probes is used until someone chooses one", async () => {
   const { plug, deps, listen } = setUp();
   plug.more = LATER_SENSORS;
   const driver = shellySensor(CONFIG, deps);
@@ -79,10 +80,11 @@ test("neither of two probes on a Shelly counts until somebody chooses", async ()
   ]);
 });
 
-test("a Shelly of the first generation gives its meters and its add-on", async () => {
+test("a first-generation Shelly reports its meters and its add-on", async () => {
   const { plug, deps, listen } = setUp("shelly1");
   const next = listen(shellySensor(CONFIG, deps));
   assert.match(String(await next()), /no power meter or sensor add-on/);
+
   plug.more = FIRST_SENSORS;
   assert.deepEqual(await next(), {
     "0.power": -620.5,
@@ -95,28 +97,33 @@ test("a Shelly of the first generation gives its meters and its add-on", async (
   });
 });
 
-test("a probe offers relays and sensors apart, and says that a Shelly sleeps", async () => {
+test("probing a Shelly offers relays and sensors separately, and detects sleeping models", async () => {
   const { plug, deps } = setUp();
   const offers = async () =>
     (await probeShelly("one", deps)).map(({ name, settings }) => settings?.platform ?? name);
   assert.deepEqual(await offers(), ["shelly"]);
+
   plug.more = LATER_SENSORS;
   assert.deepEqual(await offers(), ["shelly", "shelly_sensor"]);
+
   plug.more = { sys: { wakeup_period: 7_200 } };
   assert.match((await offers()).join(), /sleeps .* Bluetooth or MQTT instead\.$/);
+
   plug.answer = () => json({ mac: plug.mac, gen: 2, app: "Pro3EM", auth_en: true });
   assert.deepEqual(await offers(), ["shelly_sensor"], "a locked meter has no relay");
 });
 
-test("an AirGradient gives compensated values, and a field that it leaves out has failed", async () => {
+test("an AirGradient reports compensated values, and a missing field counts as failed", async () => {
   const { deps, listen } = setUp();
   let measures: object = AIRGRADIENT;
   const config = { ...CONFIG, mac: AIRGRADIENT.serialno };
   const next = listen(airGradient(config, { ...deps, request: async () => json(measures) }));
   const values = { ".temperature": 23.1, ".humidity": 49, ".pm25": 0, ".voc": 104, signal: -46 };
   assert.deepEqual(await next(), { ...values, ".co2": 612 });
+
   measures = { ...AIRGRADIENT, rco2: undefined };
   assert.deepEqual(await next(), { ...values, ".co2": Number.NaN });
+
   measures = { ...AIRGRADIENT, serialno: "ecda3b000002" };
   assert.match(String(await next()), problemPattern("device-address-taken"));
 });

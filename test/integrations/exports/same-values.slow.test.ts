@@ -14,23 +14,26 @@ function tableOf(values: readonly ExportedValue[]): Readonly<Record<string, numb
   return Object.fromEntries(known.map(([owner, kind, value]) => [`${owner} ${kind}`, value]));
 }
 
-/** The rooms as the dashboard gets them, and the values of the sensors that work. */
+/** Returns the values to expect: the dashboard's room values, and those of working sensors. */
 async function expectedIn({ pi, working }: DyingSensors) {
   const rooms = await pi.call<RoomDocument[]>("GET /v1/rooms");
-  const ofRooms = rooms.flatMap(({ room, readings }) =>
+  const roomValues = rooms.flatMap(({ room, readings }) =>
     Object.entries(readings)
       .filter(([, { stale }]) => !stale)
       .map(([kind, { value }]) => [room, kind, Number(value)] as const),
   );
-  assert.equal(ofRooms.length, new Set(working().map(({ room }) => room)).size * ROOM_KINDS.length);
+  assert.equal(
+    roomValues.length,
+    new Set(working().map(({ room }) => room)).size * ROOM_KINDS.length,
+  );
 
-  const ofSensors = working().flatMap((sensor) =>
+  const sensorValues = working().flatMap((sensor) =>
     SENSOR_KINDS.map((kind) => [sensor.device, kind, measuredBy(sensor, kind)] as const),
   );
-  return tableOf([...ofRooms, ...ofSensors]);
+  return tableOf([...roomValues, ...sensorValues]);
 }
 
-test("every export has the dashboard's value of every kind, or a gap", {
+test("every export has the same values as the dashboard, and gaps for dead sensors", {
   skip: noMosquitto(),
 }, async (context) => {
   const office = await dyingSensors(context);

@@ -11,7 +11,7 @@ import { dyingSensors, measuredBy, SENSOR_KINDS, SENSORS } from "./dying-sensors
 const isMissing = spawnSync("victoria-metrics", ["--version"]).error !== undefined;
 const skip = isMissing && "needs Debian's package victoria-metrics";
 
-test("a real VictoriaMetrics receives every kind, of sensors and of rooms", {
+test("a real VictoriaMetrics receives every kind of sensor and room reading", {
   skip,
 }, async (context) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-victoria-"));
@@ -51,7 +51,7 @@ test("a real VictoriaMetrics receives every kind, of sensors and of rooms", {
       const series = `${metric.__name__} ${metric.device ?? metric.room}`;
       return values.map((value: number) => `${series} ${value}`);
     });
-    const hasDead = stored.some((one) => / (dead|lonely|depot) /.test(one));
-    return !hasDead && expected.every((one) => stored.includes(one));
+    const hasDead = stored.some((sample) => / (dead|lonely|depot) /.test(sample));
+    return !hasDead && expected.every((sample) => stored.includes(sample));
   });
 });

@@ -16,8 +16,8 @@ import {
 } from "./small-office.ts";
 
 async function namesOn(pi: MemoryPi): Promise<string[]> {
-  const all = await pi.call<AdministratorDocument[]>("GET /v1/administrators");
-  return all.map(({ name }) => name).sort();
+  const administrators = await pi.call<AdministratorDocument[]>("GET /v1/administrators");
+  return administrators.map(({ name }) => name).sort();
 }
 
 /** The password hashes in a Pi's entries, including replaced ones. */
@@ -121,9 +121,9 @@ test("a removal wins over a later rename and password change in a partition", as
   assert.deepEqual(await namesOn(hall), ["Nora"]);
 });
 
-test("a removal revokes a person's tokens and those that their admin tokens created, except the kept ones", async (context) => {
+test("removing a person revokes their tokens and any created with those, unless kept", async (context) => {
   const { office, lab, hall, nora, bea } = await twoPis(context);
-  const ofNora = await lab.createToken({ name: "Of Nora", role: "use" }, nora);
+  const norasToken = await lab.createToken({ name: "Of Nora", role: "use" }, nora);
   const kept = await lab.createToken({ name: "Kept", role: "push" }, bea);
   const admin = await lab.createToken({ name: "CI", role: "admin" }, bea);
   const child = await lab.createToken({ name: "Child", role: "admin" }, admin);
@@ -133,24 +133,27 @@ test("a removal revokes a person's tokens and those that their admin tokens crea
   await hall.call(`DELETE /v1/administrators/${bea.id}?keep=${kept.id},${keptChild.id}`);
   await agreed(office);
 
-  await assertAccess(office, { accepted: [ofNora, kept, keptChild], refused: [bea, admin, child] });
+  await assertAccess(office, {
+    accepted: [norasToken, kept, keptChild],
+    refused: [bea, admin, child],
+  });
   const { created_by } = await lab.call<TokenDocument>(`GET /v1/tokens/${keptChild.id}`);
   assert.deepEqual(created_by, { name: "CI", administrator: bea.id });
 });
 
 test("a removal with a wrong id in `keep` removes and revokes nothing", async (context) => {
   const { office, lab, nora, bea } = await twoPis(context);
-  const ofNora = await lab.createToken({ name: "Of Nora", role: "use" }, nora);
-  const ofBea = await lab.createToken({ name: "Of Bea", role: "push" }, bea);
+  const norasToken = await lab.createToken({ name: "Of Nora", role: "use" }, nora);
+  const beasToken = await lab.createToken({ name: "Of Bea", role: "push" }, bea);
   await agreed(office);
 
-  for (const keep of [ofBea.id.slice(1), "0".repeat(16), `${ofBea.id},${ofNora.id}`]) {
+  for (const keep of [beasToken.id.slice(1), "0".repeat(16), `${beasToken.id},${norasToken.id}`]) {
     await assert.rejects(lab.call(`DELETE /v1/administrators/${bea.id}?keep=${keep}`), {
       status: 422,
     });
   }
 
-  await assertAccess(office, { accepted: [bea, ofBea] });
+  await assertAccess(office, { accepted: [bea, beasToken] });
 });
 
 test("a request changes nothing if its sender is removed while it hashes a password", async (context) => {

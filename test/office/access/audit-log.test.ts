@@ -24,15 +24,17 @@ const logOf = (pi: MemoryPi) => pi.call<AuditEventDocument[]>("GET /v1/audit-log
 /** The changes of targets, oldest first, as "KIND WHO PI VALUE". */
 async function targetEvents(pi: MemoryPi): Promise<string[]> {
   const events = (await logOf(pi)).filter(({ key }) => key.startsWith("target/")).reverse();
-  return events.map((one) => `${one.kind} ${one.who} ${one.pi_name} ${Object(one.value).value}`);
+  return events.map(
+    (event) => `${event.kind} ${event.who} ${event.pi_name} ${Object(event.value).value}`,
+  );
 }
 
-test("every Pi shows who changed what through which Pi, also after their access has ended", async (context) => {
+test("every Pi shows who changed what through which Pi, even after their access ends", async (context) => {
   const { office, lab, hall, bea } = await twoPis(context);
   const token = await hall.createToken({ name: "Panel", role: "use" }, bea);
   const senders = [bea, token, VISITOR, undefined];
-  for (const [at, sender] of senders.entries()) {
-    await (at % 2 === 0 ? lab : hall).call(SET_TARGET, { value: 20 + at }, sender);
+  for (const [index, sender] of senders.entries()) {
+    await (index % 2 === 0 ? lab : hall).call(SET_TARGET, { value: 20 + index }, sender);
     await agreed(office);
   }
 
@@ -70,7 +72,7 @@ test("the audit log neither stores nor shows a secret, a hash or a phone", async
   }
 });
 
-test("a phone is only named while it is registered", async (context) => {
+test("a phone's owner is only named while the phone is registered", async (context) => {
   const pi = await onePi(context);
   const key = { room: "lab", kind: "temperature" } as const;
   await pi.change([phoneChange(MAC, "Ana")]);

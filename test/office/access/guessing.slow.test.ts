@@ -38,7 +38,8 @@ async function flood(pi: MemoryPi, spanMs: number, nameOf: (count: number) => st
   let count = 0;
   for (let passedMs = 0; passedMs < spanMs; passedMs += SECOND_MS) {
     for (let host = 0; host < 30; host++) {
-      // The addresses take turns, so that the attempts within their limits arrive evenly.
+      // The addresses start one second apart, so that the attempts that pass the rate limit arrive
+      // evenly.
       const isActive = host <= passedMs / SECOND_MS;
       if (isActive) void outcomeOf(signIn(pi, `10.0.1.${host}`, nameOf(count++), WRONG));
     }
@@ -109,8 +110,8 @@ for (const [victims, nameOf] of [
 test("100 parallel attempts are hashed one at a time, and most are refused at once", async (context) => {
   const { pi, office, hashes } = await piWithSlowHashes(context);
 
-  const attempts = Array.from({ length: 100 }, (_, at) =>
-    outcomeOf(signIn(pi, `10.0.1.${at}`, `Name ${at}`, WRONG)),
+  const attempts = Array.from({ length: 100 }, (_, index) =>
+    outcomeOf(signIn(pi, `10.0.1.${index}`, `Name ${index}`, WRONG)),
   );
   const adding = pi.call("POST /v1/administrators", { name: "Bea", password: PASSWORD });
   const outcomes = await office.wait(Promise.all(attempts));
@@ -124,8 +125,10 @@ test("a wrong name and a wrong password get the same answers after the same time
   const answersFor = async (name: string) => {
     const { pi, office } = await piWithSlowHashes(context);
     const answers: unknown[] = [];
-    for (let at = 0; at < 14; at++) {
-      const error = await office.wait(signIn(pi, `10.0.1.${at}`, name, WRONG).catch((one) => one));
+    for (let attempt = 0; attempt < 14; attempt++) {
+      const error = await office.wait(
+        signIn(pi, `10.0.1.${attempt}`, name, WRONG).catch((reason) => reason),
+      );
       answers.push({ ...Object(error), text: String(error), atMs: office.world.scheduler.nowMs });
     }
     return answers;

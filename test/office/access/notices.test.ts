@@ -22,7 +22,7 @@ async function noticesOn(pi: MemoryPi, sender?: Sender) {
   return faultsOf(await pi.call<AlertDocument[]>("GET /v1/alerts", undefined, sender), ...TYPES);
 }
 
-test("a new administrator or admin token is announced to the other administrators for three days", async (context) => {
+test("other administrators see a notice of a new account or admin token for three days", async (context) => {
   const pi = await onePi(context);
   const nora = await pi.addAdministrator("Nora", PASSWORD);
   await pi.office.run(SECOND_MS);
@@ -74,7 +74,7 @@ test("access that an admin token gives is announced even to the token's creator"
   );
 });
 
-test("an expiry is announced a week ahead, and explained afterwards until the token is revoked", async (context) => {
+test("a notice warns a week before a token expires, and stays until it is revoked", async (context) => {
   const pi = await onePi(context);
   const { clock } = pi.host.parts;
   const inDays = (days: number) => instant(clock.wallMs() + days * DAY_MS);

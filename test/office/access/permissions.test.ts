@@ -26,7 +26,7 @@ async function piWithPhones(office: MemoryOffice): Promise<MemoryPi> {
   return pi;
 }
 
-test("only the LWW maps with a permission accept a change of somebody who is no administrator", async (context) => {
+test("non-administrators can only change the LWW maps that declare a permission", async (context) => {
   const open = FEATURES.flatMap(({ permissions = [] }) => permissions.map(({ table }) => table));
   const names = open.map(({ name }) => name).sort();
   assert.deepEqual(names, ["phone", "switch", "target", "thermostat"]);
@@ -38,9 +38,9 @@ test("only the LWW maps with a permission accept a change of somebody who is no 
   }
 
   const changed = new Set<string>();
-  for (const [at, table] of tables.lwwMaps.entries()) {
+  for (const [index, table] of tables.lwwMaps.entries()) {
     const { key, value } = table.example;
-    for (const sender of [...senders, { ip: `10.0.0.${at}` }]) {
+    for (const sender of [...senders, { ip: `10.0.0.${index}` }]) {
       for (const change of [table.change(key, value), table.change(key)]) {
         const outcome = await outcomeOf(pi.change([change], sender));
         if (outcome === "ok") changed.add(table.name);
@@ -67,7 +67,7 @@ test("a request with one refused change stores none of its changes", async (cont
   assert.deepEqual(targetTable.rows(pi.context.replica), []);
 });
 
-test("a change that a full disk refuses has no effect, also once the disk works", async (context) => {
+test("a change that a full disk refuses has no effect, even after the disk recovers", async (context) => {
   const pi = await onePi(context);
   await pi.change([phoneChange(ANA.mac, "Ana")]);
 

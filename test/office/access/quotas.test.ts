@@ -12,7 +12,7 @@ test("an API token can fill only its own quota, and can still change its rows", 
   const pi = await onePi(context);
   const rui = await pi.createToken({ name: "Script", role: "use" });
   const eva = await pi.createToken({ name: "Script", role: "use" });
-  const targets = Array.from({ length: TOKEN_ROWS_MAX }, (_, at) => target(`room-${at}`));
+  const targets = Array.from({ length: TOKEN_ROWS_MAX }, (_, index) => target(`room-${index}`));
 
   await assert.rejects(pi.change([...targets, target("lab")], rui), { status: 507 });
   assert.deepEqual(targetTable.rows(pi.context.replica), []);
@@ -24,13 +24,13 @@ test("an API token can fill only its own quota, and can still change its rows", 
   await pi.change([target("lab")], eva);
 });
 
-test("all visitors share one quota, which leaves API tokens their own", async (context) => {
+test("all visitors share one quota, which doesn't affect API tokens", async (context) => {
   const pi = await onePi(context);
   const token = await pi.createToken({ name: "Panel", role: "use" });
   pi.context.mesh.writeTogether(() => {
-    for (let at = 0; at < VISITOR_ROWS_MAX; at++) {
-      const key = { room: `room-${at}`, kind: "temperature" } as const;
-      const author = { kind: "visitor", name: `10.1.${at >> 8}.${at % 256}` };
+    for (let index = 0; index < VISITOR_ROWS_MAX; index++) {
+      const key = { room: `room-${index}`, kind: "temperature" } as const;
+      const author = { kind: "visitor", name: `10.1.${index >> 8}.${index % 256}` };
       assert.ok(targetTable.set(pi.context, key, { value: 21, before: null }, author).ok);
     }
   });
@@ -41,7 +41,7 @@ test("all visitors share one quota, which leaves API tokens their own", async (c
   await pi.change([target("lab")], token);
 });
 
-test("API tokens and visitors leave the last space of a Pi to administrators", async (context) => {
+test("the last part of a Pi's storage is reserved for administrators", async (context) => {
   const pi = await onePi(context);
   const token = await pi.createToken({ name: "Panel", role: "use" });
 
@@ -57,7 +57,7 @@ test("deleting rows that don't exist stores nothing for an API token", async (co
   const token = await pi.createToken({ name: "Panel", role: "use" });
   const before = pi.context.replica.size();
 
-  const deletions = Array.from({ length: 100 }, (_, at) => ({ key: `switch/lab/x-${at}` }));
+  const deletions = Array.from({ length: 100 }, (_, index) => ({ key: `switch/lab/x-${index}` }));
   await pi.change(deletions, token);
 
   assert.equal(pi.context.replica.size(), before);

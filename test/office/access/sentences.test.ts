@@ -1,3 +1,5 @@
+// Tests the sentences that describe changes in the audit log.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { tables } from "#daemon/features";
@@ -31,7 +33,7 @@ function sentence(key: string, before: unknown, value: unknown, reader = READER)
   return changeSentences([{ ...ANA, key, before, value, deleted: value === undefined }], reader)[0];
 }
 
-test("every LWW map in the audit log has a sentence in both languages, without ids, keys or gaps", () => {
+test("every audited LWW map has a sentence in both languages, without raw IDs or gaps", () => {
   assert.deepEqual(
     Object.keys(AUDIT_EVENTS).sort(),
     ["action", ...logged.map(({ name }) => name)].sort(),
@@ -75,14 +77,14 @@ test("a sentence has the names, the old value and the new one", () => {
   assert.equal(sentence("device/mqtt-0x00158d", device, undefined), "Ana removed “Desk”.");
 });
 
-test("a rule is told as a sentence of its own", () => {
+test("the old and new text of a changed rule are given in separate sentences", () => {
   assert.equal(
     sentence("setting/rules.stuffy", { value: "Say “Air”" }, { value: "Say “Open up.”" }),
     "Ana changed the rule “Stuffy” to: Say “Open up.” It used to be: Say “Air”.",
   );
 });
 
-test("a command is named after the Pi on which it ran", () => {
+test("a change from the command line names the Pi on which the command ran", () => {
   const author = { kind: "root", who: null, pi_name: "lab-pi" } as const;
   const change = { key: "room/lab", before: null, value: { name: "Lab" }, deleted: false };
 
@@ -91,7 +93,7 @@ test("a command is named after the Pi on which it ran", () => {
   ]);
 });
 
-test("real requests are told with their old values, also across Pis", async (context) => {
+test("changes are described with their old values, even if made through different Pis", async (context) => {
   const { office, lab, hall, nora, bea } = await twoPis(context);
   const earlier = (await lab.call<AuditEventDocument[]>("GET /v1/audit-log")).length;
   const steps = [

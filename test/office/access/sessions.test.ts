@@ -17,7 +17,7 @@ import {
   twoPis,
 } from "./small-office.ts";
 
-test("a session works on every Pi, also after the Pi that started it has died", async (context) => {
+test("a session works on every Pi, even after the Pi that started it goes offline", async (context) => {
   const { lab, hall, nora } = await twoPis(context);
   lab.kill("powerCut");
 
@@ -29,7 +29,7 @@ test("a session works on every Pi, also after the Pi that started it has died", 
   assert.equal(await accepts(hall, { bearer: wrongSecret }), false);
 });
 
-test("a session lasts 12 hours, or 30 days for somebody who stays signed in", async (context) => {
+test("a session lasts 12 hours, or 30 days for someone who stays signed in", async (context) => {
   const pi = await onePi(context);
   const short = await pi.addAdministrator("Nora", PASSWORD);
   const body = { name: "nora", password: PASSWORD, stay_signed_in: true };
@@ -47,7 +47,7 @@ test("a session lasts 12 hours, or 30 days for somebody who stays signed in", as
   await assertAccess(pi.office, { refused: [long] });
 });
 
-test("an administrator has 16 sessions, and a further one ends the oldest", async (context) => {
+test("an administrator's 17th session ends their oldest one", async (context) => {
   const { office, lab, hall, nora, bea } = await twoPis(context);
   const sessions = [nora];
 
@@ -147,7 +147,7 @@ for (const [clock, aheadMs] of [
   });
 }
 
-test("a full Pi can still sign in, sign out, revoke, and change a password", async (context) => {
+test("signing in and out, revoking and changing passwords still work on a full Pi", async (context) => {
   const pi = await onePi(context);
   const bea = await pi.addAdministrator("Bea", PASSWORD);
   const wall = await pi.createToken({ name: "Wall", role: "view" });

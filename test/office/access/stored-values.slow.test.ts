@@ -1,5 +1,6 @@
-// No change of access alters any other value. When Pis still judged each stored value by the
-// current rights of its author, all of these scenarios lost values, moved relays or revived tokens.
+// Changing someone's access must not alter the values that they have stored. If Pis judged each
+// stored value by its author's current rights, these scenarios would lose values, switch relays or
+// revive revoked tokens.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -39,7 +40,7 @@ function valuesOn({ context: { mesh, replica } }: MemoryPi) {
 
 /** Gives each room a heater and a target of 24 °C. The temperature of the rooms is 19 °C. */
 async function heat(pi: MemoryPi, rooms: readonly string[], sender: Sender): Promise<void> {
-  const actuators = rooms.map((room, at) => ({ ...HEATER, name: room, room, pin: 4 + at }));
+  const actuators = rooms.map((room, index) => ({ ...HEATER, name: room, room, pin: 4 + index }));
 
   await pi.change(
     rooms.flatMap((room) => [
@@ -53,16 +54,18 @@ async function heat(pi: MemoryPi, rooms: readonly string[], sender: Sender): Pro
   for (const room of rooms) pi.measure(19, { room, sensor: room });
 }
 
-test("in an office of 60 rooms, a password change writes at most five entries and moves no relay", async (context) => {
+test("with 60 rooms, a password change writes at most five entries and switches no relay", async (context) => {
   const { office, lab, hall, nora } = await twoPis(context);
-  const rooms = Array.from({ length: 60 }, (_, at) => `room-${at}`);
+  const rooms = Array.from({ length: 60 }, (_, index) => `room-${index}`);
   const attic = await office.add("attic-pi", "attic");
   await agreed(office);
   // One Pi has too few pins for all relays.
-  for (const [at, pi] of office.pis.entries()) {
-    await heat(pi, rooms.slice(20 * at, 20 * (at + 1)), nora);
+  for (const [index, pi] of office.pis.entries()) {
+    await heat(pi, rooms.slice(20 * index, 20 * (index + 1)), nora);
   }
-  const phones = rooms.map((room, at) => phoneChange(`3c:22:fb:00:00:${10 + at}`, `In ${room}`));
+  const phones = rooms.map((room, index) =>
+    phoneChange(`3c:22:fb:00:00:${10 + index}`, `In ${room}`),
+  );
   await lab.change(phones, nora);
   await office.run(MINUTE_MS / 2);
   await agreed(office);
@@ -152,7 +155,7 @@ test("a target keeps its value and its author after its API token is revoked", a
   assert.deepEqual([value, who], [23, "Panel"]);
 });
 
-test("a token keeps its creator through password changes and renames, and is revoked with them", async (context) => {
+test("a token survives its creator's password change or rename, but not their removal", async (context) => {
   const { office, lab, hall, nora, bea } = await twoPis(context);
   const token = await hall.createToken({ name: "Panel", role: "use" }, bea);
   await agreed(office);
@@ -178,7 +181,7 @@ test("a password change that a power cut interrupts leaves one password that ful
     return (await pi.call<AccessDocument>("GET /v1/access", undefined, session)).you.id;
   };
 
-  // The Pi dies before it has told the other one.
+  // The Pi loses power before it has sent the change to the other Pi.
   await resetPassword(lab, bea);
   lab.kill("powerCut");
   await office.run(SECOND_MS);

@@ -98,7 +98,7 @@ test("a token that is limited to a room or a floor changes nothing elsewhere", a
   }
 });
 
-test("a token is not created with a limit that could not be enforced", async (context) => {
+test("a token can't be created with a limit that couldn't be enforced", async (context) => {
   const pi = await onePi(context);
   const create = (body: object) => outcomeOf(pi.call("POST /v1/tokens", { name: "New", ...body }));
 
@@ -109,7 +109,7 @@ test("a token is not created with a limit that could not be enforced", async (co
   assert.deepEqual(await pi.call("GET /v1/tokens"), []);
 });
 
-test("a script's token never expires unless somebody asks for that", async (context) => {
+test("a token expires only if it was created with an expiry date", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab", SENSOR);
   const script = await pi.createToken({ name: "Script", role: "push" });
   const expires_at = inFuture(pi, HOUR_MS);
@@ -124,7 +124,7 @@ test("a script's token never expires unless somebody asks for that", async (cont
   await push(pi, "lab-pi-box", script);
 
   const listed = await pi.call<TokenDocument[]>("GET /v1/tokens");
-  assert.deepEqual(listed.map((one) => [one.name, one.expires_at, one.is_expired]).sort(), [
+  assert.deepEqual(listed.map((token) => [token.name, token.expires_at, token.is_expired]).sort(), [
     ["Guest", expires_at, true],
     ["Script", null, false],
   ]);
@@ -141,7 +141,7 @@ test("while no Pi knows the time, only tokens without an expiry date work", asyn
   await assertAccess(pi.office, { accepted: [script], refused: [guest] });
 });
 
-test("deleting a room revokes its tokens, also for a new room with the same name", async (context) => {
+test("deleting a room revokes its tokens, even if the room is created again", async (context) => {
   const pi = await onePi(context);
   await pi.call("POST /v1/rooms", { name: "Attic" });
   const attic = await pi.createToken({ name: "Attic", role: "use", room: "attic" });
@@ -153,7 +153,7 @@ test("deleting a room revokes its tokens, also for a new room with the same name
   await assertAccess(pi.office, { accepted: [lab], refused: [attic] });
 });
 
-test("a Pi that has heard of a revocation remembers it after a power cut", async (context) => {
+test("a Pi that has received a revocation remembers it after a power cut", async (context) => {
   const { office, lab, hall } = await twoPis(context);
   const wall = await hall.createToken({ name: "Wall", role: "view" });
   await agreed(office);

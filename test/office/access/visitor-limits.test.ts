@@ -2,14 +2,15 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { VisitorLimits } from "#office/access/visitor-limits";
 
-test("a flood from made-up addresses stops no registered phone", () => {
+test("a flood of requests from spoofed addresses doesn't block a registered phone", () => {
   const limits = new VisitorLimits();
-  const flood = Array.from({ length: 2_000 }, (_, at) =>
-    limits.take(1, { clientKey: `fake ${at}` }, 0),
+  const flood = Array.from({ length: 2_000 }, (_, index) =>
+    limits.take(1, { clientKey: `fake ${index}` }, 0),
   );
   assert.equal(flood.filter(Boolean).length, 200);
+
   const phone = { clientKey: "3c:22:fb:01:02:03", owner: "Ana" };
-  const own = Array.from({ length: 40 }, () => limits.take(1, phone, 0));
-  assert.equal(own.filter(Boolean).length, 30);
+  const fromPhone = Array.from({ length: 40 }, () => limits.take(1, phone, 0));
+  assert.equal(fromPhone.filter(Boolean).length, 30);
   assert.ok(limits.take(1, phone, 10_000));
 });

@@ -1,5 +1,6 @@
-// Walks over all types of problem, so that a new type is covered too. The headline and the badge
-// have such a test in `test/dashboard`, and the announcements in `test/integrations`.
+// These tests loop over all problem types, so that a new type is covered automatically. There are
+// similar tests for the headline and the badge in `test/dashboard`, and for notifications in
+// `test/integrations`.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -22,7 +23,7 @@ import type { AnswerDocument } from "#office/ask/schemas";
 import { connectCommands } from "../../cli/in-process.ts";
 import { MemoryOffice, OFFICE_FEATURES } from "../../support/memory-office.ts";
 
-const ALL = Object.entries(PROBLEM_TYPES) as [ProblemType, ProblemRules][];
+const ALL_TYPES = Object.entries(PROBLEM_TYPES) as [ProblemType, ProblemRules][];
 const QUESTIONS = { en: "is everything working", pt: "está tudo a funcionar" } as const;
 const TERMINAL = { formats: terminalFormats("LC_TIME"), degrees: (degC: number) => `${degC} °C` };
 
@@ -31,8 +32,8 @@ function exampleOf(type: ProblemType, { subject: kind, example }: ProblemRules):
   return problemOf({ type, figures: example }, { subject, room: "lab" });
 }
 
-test("each type has a title and a sentence in both languages, with all its figures", () => {
-  for (const [type, rules] of ALL) {
+test("every problem type has a title and a sentence with all its figures in both languages", () => {
+  for (const [type, rules] of ALL_TYPES) {
     const problem = exampleOf(type, rules);
     assert.ok(rules.key === undefined || rules.key in rules.example, type);
     assert.notEqual(problemSentence(problem, "en"), problemSentence(problem, "pt"), type);
@@ -40,7 +41,7 @@ test("each type has a title and a sentence in both languages, with all its figur
     for (const language of ["en", "pt"] as const) {
       const sentence = problemSentence(problem, language);
       assert.doesNotMatch(`${problemTitle(problem, language)} ${sentence}`, /[{}?]/, type);
-      // The ID of a rule only tells its alerts apart.
+      // A rule's ID only serves to tell alerts apart, so the sentence may leave it out.
       for (const name of Object.keys(rules.example).filter((name) => name !== "rule")) {
         const other = { type, figures: { ...rules.example, [name]: "another" } };
         assert.notEqual(problemSentence(other, language), sentence, `${type} leaves out ${name}`);
@@ -49,13 +50,17 @@ test("each type has a title and a sentence in both languages, with all its figur
   }
 });
 
-test("the API, ask, status and the metrics name each type while it lasts", async (context) => {
+test("the API, Ask, the status and the metrics report every type of problem while it lasts", async (context) => {
   let present: readonly Problem[] = [];
   const source: Feature = { problems: () => present, create: () => true };
   const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, source] });
   const pi = await office.add("lab-pi", "lab");
 
-  const namedBy = async (problem: Problem) => {
+  /**
+   * Returns whether each of five views reports the problem: the API, the status command, the
+   * metrics, and Ask in English and in Portuguese.
+   */
+  const checkViews = async (problem: Problem) => {
     const alerts = await pi.call<AlertDocument[]>("GET /v1/alerts");
     const status = problemList(alerts, "C").map((line) =>
       typeof line === "string" ? line : line.text,
@@ -77,22 +82,22 @@ test("the API, ask, status and the metrics name each type while it lasts", async
     return views;
   };
 
-  for (const [type, rules] of ALL) {
+  for (const [type, rules] of ALL_TYPES) {
     const problem = exampleOf(type, rules);
     present = [problem];
     if (rules.mayBeTransient) {
       await office.run(TRANSIENT_MS - SECOND_MS);
-      assert.deepEqual(await namedBy(problem), [false, false, false, false, false], type);
+      assert.deepEqual(await checkViews(problem), [false, false, false, false, false], type);
       await office.run(10 * SECOND_MS);
     }
-    assert.deepEqual(await namedBy(problem), [true, true, true, true, true], type);
+    assert.deepEqual(await checkViews(problem), [true, true, true, true, true], type);
     present = [];
-    assert.deepEqual(await namedBy(problem), [false, false, false, false, false], type);
+    assert.deepEqual(await checkViews(problem), [false, false, false, false, false], type);
     if (rules.mayBeTransient) await office.run(TRANSIENT_MS);
   }
 });
 
-test("each type has one start time on all Pis, can be silenced, and enters the history", async (context) => {
+test("every type of alert has one start time on all Pis, can be silenced and enters the history", async (context) => {
   let present: readonly Problem[] = [];
   const source: Feature = { problems: () => present, create: () => true };
   const office = new MemoryOffice(context, { features: [...OFFICE_FEATURES, source] });
@@ -101,15 +106,15 @@ test("each type has one start time on all Pis, can be silenced, and enters the h
   await office.run(10 * SECOND_MS);
 
   const readEverywhere = async (path: string) => {
-    const lists = office.pis.map((one) => one.call<AlertDocument[]>(`GET ${path}`));
+    const lists = office.pis.map((reader) => reader.call<AlertDocument[]>(`GET ${path}`));
     const [first = [], ...others] = await Promise.all(lists);
     for (const other of others) assert.deepEqual(other, first);
     return first;
   };
 
-  // A real rule raises the type "rule".
+  // The type "rule" needs no example, because the leak triggers a real rule.
   const beginMs = Math.floor(pi.context.clock.wallMs());
-  present = ALL.flatMap(([type, rules]) => (type === "rule" ? [] : exampleOf(type, rules)));
+  present = ALL_TYPES.flatMap(([type, rules]) => (type === "rule" ? [] : exampleOf(type, rules)));
   pi.measure(1, { kind: "leak" });
   await office.run(2 * TRANSIENT_MS);
   await office.add("late-pi", "hall");
@@ -125,7 +130,7 @@ test("each type has one start time on all Pis, can be silenced, and enters the h
   }
 
   await office.run(5 * SECOND_MS);
-  const silenced = (await readEverywhere("/v1/alerts")).filter((one) => one.silenced_until);
+  const silenced = (await readEverywhere("/v1/alerts")).filter((alert) => alert.silenced_until);
   assert.equal(silenced.length, alerts.length);
 
   const run = await connectCommands(context, pi);
@@ -134,7 +139,7 @@ test("each type has one start time on all Pis, can be silenced, and enters the h
 
     const entries = (await run(...words)).stdout.split("\n\n");
     assert.equal(entries.length, expected.length);
-    for (const [at, alert] of expected.entries()) {
+    for (const [index, alert] of expected.entries()) {
       const parts = [
         alert.id,
         alert.severity.toUpperCase(),
@@ -142,7 +147,8 @@ test("each type has one start time on all Pis, can be silenced, and enters the h
         problemSentence(alert, "en", TERMINAL),
         ...(alert.silenced_until ? [`silenced until ${localTime(alert.silenced_until)}`] : []),
       ];
-      for (const part of parts) assert.ok(entries[at]?.includes(part), `${part} in ${entries[at]}`);
+      for (const part of parts)
+        assert.ok(entries[index]?.includes(part), `${part} in ${entries[index]}`);
     }
   };
   await assertPrinted(["alerts"], silenced);

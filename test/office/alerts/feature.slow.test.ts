@@ -19,7 +19,7 @@ import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../../support/memo
 import { problemPattern } from "../../support/problems.ts";
 import { en } from "../ask/answer-patterns.ts";
 
-/** Longer than a Pi takes to look for its faults. */
+/** This is longer than the interval at which a Pi checks for faults. */
 const POLL_MS = 16 * SECOND_MS;
 
 async function threePis(context: TestContext, labFile = "") {
@@ -32,20 +32,20 @@ async function threePis(context: TestContext, labFile = "") {
 }
 
 const alertsAt = (pi: MemoryPi) => pi.call<AlertDocument[]>("GET /v1/alerts");
-const shortList = async (pi: MemoryPi) =>
+const summariseAlerts = async (pi: MemoryPi) =>
   (await alertsAt(pi)).map(({ type, subject }) => `${subject.name}: ${type}`);
 const answerAt = async (pi: MemoryPi) =>
   (await pi.call<AnswerDocument>("GET /v1/ask?q=is+everything+working")).answer;
 
-/** Lets a service of a Pi report whatever the returned list holds. */
-function faultsOf(pi: MemoryPi): Fault[] {
+/** Returns an empty list. The Pi reports any fault that the test adds to it. */
+function injectFaults(pi: MemoryPi): Fault[] {
   const faults: Fault[] = [];
   const real = pi.context.faults;
   Object.assign(pi.context, { faults: () => [...real(), ...faults] });
   return faults;
 }
 
-test("all Pis list a dead Pi and a failing calendar, until they work again", async (context) => {
+test("all Pis list an offline Pi and a failing calendar until they recover", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
   assert.deepEqual(await alertsAt(lab), []);
 
@@ -62,7 +62,7 @@ test("all Pis list a dead Pi and a failing calendar, until they work again", asy
   assert.doesNotMatch(await answerAt(hall), lost);
 
   await office.run(30 * SECOND_MS);
-  assert.deepEqual(await shortList(lab), ["shed-pi: pi-offline", "Hall: calendar-failing"]);
+  assert.deepEqual(await summariseAlerts(lab), ["shed-pi: pi-offline", "Hall: calendar-failing"]);
   // The Pis agree on the start times once the alerts have been recorded.
   await office.run(2 * EVALUATION_INTERVAL_MS);
   assert.deepEqual(await alertsAt(hall), await alertsAt(lab));
@@ -78,19 +78,19 @@ test("all Pis list a dead Pi and a failing calendar, until they work again", asy
   assert.deepEqual(await alertsAt(hall), []);
 });
 
-test("a lone Pi works, and says what it has lost", async (context) => {
+test("an isolated Pi stays healthy, and lists the Pis that it can't reach", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
   hall.kill();
   await shed.stop();
   await office.run(MINUTE_MS);
 
   const expected = ["hall-pi: pi-offline", "lab-pi: pi-isolated", "shed-pi: pi-stopped"];
-  assert.deepEqual((await shortList(lab)).sort(), expected);
+  assert.deepEqual((await summariseAlerts(lab)).sort(), expected);
   const { status, problems } = await lab.call<HealthDocument>("GET /v1/health");
   assert.deepEqual([status, problems], ["ok", []]);
 });
 
-test("a Pi that can't write is the only one whose health fails", async (context) => {
+test("a full disk degrades only the health of the affected Pi", async (context) => {
   const { office, lab, hall } = await threePis(context);
   lab.host.disk.fail("full");
   await assert.rejects(lab.call("PUT /v1/targets/lab/co2", { value: 800 }));
@@ -98,13 +98,14 @@ test("a Pi that can't write is the only one whose health fails", async (context)
   const health = await lab.call<HealthDocument>("GET /v1/health");
   assert.deepEqual([health.status, health.problems[0]?.type], ["degraded", "store-failing"]);
   await office.run(POLL_MS);
-  assert.deepEqual(await shortList(lab), ["lab-pi: store-failing"]);
+  assert.deepEqual(await summariseAlerts(lab), ["lab-pi: store-failing"]);
   assert.equal((await hall.call<HealthDocument>("GET /v1/health")).status, "ok");
 });
 
-test("a problem of the office is listed once, with the Pis that see it", async (context) => {
+test("an office-wide problem is listed once, with the Pis that report it", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
-  for (const pi of [lab, hall]) faultsOf(pi).push(fault("broker-unreachable", { reason: "no" }));
+  for (const pi of [lab, hall])
+    injectFaults(pi).push(fault("broker-unreachable", { reason: "no" }));
   await office.run(POLL_MS + MINUTE_MS);
 
   const [only, ...others] = await alertsAt(shed);
@@ -112,9 +113,9 @@ test("a problem of the office is listed once, with the Pis that see it", async (
   assert.deepEqual(only?.reported_by?.toSorted(), ["hall-pi", "lab-pi"]);
 });
 
-test("a figure that changes all the time is sent seldom, and the worst faults fit", async (context) => {
+test("a Pi throttles updates of a fault's figures, and keeps the worst faults if there are too many", async (context) => {
   const { office, lab, hall } = await threePis(context);
-  const faults = faultsOf(lab);
+  const faults = injectFaults(lab);
   const freeMb = async () => (await alertsAt(hall))[0]?.figures.free_mb;
   for (const free_mb of [80, 79]) {
     faults[0] = fault("disk-low", { free_mb });
@@ -132,7 +133,7 @@ test("a figure that changes all the time is sent seldom, and the worst faults fi
   assert.deepEqual(types.slice(0, 3), ["history-failing", "disk-low", "too-many-problems"]);
 });
 
-test("a Pi shows the sender's sentence for a new type, and no Pi speaks for a room", async (context) => {
+test("a fault of an unknown type shows its sender's text, but invalid and room faults are ignored", async (context) => {
   const { office, lab, hall } = await threePis(context);
   const faults = [
     { type: "fan-stuck", figures: [], text: "its fan stands still: clean it" },
@@ -142,25 +143,25 @@ test("a Pi shows the sender's sentence for a new type, and no Pi speaks for a ro
   faultsTable.set(lab.context, ONLY, { faults });
   await office.run(SECOND_MS);
 
-  assert.deepEqual(await shortList(hall), ["lab-pi: fan-stuck"]);
+  assert.deepEqual(await summariseAlerts(hall), ["lab-pi: fan-stuck"]);
   assert.match(await answerAt(hall), /^lab-pi: its fan stands still: clean it\./);
 });
 
-test("all Pis see which one has an old version, or can't read newer data", async (context) => {
+test("a Pi reports which Pis have an old version or can't read newer data", async (context) => {
   const { office, lab, hall, shed } = await threePis(context);
   const about = { name: "shed-pi", room: "shed", version: "0.0.12", addresses: [], api: [] };
   nodeTable.set(shed.context, ONLY, about);
   hall.host.process?.node.write("new-feature/key", new Uint8Array(1), "batched");
   await office.run(POLL_MS);
 
-  assert.deepEqual((await shortList(lab)).sort(), [
+  assert.deepEqual((await summariseAlerts(lab)).sort(), [
     "lab-pi: data-unreadable",
     "shed-pi: data-unreadable",
     "shed-pi: pi-outdated",
   ]);
 });
 
-test("a room's problems name their cause: the Pi of its only thermometer", async (context) => {
+test("a room's problems name the offline Pi with its only thermometer as their cause", async (context) => {
   const heater = "actuators: [{ name: heater, platform: simulated_switch, kind: heating }]";
   const { office, lab, hall } = await threePis(context, heater);
   hall.measure(18, { room: "lab" });
@@ -168,7 +169,7 @@ test("a room's problems name their cause: the Pi of its only thermometer", async
   await lab.call("PATCH /v1/thermostats/lab", { mode: "heat", comfort: 25 });
   await lab.call("PUT /v1/targets/lab/temperature", { value: 25 });
   await office.run(5 * SECOND_MS);
-  assert.deepEqual(await shortList(lab), []);
+  assert.deepEqual(await summariseAlerts(lab), []);
 
   hall.kill();
   await office.run(MINUTE_MS);
@@ -181,7 +182,7 @@ test("a room's problems name their cause: the Pi of its only thermometer", async
   );
 });
 
-test("a low battery is not the cause of a failure, which would then go untold", async (context) => {
+test("a low battery doesn't count as the cause of a failure, because that would hide the failure", async (context) => {
   const subject = { kind: "device", id: "climate", name: "Climate" } as const;
   const battery = problemOf(fault("battery-low", { percent: 9 }), { subject, room: "lab" });
   const room = { kind: "room", id: "lab", name: "Lab" } as const;

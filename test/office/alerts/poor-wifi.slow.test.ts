@@ -5,14 +5,14 @@ import { MINUTE_MS } from "#base/time/time";
 import { checkPoorWifi, heatedOffice, listAt } from "./poor-wifi.ts";
 
 for (const dying of ["broker", "plug", "pi"] as const) {
-  test(`poor Wi-Fi is no problem, but a dead ${dying} is`, (context) =>
+  test(`poor Wi-Fi raises no alert, but a dead ${dying} does`, (context) =>
     checkPoorWifi(context, 4 * MINUTE_MS, dying));
 }
 
-test("the only Pi that can't reach the broker is blamed for that", async (context) => {
+test("if only one Pi can't reach the broker, the alert names that Pi as the cause", async (context) => {
   const { office, steady, unsteady } = await heatedOffice(context);
   office.broker.refused.add(unsteady);
-  // Its link to Home Assistant says this.
+  // The Pi's Home Assistant integration would report this fault.
   unsteady.context.run({ faults: () => [fault("broker-unreachable", { reason: "timeout" })] });
   await office.run(2 * MINUTE_MS);
 

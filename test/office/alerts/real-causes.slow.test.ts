@@ -1,5 +1,5 @@
-// Each problem has its real cause here, and the real drivers find it. A Pi that has none of the
-// devices reads the list.
+// These tests don't inject problems. They bring about each problem's real cause, and let the real
+// drivers detect it. The alerts are read from a Pi that has none of the devices.
 
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
@@ -26,16 +26,17 @@ async function labAndHall(context: TestContext) {
   office.air = air;
   const hall = await office.add("hall-pi", "hall");
   const lab = await office.add("lab-pi", "lab");
-  /** A device can send something at each step. */
+  /** A test replaces `each` to make a device send something at every time step. */
   const steps = { each: () => {} };
 
   const types = async () => {
     const alerts = await hall.call<AlertDocument[]>("GET /v1/alerts");
-    // The problems of rooms follow from the others.
+    // Leave out the problems of rooms, which are only consequences of the other problems.
     const causes = alerts.filter(({ subject }) => subject.kind !== "room");
     return causes.map(({ type }) => type).sort();
   };
-  /** Lets time pass until the list has exactly these types. */
+
+  /** Lets time pass until the alerts have exactly these types. */
   const listed = async (wanted: readonly ProblemType[], limitMs: Millis = 2 * MINUTE_MS) => {
     for (let ranMs = 0; ranMs < limitMs; ranMs += STEP_MS) {
       steps.each();
@@ -44,7 +45,8 @@ async function labAndHall(context: TestContext) {
     }
     assert.deepEqual(await types(), wanted);
   };
-  /** The list is empty, has the problem after its cause, and is empty after the repair. */
+
+  /** Asserts that the alerts appear after `cause` is called, and disappear after `repair`. */
   const comesAndGoes = async (
     wanted: readonly ProblemType[],
     cause: () => unknown,
@@ -57,10 +59,11 @@ async function labAndHall(context: TestContext) {
     await repair();
     await listed([], limitMs);
   };
+
   return { office, air, lab, hall, steps, types, listed, comesAndGoes };
 }
 
-test("a Pi dies, stops, is cut off, and can't write", async (context) => {
+test("an alert is raised when a Pi loses power, stops, is cut off or can't write", async (context) => {
   const { office, lab, hall, listed, comesAndGoes } = await labAndHall(context);
   const shed = await office.add("shed-pi", "shed");
   await office.run(10 * SECOND_MS);
@@ -87,7 +90,7 @@ test("a Pi dies, stops, is cut off, and can't write", async (context) => {
   await listed([]);
 });
 
-test("a Bluetooth sensor runs down, falls silent, and has another key", async (context) => {
+test("an alert is raised for a Bluetooth sensor's low battery, silence, or missing or wrong key", async (context) => {
   const { air, lab, steps, listed, comesAndGoes } = await labAndHall(context);
   const mac = addressOf(1);
   const key = "231d39c1d7cc1ab1aee224cd096db932";
@@ -98,19 +101,19 @@ test("a Bluetooth sensor runs down, falls silent, and has another key", async (c
       if (sent) air.radioOf(lab.host).receive({ ...sent, signal: -60 });
     };
   };
-  const well = sends(() => thermometer(mac, 21));
+  const sendNormally = sends(() => thermometer(mac, 21));
   await lab.addDevices({ sensors: [{ platform: "bluetooth", id: "desk", name: "Desk", mac }] });
-  well();
+  sendNormally();
 
   await comesAndGoes(
     ["battery-low"],
     sends(() => thermometer(mac, 21, 9)),
-    well,
+    sendNormally,
   );
   await comesAndGoes(
     ["sensor-silent"],
     sends(() => undefined),
-    well,
+    sendNormally,
     HOUR_MS,
   );
 
@@ -122,7 +125,7 @@ test("a Bluetooth sensor runs down, falls silent, and has another key", async (c
   await listed([]);
 });
 
-test("a plug is silent, replaced, locked, welded, overloaded and set wrongly", async (context) => {
+test("an alert is raised when a plug is silent, swapped, locked, stuck, overloaded or misconfigured", async (context) => {
   const { office, lab, listed, comesAndGoes } = await labAndHall(context);
   const plug = office.addPlug(ADDRESS, "shelly-plus", { password: "secret" });
   const limits = { min_run_time: "0s", min_off_time: "0s" };
@@ -159,10 +162,10 @@ test("a plug is silent, replaced, locked, welded, overloaded and set wrongly", a
   await comesAndGoes(["plug-unsafe-at-start"], restores(true), restores(false), HOUR_MS);
 });
 
-test("a Zigbee sensor lacks a broker, its announcement, its gateway and the broker", async (context) => {
+test("an alert is raised when a Zigbee sensor's broker, announcement or gateway is missing", async (context) => {
   const { office, lab, steps, listed, comesAndGoes } = await labAndHall(context);
   const { broker } = office;
-  // Without a URL, the real connection answers. It has nothing to connect to.
+  // While no broker URL is set, use the real connection, which then has nothing to connect to.
   const account = () => lab.use(settingsFeature).now.mqtt;
   const real = new BrokerConnection(account);
   office.openBroker = (pi) => (subscription) => {
@@ -170,6 +173,7 @@ test("a Zigbee sensor lacks a broker, its announcement, its gateway and the brok
     const withoutUrl = real.open(subscription);
     return { ...share, connect: () => (account().url === "" ? withoutUrl : share).connect() };
   };
+
   const settings = { platform: "mqtt_sensor", name: "Desk", pi: lab.host.id, room: "lab" };
   await lab.change([deviceTable.change("desk", { ...settings, discovery_id: zigbeeId(1) })]);
   await listed(["device-needs-broker"]);
@@ -192,7 +196,7 @@ test("a Zigbee sensor lacks a broker, its announcement, its gateway and the brok
   await comesAndGoes(["broker-unreachable", "device-without-broker"], refuse, accept);
 });
 
-test("a calendar's server fails", async (context) => {
+test("an alert is raised while a calendar's server fails", async (context) => {
   const { office, lab, types } = await labAndHall(context);
   let status = 500;
   const server = createServer((_, response) =>
@@ -200,7 +204,8 @@ test("a calendar's server fails", async (context) => {
   );
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
-  // The request takes real time.
+
+  // The HTTP request takes real time, so advancing the simulated clock isn't enough.
   const isListed = (wanted: string) => async () => {
     await office.run(STEP_MS);
     return String(await types()) === wanted;

@@ -8,10 +8,10 @@ import { threeRooms } from "../../support/three-rooms.ts";
 import { until } from "../../support/until.ts";
 
 const HOUR_MS = 3_600_000;
-const SAY = "You might want to turn the AC on.";
+const MESSAGE = "You might want to turn the AC on.";
 
-/** The part of the day from after now until before now, in UTC. */
-function notNow(): string {
+/** Returns a daily time range in UTC that covers all but the two hours around now. */
+function hoursExcludingNow(): string {
   const nowMs = Date.now();
   const [from, to] = [nowMs + HOUR_MS, nowMs - HOUR_MS].map((ms) =>
     new Date(ms).toISOString().replace(/.*T(..:..).*/, "$1"),
@@ -27,13 +27,14 @@ async function readMessages(node: NodeProcess, room: string): Promise<string[]> 
 }
 
 test("every node shows a rule's alert, until it no longer applies", async (context) => {
-  const rule = { kind: "temperature", room: "kitchen", above: 24, hysteresis: 0.5, say: SAY };
+  const rule = { kind: "temperature", room: "kitchen", above: 24, hysteresis: 0.5, say: MESSAGE };
   const relativeRule = { kind: "temperature", room: "kitchen", above_target: 1.5, hysteresis: 0.5 };
   const warm = "Warmer than you wanted it.";
-  const later = { ...rule, hours: notNow(), say: "Not at this hour." };
+  const later = { ...rule, hours: hoursExcludingNow(), say: "Not at this hour." };
   const dry = { kind: "humidity", room: "kitchen", below: 30, for: "2s", say: "Water the plants." };
   const rules = [rule, { ...relativeRule, say: warm }, later, dry];
   const { nodes, push } = await threeRooms(context, {}, { rules, office: { time_zone: "UTC" } });
+
   const waitForMessages = (value: number, expected: readonly string[]) =>
     until(`${value}: ${expected}`, async () => {
       const rooms = await Promise.all(
@@ -45,43 +46,47 @@ test("every node shows a rule's alert, until it no longer applies", async (conte
         messages.every((shown) => shown.join() === expected.toSorted().join())
       );
     });
+
   assert.equal(await push("meeting-room", "temperature", 30), 202);
   for (const [value, expected] of [
     [24, []],
-    [24.2, [SAY]],
-    [23.7, [SAY]],
+    [24.2, [MESSAGE]],
+    [23.7, [MESSAGE]],
     [23.4, []],
     [23.9, []],
-    [26, [SAY]],
+    [26, [MESSAGE]],
   ] as const) {
     assert.equal(await push("kitchen", "temperature", value), 202);
     await waitForMessages(value, expected);
   }
+
   const [first, second, third] = nodes;
   assert.deepEqual(await readMessages(first, "meeting-room"), []);
   const { stdout } = await first.cli("rooms", "kitchen");
   assert.match(stdout, /You might want to turn the AC on\.\n$/);
 
   const target = "/v1/targets/kitchen/temperature";
-  const want = async (value: number) =>
+  const setTarget = async (value: number) =>
     assert.equal(await second.write("PUT", target, { value }), 200);
-  await want(25);
-  await waitForMessages(26, [SAY]);
-  await want(24.4);
-  await waitForMessages(26, [SAY, warm]);
-  // Back by less than the hysteresis, then by more. Then the target is cleared.
-  await want(24.9);
-  await waitForMessages(26, [SAY, warm]);
-  await want(25.1);
-  await waitForMessages(26, [SAY]);
-  await want(20);
-  await waitForMessages(26, [SAY, warm]);
+  await setTarget(25);
+  await waitForMessages(26, [MESSAGE]);
+  await setTarget(24.4);
+  await waitForMessages(26, [MESSAGE, warm]);
+
+  // Raise the target until the room is back within the limit, first by less than the hysteresis and
+  // then by more. Finally, clearing the target resolves the alert too.
+  await setTarget(24.9);
+  await waitForMessages(26, [MESSAGE, warm]);
+  await setTarget(25.1);
+  await waitForMessages(26, [MESSAGE]);
+  await setTarget(20);
+  await waitForMessages(26, [MESSAGE, warm]);
   assert.equal(await third.write("DELETE", target), 204);
-  await waitForMessages(26, [SAY]);
+  await waitForMessages(26, [MESSAGE]);
 
   const startMs = performance.now();
   assert.equal(await push("kitchen", "humidity", 20), 202);
-  await waitForMessages(26, [SAY, dry.say]);
+  await waitForMessages(26, [MESSAGE, dry.say]);
   const tookMs = performance.now() - startMs;
   assert.ok(tookMs >= 2_000, `said after ${tookMs} ms`);
 });

@@ -14,6 +14,7 @@ import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const PRINTER = "3c:22:fb:00:00:09";
 
+/** Returns whether the Pi is able to tell if a problem of the named subject is over. */
 function canTell(pi: MemoryPi, name: string, type = "any"): boolean | undefined {
   const hosts = pi.use(networkFeature).watched();
   const subjects = [
@@ -23,11 +24,11 @@ function canTell(pi: MemoryPi, name: string, type = "any"): boolean | undefined 
     ...hosts.map((host) => hostSubject(host, pi.context)),
   ];
 
-  const { kind, id } = subjects.find((one) => one.name === name) ?? assert.fail(name);
+  const { kind, id } = subjects.find((subject) => subject.name === name) ?? assert.fail(name);
   return pi.use(alertsFeature).subject(kind, id)?.canTell(type);
 }
 
-test("a lone Pi can't tell that a problem of another Pi or the office is over", async (context) => {
+test("an isolated Pi can't tell whether a problem of another Pi or of the office is over", async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab");
   const others = [await office.add("hall-pi", "hall"), await office.add("shed-pi", "shed")];
@@ -40,7 +41,7 @@ test("a lone Pi can't tell that a problem of another Pi or the office is over", 
   assert.deepEqual(known(), [false, false, true]);
 });
 
-test("a problem of a device or a host is over only when that is heard again", async (context) => {
+test("a problem of a device or a host is over only once it is heard from again", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   await pi.addDevices({

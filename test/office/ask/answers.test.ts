@@ -14,22 +14,29 @@ async function answerText(question: string, view: AskView): Promise<string> {
 }
 
 /** An office with only these readings. */
-function office(over: Partial<AskView> = {}, readings: readonly ReadingView[] = []): AskView {
+function office(overrides: Partial<AskView> = {}, readings: readonly ReadingView[] = []): AskView {
   const rooms = ["kitchen", "lab-1", "lab-2"].map((room) => {
-    const measured = readings.filter((one) => one.room === room);
+    const measured = readings.filter((candidate) => candidate.room === room);
     const facts = { calendar: undefined, outOfRange: [], followedTargets: [] };
     return { ...facts, room, readings: measured, targets: [], motion: undefined, count: undefined };
   });
-  return { ...OFFICE, rooms, nodes: [], ...over };
+  return { ...OFFICE, rooms, nodes: [], ...overrides };
 }
 
-test("an answer is short, and has its source and age only when they matter", async () => {
-  const one = reading({ kind: "temperature", room: "kitchen", value: 22.37, ageMs: 12_400 });
-  const view = office({ nodes: [node(1, "kitchen-pi")] }, [one]);
+test("an answer is short, and mentions its source and age only when they matter", async () => {
+  const temperature = reading({
+    kind: "temperature",
+    room: "kitchen",
+    value: 22.37,
+    ageMs: 12_400,
+  });
+  const view = office({ nodes: [node(1, "kitchen-pi")] }, [temperature]);
+
   const answer = await answerQuestion("kitchen temp", view);
   assert.equal(answer.answer, "Kitchen: 22.4 degrees.");
   assert.equal(answer.age_s, 12.4);
   assert.deepEqual(answer.sources, [idOf(1)]);
+
   const ask = async (question: string) => await answerText(question, view);
   assert.equal(await ask("temperatura da kitchen"), "Kitchen: 22,4 graus.");
   assert.equal(
@@ -38,15 +45,17 @@ test("an answer is short, and has its source and age only when they matter", asy
   );
 });
 
-test("the answer for missing data has the reason", async () => {
+test("an answer explains why data is missing", async () => {
   const stale = reading({ kind: "temperature", room: "kitchen", stale: true, ageMs: 240_000 });
   const ask = async (question: string, view: AskView) => await answerText(question, view);
+
   const silentSensor = office({ nodes: [node(1, "kitchen-pi")] }, [stale]);
   assert.equal(
     await ask("kitchen temp", silentSensor),
     "I don't know, because the sensor kitchen-pi/climate in kitchen hasn't sent a valid " +
       "reading for 4 minutes. The last reading was 21.5 degrees.",
   );
+
   const lost = node(1, "kitchen-pi", { state: "offline", ageMs: 180_000 });
   assert.equal(
     await ask("kitchen temp", office({ nodes: [lost] }, [stale])),
@@ -57,12 +66,13 @@ test("the answer for missing data has the reason", async () => {
     await ask("kitchen co2", office({ nodes: [lost] }, [stale])),
     /kitchen-pi in kitchen has been offline/,
   );
+
   assert.match(await ask("kitchen co2", silentSensor), /no sensor in kitchen measures CO₂/);
   assert.match(await ask("co2?", silentSensor), /no sensor in the office measures CO₂/);
   assert.match(await ask("temp", office({ rooms: [] })), /there are no readings yet/);
 });
 
-test("a room with only old readings is never the warmest one", async () => {
+test("a room with only stale readings is never the warmest room", async () => {
   const readings = [
     reading({ kind: "temperature", room: "kitchen", value: 30, stale: true }),
     reading({ kind: "temperature", room: "lab-1", value: 23 }),
@@ -74,22 +84,24 @@ test("a room with only old readings is never the warmest one", async () => {
   assert.equal(await ask("coldest room"), "The coldest room is lab 2: 19 degrees.");
 });
 
-test("people are only named to those who may know", async () => {
+test("an answer names people only if the asker has permission", async () => {
   for (const question of ["whos in", "where is ana", "ip of 3c:22:fb:01:02:03", "is ana here"]) {
     const { answer: text } = await answerQuestion(question, { ...OFFICE, audience: "public" });
     assert.match(text, /you don't have permission/, question);
     assert.doesNotMatch(text, /Ana|Rui|Marta/);
   }
+
   const room = await answerQuestion("who is in the open space", OFFICE);
   assert.equal(room.answer, "Open space: Ana and Rui.\nOpen space is occupied.");
   const other = await answerQuestion("who is in the open space", { ...OFFICE, audience: "public" });
   assert.equal(other.answer, "Open space is occupied.");
+
   const unknown = await answerText("where is zoe", OFFICE);
   assert.match(unknown, /no room or registered person is called "zoe"/);
 });
 
-/** The office with these rooms occupied, empty or unknown, and nobody's phone. */
-function presence(states: Readonly<Record<string, Partial<OccupancyView>>>): AskView {
+/** Returns the office with this occupancy for each room, and with no phone on the network. */
+function officeWithOccupancy(states: Readonly<Record<string, Partial<OccupancyView>>>): AskView {
   const rooms = OFFICE.rooms.map(({ occupancy: _, ...room }) => {
     const state = states[room.room];
     const occupancy = { count: undefined, sources: [idOf(1)], ...state };
@@ -99,37 +111,42 @@ function presence(states: Readonly<Record<string, Partial<OccupancyView>>>): Ask
   return { ...OFFICE, rooms, people };
 }
 
-test("whoever locks up never hears that nobody is in while somebody may be", async () => {
+test("an answer never says that the office is empty while someone may still be in", async () => {
   const empty = { state: "empty", likelihood: 0, movedMs: 4 * HOUR_MS } as const;
-  const all = Object.fromEntries(OFFICE.rooms.map(({ room }) => [room, empty]));
+  const allEmpty = Object.fromEntries(OFFICE.rooms.map(({ room }) => [room, empty]));
   const ask = async (view: AskView, question = "is anybody still in the office") =>
     await answerText(question, view);
   const nobody =
     "No one seems to be in. There is no motion, and no registered phone is on the network.";
-  assert.equal(await ask(presence(all)), nobody);
+  assert.equal(await ask(officeWithOccupancy(allEmpty)), nobody);
 
-  const moving = { ...all, lab: { ...empty, state: "taken", movedMs: 1_000 } as const };
-  assert.equal(await ask(presence(moving)), "Yes. Someone is in lab.");
-  assert.equal(await ask(presence(moving), "can i lock up"), "No. Someone is in lab.");
+  const moving = { ...allEmpty, lab: { ...empty, state: "taken", movedMs: 1_000 } as const };
+  assert.equal(await ask(officeWithOccupancy(moving)), "Yes. Someone is in lab.");
+  assert.equal(await ask(officeWithOccupancy(moving), "can i lock up"), "No. Someone is in lab.");
+
   // The room's state decides, however recent the last motion is.
-  const still = { ...all, lab: { ...empty, movedMs: 20 * MINUTE_MS } };
-  assert.equal(await ask(presence(still)), nobody);
-  const { lab: _, ...blind } = all;
+  const still = { ...allEmpty, lab: { ...empty, movedMs: 20 * MINUTE_MS } };
+  assert.equal(await ask(officeWithOccupancy(still)), nobody);
+
+  const { lab: _, ...blind } = allEmpty;
   assert.equal(
-    await ask(presence(blind)),
+    await ask(officeWithOccupancy(blind)),
     `${nobody}\nI can't check lab, because no motion or presence sensor is working there.`,
   );
-  const phone = { ...presence(all), people: OFFICE.people };
+
+  const phone = { ...officeWithOccupancy(allEmpty), people: OFFICE.people };
   assert.equal(await ask(phone), "Yes. 2 people in the office: Ana and Rui.");
   const guest = await ask({ ...phone, audience: "public" });
   assert.equal(guest, "Yes. At least one registered phone is in the office.");
 });
 
-test("a room is occupied or probably free, and the answer has the reason", async () => {
+test("an answer says whether a room is occupied or probably free, and why", async () => {
   const ask = async (occupancy: Partial<OccupancyView>) =>
-    (await answerQuestion("is the reception free", presence({ reception: occupancy }))).answer;
+    (await answerQuestion("is the reception free", officeWithOccupancy({ reception: occupancy })))
+      .answer;
   const taken = { state: "taken", likelihood: 0.9 } as const;
   const empty = { state: "empty", likelihood: 0 } as const;
+
   assert.equal(await ask({ ...taken, count: 2, passedMs: 3_000 }), "No. Reception: 2 people.");
   assert.equal(
     await ask({ ...taken, movedMs: 90_000 }),
@@ -139,6 +156,7 @@ test("a room is occupied or probably free, and the answer has the reason", async
     await ask({ ...empty, movedMs: 900_000 }),
     "Yes. Reception is probably free. There has been no motion for 15 minutes.",
   );
+
   const view = office({}, [reading({ kind: "temperature", room: "kitchen" })]);
   assert.match(
     await answerText("is the kitchen free", view),
@@ -148,13 +166,14 @@ test("a room is occupied or probably free, and the answer has the reason", async
 
 test("answers use the names that people gave to rooms, and can be about one floor", async () => {
   const floors = { kitchen: "3", lab: "3", reception: "0" } as Readonly<Record<string, string>>;
-  const rooms = OFFICE.rooms.map((one) => ({
-    ...one,
-    floor: floors[one.room],
-    name: one.room === "lab" ? "Werkstatt Süd" : undefined,
+  const rooms = OFFICE.rooms.map((room) => ({
+    ...room,
+    floor: floors[room.room],
+    name: room.room === "lab" ? "Werkstatt Süd" : undefined,
   }));
   const ask = async (question: string) =>
     (await answerQuestion(question, { ...OFFICE, rooms })).answer;
+
   assert.equal(await ask("temp werkstatt süd"), "Werkstatt Süd: 26.4 degrees.");
   assert.equal(
     await ask("coldest room on the 3rd floor"),
@@ -170,14 +189,15 @@ test("answers use the names that people gave to rooms, and can be about one floo
 
 test("open doors and windows are listed, however the question is put", async () => {
   const closed: Readonly<Record<string, boolean>> = { kitchen: true, lab: false };
-  const rooms = OFFICE.rooms.map((one) => {
-    const value = closed[one.room];
-    if (value === undefined) return one;
-    const contact = reading({ kind: "contact", room: one.room, value });
-    return { ...one, readings: [...one.readings, contact] };
+  const rooms = OFFICE.rooms.map((room) => {
+    const value = closed[room.room];
+    if (value === undefined) return room;
+    const contact = reading({ kind: "contact", room: room.room, value });
+    return { ...room, readings: [...room.readings, contact] };
   });
   const ask = async (question: string) =>
     (await answerQuestion(question, { ...OFFICE, rooms })).answer;
+
   for (const question of ["how many windows are open", "any window open"]) {
     assert.equal(await ask(question), "A door or window is open in lab.", question);
   }
@@ -189,12 +209,12 @@ test("open doors and windows are listed, however the question is put", async () 
   assert.equal(await ask("is the kitchen door closed"), "Yes. Kitchen: door or window closed.");
 });
 
-test("whether anybody was there is answered from all rooms of a large office", async () => {
+test("a question about past motion covers all rooms of a large office", async () => {
   const [kitchen] = OFFICE.rooms;
-  const rooms = Array.from({ length: 300 }, (_, at) => ({
+  const rooms = Array.from({ length: 300 }, (_, index) => ({
     ...kitchen,
-    room: `room-${at}`,
-    readings: [reading({ kind: "motion", room: `room-${at}`, value: false })],
+    room: `room-${index}`,
+    readings: [reading({ kind: "motion", room: `room-${index}`, value: false })],
   })) as AskView["rooms"];
   const ask = async (used: string) => {
     const chart: AskView["chart"] = async ({ room, fromMs: atMs }) => {
@@ -203,6 +223,7 @@ test("whether anybody was there is answered from all rooms of a large office", a
     };
     return (await answerQuestion("was anyone here yesterday", { ...OFFICE, rooms, chart })).answer;
   };
+
   assert.match(await ask("room-290"), /^Yes\. Last motion \(yesterday\): room 290 \(yesterday/);
   assert.match(
     await ask("none"),
@@ -229,7 +250,7 @@ test("a person who was never seen is not reported as seen long ago", async () =>
   assert.equal(age_s, undefined);
 });
 
-test("today and times of day are those of the office, not of the Pi", async () => {
+test("days and times in an answer use the office's time zone, not the Pi's", async () => {
   const sinceWallMs = Date.parse("2026-11-23T23:05Z");
   const people = [{ person: "Ana", isIn: true, sinceWallMs, ageMs: 0, seenBy: [] }];
   const wallMs = sinceWallMs + 7 * HOUR_MS;
@@ -238,7 +259,7 @@ test("today and times of day are those of the office, not of the Pi", async () =
   assert.match(await ask("America/Lima"), /Ana \(yesterday 18:05\)/);
 });
 
-test("low batteries are those in the list of problems", async () => {
+test("an answer about low batteries is based on the list of problems", async () => {
   const subject = { kind: "device", id: "window", name: "Window" } as const;
   const low = problemOf(fault("battery-low", { percent: 3 }), { subject, room: "lab" });
   const view = { ...OFFICE, problems: [...OFFICE.problems, low] };
@@ -255,7 +276,7 @@ test("low batteries are those in the list of problems", async () => {
   );
 });
 
-test("a room was in use for as long after a motion as the office's setting says", async () => {
+test("the office's setting determines how long a room counted as in use after motion", async () => {
   const question = "was anyone in the lab at 13:20";
   assert.match(await answerText(question, OFFICE), /^No/);
   assert.match(await answerText(question, { ...OFFICE, halfLifeMs: HOUR_MS }), /^Yes/);

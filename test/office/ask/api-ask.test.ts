@@ -10,7 +10,7 @@ async function withDevice(context: TestContext) {
   return pi;
 }
 
-test("an answer has its intent, and the age and sources of its data", async (t) => {
+test("an answer includes its intent, and the age and sources of its data", async (t) => {
   const { port, pi } = await serve(t);
   await pi.office.run(3_260);
   assert.deepEqual((await ask(port, "/v1/ask?q=kitchen+temp")).json(), {
@@ -19,13 +19,15 @@ test("an answer has its intent, and the age and sources of its data", async (t) 
     age_s: 3.3,
     sources: [pi.host.id],
   });
+
   const unknown = (await ask(port, "/v1/ask?q=blah+blah")).json();
   assert.deepEqual(Object.keys(unknown), ["answer", "intent", "suggestions"]);
+
   const { suggestions } = (await ask(port, "/v1/ask/suggestions?q=temp+kit")).json();
   assert.equal((suggestions as string[])[0], "temperature in kitchen");
 });
 
-test("a clear request for a target is passed on to the asker, who may set it", async (t) => {
+test("only a clear request to set a target returns that target for the client to apply", async (t) => {
   const { port } = await serve(t);
   const target = async (q: string) =>
     (await ask(port, `/v1/ask?q=${encodeURIComponent(q)}`)).json().target;
@@ -36,6 +38,7 @@ test("a clear request for a target is passed on to the asker, who may set it", a
   });
   assert.equal(await target("set the kitchen to 210"), undefined);
   assert.equal(await target("set the moon to 21"), undefined);
+
   const others = ["is the kitchen set to 21", "the kitchen should not be at 25"];
   const later = ["set the kitchen to 21 at 6", "set the kitchen to 21 tomorrow"];
   for (const question of [...others, ...later]) {
@@ -43,7 +46,7 @@ test("a clear request for a target is passed on to the asker, who may set it", a
   }
 });
 
-test("the page's language and degrees count where the question does not tell", async (t) => {
+test("the page's language and temperature unit apply unless the question implies others", async (t) => {
   const { port } = await serve(t);
   const answer = async (query: string) => (await ask(port, `/v1/ask?${query}`)).json().answer;
   assert.equal(await answer("q=temp&language=pt&degrees=C"), "Kitchen: 21,5 graus.");
@@ -65,13 +68,15 @@ test("an invalid question is refused with a reason", async (t) => {
   assertProblem(await ask(port, `/v1/ask?q=${"x".repeat(241)}`), 400, /at most 240 characters/);
 });
 
-test("another network gets no answer", async (t) => {
+test("a question from another network is refused", async (t) => {
   const { port } = await serve(t, { pi: await withDevice(t) });
   const proxied = { headers: { "x-forwarded-for": "198.51.100.7" } };
   const path = `/v1/ask?q=ip+of+${MAC}`;
-  const own = await ask(port, path);
-  assert.match(String(own.json().answer), /192\.0\.2\.7/);
-  const other = await ask(port, path, proxied);
-  assert.equal(other.status, 401);
-  assert.doesNotMatch(other.text, /192\.0\.2\.7/);
+
+  const fromOffice = await ask(port, path);
+  assert.match(String(fromOffice.json().answer), /192\.0\.2\.7/);
+
+  const fromOutside = await ask(port, path, proxied);
+  assert.equal(fromOutside.status, 401);
+  assert.doesNotMatch(fromOutside.text, /192\.0\.2\.7/);
 });

@@ -3,8 +3,8 @@ import test from "node:test";
 import { answerQuestion } from "#office/ask/ask";
 import { OFFICE } from "./office.ts";
 
-/** These look like commands, and are none. */
-const NO_COMMANDS = [
+/** Sentences that look like commands, but must not be treated as commands. */
+const NON_COMMANDS = [
   // Other devices
   "set the volume in the lab to 20",
   "set the lab volume to 20",
@@ -83,27 +83,27 @@ async function assertNoWrite(question: string): Promise<void> {
   }
 }
 
-for (const question of NO_COMMANDS) {
+for (const question of NON_COMMANDS) {
   test(`"${question}" writes nothing and offers no command`, () => assertNoWrite(question));
 }
 
-test("a command with one more word at any place writes nothing", async () => {
+test('a command writes nothing if "not" is inserted anywhere in it', async () => {
   for (const command of ["set the lab to 21", "turn the AC on in the lab", "põe o lab a 21"]) {
     const words = command.split(" ");
-    for (let at = 0; at <= words.length; at++) {
-      await assertNoWrite(words.toSpliced(at, 0, "not").join(" "));
+    for (let index = 0; index <= words.length; index++) {
+      await assertNoWrite(words.toSpliced(index, 0, "not").join(" "));
     }
   }
 });
 
-test("the beginning of a text that is too long is no command", () =>
+test("a text that is too long isn't truncated into a command", () =>
   assertNoWrite(`set the lab to 21${" ".repeat(240)}tomorrow`));
 
-test("a plug is switched by its name, whatever its id is", async () => {
-  const actuators = OFFICE.actuators.map((one) =>
-    one.actuator === "lamp"
-      ? { ...one, actuator: "shelly-a8032abe54dc", name: "Big Tree" }
-      : { ...one, name: "★" },
+test("a plug is switched by its name, whatever its ID is", async () => {
+  const actuators = OFFICE.actuators.map((device) =>
+    device.actuator === "lamp"
+      ? { ...device, actuator: "shelly-a8032abe54dc", name: "Big Tree" }
+      : { ...device, name: "★" },
   );
   const { switch: wantedSwitch } = await answerQuestion("turn off the big tree", {
     ...OFFICE,
@@ -112,7 +112,7 @@ test("a plug is switched by its name, whatever its id is", async () => {
   assert.equal(wantedSwitch?.actuator, "shelly-a8032abe54dc");
 });
 
-test("a command is passed on to the asker, in the units of the API", async () => {
+test("a command is returned to the client in the units of the API", async () => {
   const { switch: wantedSwitch } = await answerQuestion(
     "turn the reception heater off for half an hour",
     OFFICE,
@@ -123,6 +123,7 @@ test("a command is passed on to the asker, in the units of the API", async () =>
     state: "off",
     for: "1800s",
   });
+
   const target = async (question: string) =>
     (await answerQuestion(question, OFFICE, { degrees: "F" })).target;
   assert.deepEqual(await target("set the lab to 70"), {

@@ -8,7 +8,7 @@ test("an answer about energy counts only the rooms that were asked for", async (
   assert.doesNotMatch((await answerQuestion("energy in the lab", OFFICE)).answer, /12\.5/);
 });
 
-test("unknown devices are listed, but never in a chat", async () => {
+test("unknown hosts are listed, but never in a public chat", async () => {
   const { name: _, ...nameless } = PRINTER;
   const office = { ...OFFICE, devices: [PRINTER, { ...nameless, mac: "00:00:5e:00:53:99" }] };
   for (const question of [

@@ -8,8 +8,8 @@ import { pattern } from "../../support/catalogue-texts.ts";
 import { en, opening, pt } from "./answer-patterns.ts";
 import { OFFICE, PRINTER } from "./office.ts";
 
-async function ask(question: string, over: Partial<AskView>): Promise<string> {
-  return (await answerQuestion(question, { ...OFFICE, ...over })).answer;
+async function ask(question: string, overrides: Partial<AskView>): Promise<string> {
+  return (await answerQuestion(question, { ...OFFICE, ...overrides })).answer;
 }
 
 const ZOE: AskedPerson = {
@@ -22,7 +22,7 @@ const ZOE: AskedPerson = {
 };
 const LAB = OFFICE.rooms.filter(({ room }) => room === "lab");
 
-test("a person whom no Pi could see is unknown with the reason, and never away", async () => {
+test("a person whom no Pi could see is reported as unknown with the reason, never as away", async () => {
   const questions = [
     ...["is zoe in", "who is in", "is anybody in", "can i lock up", "who is away"],
     ...["is everyone in", "who was here today", "who is on floor 1"],
@@ -37,7 +37,7 @@ test("a person whom no Pi could see is unknown with the reason, and never away",
   assert.match(portuguese, opening(pt("personUnsure", { person: "Zoe", why: pt("reasonNoPi") })));
 });
 
-test("unknown people are listed apart from those who are in or away", async () => {
+test("people whose presence is unknown are listed separately from those who are in or away", async () => {
   const people = [...OFFICE.people, ZOE];
   const unsure = en("peopleUnsure", { people: "Zoe" });
   const away = en("awayList", { people: /Marta [^Z]*/ });
@@ -47,7 +47,7 @@ test("unknown people are listed apart from those who are in or away", async () =
   assert.match(await ask("who is in", { people }), pattern`^${present}[^]*${unsure}`);
 });
 
-test("the public learns neither who is unknown, nor a host or a subnet", async () => {
+test("a public answer reveals no hosts, subnets or people whose presence is unknown", async () => {
   const view = { people: [ZOE], rooms: LAB, audience: "public" } as const;
   assert.match(await ask("is anybody in", view), en("phonesUnsure"));
   for (const question of ["who is in", "is the printer online", "ip of the printer", "subnets"]) {
@@ -59,9 +59,9 @@ test("the public learns neither who is unknown, nor a host or a subnet", async (
   assert.equal(await ask(question, view), await ask(question, withoutHosts));
 });
 
-test("a host is here, gone or unknown", async () => {
-  const about = (over: Partial<HostDocument>) =>
-    ask("is the printer online", { devices: [{ ...PRINTER, ...over }] });
+test("an answer says whether a host is here, gone or unknown", async () => {
+  const about = (overrides: Partial<HostDocument>) =>
+    ask("is the printer online", { devices: [{ ...PRINTER, ...overrides }] });
   assert.match(
     await about({ state: "gone" }),
     pattern`${en("deviceGone")} ${en("seenLast", { when: /\d\d:\d\d/ })}$`,
@@ -82,7 +82,7 @@ test("only hosts that are here are counted as on the network", async () => {
   assert.deepEqual(answer.match(/\d+/g), ["1", "1", "2"]);
 });
 
-test("the name of a host takes no word away from other questions", async () => {
+test("a host named after a room, a reading or an actuator doesn't affect other questions", async () => {
   const devices = ["Kitchen", "Temperature", "Heater"].map((name) => ({ ...PRINTER, name }));
   for (const question of ["kitchen", "kitchen temperature", "is the heater on"]) {
     assert.equal(await ask(question, { devices }), await ask(question, { devices: [] }));

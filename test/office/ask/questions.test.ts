@@ -37,6 +37,7 @@ const PHONE_PT = opening("Ana: ", pt("deviceAt", { ip: "192.0.2.11" }));
 const SCANNED = en("subnetScanned", { subnet: "192.0.2.0/24", node: "lab-pi" });
 const SCANNED_PT = pt("subnetScanned", { node: "lab-pi" });
 
+/** Example questions for each intent, with a pattern that the answer must match. */
 const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
   help: [
     ["help", en("help")],
@@ -525,7 +526,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
 
 for (const [intent, rows] of Object.entries(QUESTIONS)) {
   for (const [question, expected] of rows) {
-    test(`"${question}" is ${intent}`, async () => {
+    test(`"${question}" is answered with the intent "${intent}"`, async () => {
       const answer = await answerQuestion(question, OFFICE);
       assert.equal(answer.intent, intent, answer.answer);
       assert.match(answer.answer, expected);
@@ -533,7 +534,7 @@ for (const [intent, rows] of Object.entries(QUESTIONS)) {
   }
 }
 
-test("each intent has five questions in each language", () => {
+test("each intent has at least five example questions in each language", () => {
   const parser = new Parser(OFFICE, undefined);
   for (const [intent, rows] of Object.entries(QUESTIONS)) {
     for (const language of LANGUAGES) {

@@ -14,7 +14,8 @@ import { pattern } from "../../support/catalogue-texts.ts";
 import { en } from "./answer-patterns.ts";
 import { OFFICE } from "./office.ts";
 
-// A time as people write it, and as the answer names it. It is Tuesday, 24 November 2026, 15:30.
+// Each pair is a time as people write it, and the same time as the answer states it. The current
+// time is Tuesday, 24 November 2026, 15:30.
 const TIMES = {
   "how warm was the lab": [
     ["from 9am to 3pm yesterday", "yesterday 09:00-15:00"],
@@ -47,7 +48,7 @@ const TIMES = {
 
 for (const [question, times] of Object.entries(TIMES)) {
   for (const [time, meant] of times) {
-    test(`"${time}" is ${meant}`, async () => {
+    test(`"${time}" is understood as ${meant}`, async () => {
       const chart: AskView["chart"] = async ({ fromMs }) => [
         { atMs: fromMs, mean: 20, min: 20, max: 20 },
       ];
@@ -57,7 +58,7 @@ for (const [question, times] of Object.entries(TIMES)) {
   }
 }
 
-test("a time that is not clear gets no answer", async () => {
+test("a question with an unclear time isn't answered", async () => {
   for (const time of [
     "on 20 november",
     "at night this week",
@@ -69,17 +70,20 @@ test("a time that is not clear gets no answer", async () => {
   }
 });
 
-test("a question about the past never gets a value of now", async () => {
-  const forgetful = { ...OFFICE, chart: async () => [] };
+test("a question about the past is never answered with a current value", async () => {
+  const withoutHistory = { ...OFFICE, chart: async () => [] };
   const rooms = ["the lab", "reception", "the meeting room"];
-  const asked = [
+  const templates = [
     ...["how warm was ROOM", "was ROOM too hot", "how noisy did it get in ROOM", "was ROOM free"],
     ...["what was the co2 in ROOM at lunch", "who was in ROOM", "was it warmer in ROOM yesterday"],
     ...["how often was ROOM empty", "how many times was it hot in ROOM", "how was the air in ROOM"],
     ...["how many times was the window open in ROOM", "on which days is ROOM noisy"],
   ];
-  for (const question of asked.flatMap((one) => rooms.map((room) => one.replace("ROOM", room)))) {
-    const { answer: text, sources } = await answerQuestion(question, forgetful);
+
+  for (const question of templates.flatMap((template) =>
+    rooms.map((room) => template.replace("ROOM", room)),
+  )) {
+    const { answer: text, sources } = await answerQuestion(question, withoutHistory);
     assert.equal(sources, undefined, `${question}: ${text}`);
     assert.match(
       text,
@@ -89,7 +93,7 @@ test("a question about the past never gets a value of now", async () => {
   }
 });
 
-test("suggestions have the room, person or kind that was recognised", async () => {
+test("suggestions include the room, person or kind of reading that was recognised", async () => {
   const suggested = async (question: string, view = OFFICE) =>
     (await answerQuestion(question, view)).suggestions ?? [];
   assert.equal(
@@ -117,7 +121,7 @@ test("every suggestion of a language is understood in that language", () => {
   for (const language of LANGUAGES) {
     for (const template of language.suggestions) {
       for (const kind of ROOM_KINDS.filter(
-        (one) => !["motion", "contact", "count"].includes(one),
+        (roomKind) => !["motion", "contact", "count"].includes(roomKind),
       )) {
         const question = template
           .replace("{room}", "meeting room")
@@ -130,15 +134,16 @@ test("every suggestion of a language is understood in that language", () => {
   }
 });
 
-test("any text gets an answer or suggestions, which are answered and write nothing", async () => {
+test("any text gets an answer, or suggestions that can be answered and change nothing", async () => {
   const words = LANGUAGES.flatMap(({ vocabulary: { words, times, kinds } }) =>
     Object.values({ ...words, ...times, ...kinds }).flatMap((list) => phrasesOf(list).slice(0, 2)),
   );
   const names = fc.constantFrom("lab", "ana", "21", "12:30", "99999999999", "hot", "above", "mars");
   const sentence = fc
     .array(fc.oneof(fc.constantFrom(...words), names), { maxLength: 6 })
-    .map((some) => some.join(" "));
+    .map((parts) => parts.join(" "));
   const texts = fc.oneof(sentence, fc.string({ unit: "grapheme", maxLength: 300 }));
+
   await fc.assert(
     fc.asyncProperty(texts, async (question) => {
       const { answer: text, intent, suggestions = [] } = await answerQuestion(question, OFFICE);
@@ -153,25 +158,27 @@ test("any text gets an answer or suggestions, which are answered and write nothi
   );
 });
 
-test("every question is read quickly, also with many rooms", async () => {
-  const rooms = Array.from({ length: 400 }, (_, at) => ({
+test("even the worst questions are parsed quickly in an office with 400 rooms", async () => {
+  const rooms = Array.from({ length: 400 }, (_, index) => ({
     ...OFFICE.rooms[0],
-    room: `conference-room-number-${at}-of-the-east`,
+    room: `conference-room-number-${index}-of-the-east`,
   })) as AskView["rooms"];
   const worst = ["a b ".repeat(60), "x".repeat(70), `temp ${"z y ".repeat(40)}`, "1 ".repeat(120)];
+
   const before = process.cpuUsage();
   for (const question of worst) await answerQuestion(question, { ...OFFICE, rooms });
-  // Time of this process only, so that a busy machine does not matter.
+  // Measure this process's CPU time, so that a busy machine doesn't fail the test.
   const tookMs = process.cpuUsage(before).user / 1_000;
   assert.ok(tookMs < 1_500, `${tookMs} ms`);
 });
 
-test("the engine stays small, and only the language files have words", () => {
+test("the engine stays small, and only the language files contain vocabulary", () => {
   assert.ok(RULES.length <= 40);
   const root = "src/office/ask";
   const known = new Set(
     LANGUAGES.flatMap(({ vocabulary }) => Object.values(vocabulary.words).flatMap(wordsOf)),
   );
+
   let lines = 0;
   for (const file of readdirSync(root, { recursive: true, encoding: "utf8" })) {
     if (!file.endsWith(".ts")) continue;
@@ -179,10 +186,11 @@ test("the engine stays small, and only the language files have words", () => {
     // Comments and blank lines don't count, so that no one is tempted to leave them out.
     lines += text.split("\n").filter((line) => !/^\s*($|\/\/|\/?\*)/.test(line)).length;
     assert.ok(text.split("\n").length <= 900, file);
+
     if (file.startsWith("languages")) continue;
     const code = text.replace(/\/\*[\s\S]*?\*\/|\/\/ .*|^import [^;]*;/gm, "");
     const patterns = code.match(/(?<=[\s(!])\/\S.*?\/(?=[gimu]*[.,;)])/g) ?? [];
-    const words = patterns.flatMap((one) => one.match(/(?<![\\\p{L}])\p{L}{3,}/gu) ?? []);
+    const words = patterns.flatMap((regex) => regex.match(/(?<![\\\p{L}])\p{L}{3,}/gu) ?? []);
     assert.deepEqual(
       words.filter((word) => known.has(word)),
       [],

@@ -13,7 +13,7 @@ function thermostatSays(
   return en("thermostat", { why: textPattern("thermostat-states", `sentences.${name}`, figures) });
 }
 
-test("answers about a target say until when it lasts, and what the thermostat does", async (context) => {
+test("an answer about a target says when it ends, and what the thermostat is doing", async (context) => {
   const actuators = "actuators: [{ name: heater, kind: heating, platform: simulated_switch }]";
   // It is Monday 8:00.
   const pi = await new MemoryOffice(context).add("lab-0", "lab", actuators);
@@ -27,6 +27,7 @@ test("answers about a target say until when it lasts, and what the thermostat do
     pattern`${en("targetNone", { room: "lab" })} ${thermostatSays("off")}`,
   );
   assert.match(await ask("set the lab to 22"), en("setWhileOff", { slug: "lab", mode: "heat" }));
+
   await set({ mode: "heat" });
   assert.match(
     await ask("set the lab to 22"),
@@ -44,6 +45,7 @@ test("answers about a target say until when it lasts, and what the thermostat do
     await ask("target in the lab"),
     opening(en("target", { value: "22 degrees" }), thermostatSays("today")),
   );
+
   await set({ preset: "schedule" });
   await pi.setOffice({ week: { monday: "closed" } });
   assert.match(
@@ -58,6 +60,7 @@ test("answers about a target say until when it lasts, and what the thermostat do
     ),
   );
   assert.match(await ask("põe o lab a 22"), pt("setToday"));
+
   await set({ mode: "off" });
   assert.match(
     await ask("set the lab to 22"),
@@ -66,7 +69,7 @@ test("answers about a target say until when it lasts, and what the thermostat do
   assert.match(await ask("põe o lab a 22"), pt("setWhileOff"));
 });
 
-test("a share link allows what the answers about the AC offer", async (context) => {
+test("a share link is enough to make the changes that answers about the AC offer", async (context) => {
   const actuators = ["cooling", "heating"].map((kind) => ({
     name: `${kind}-1`,
     kind,
@@ -75,20 +78,21 @@ test("a share link allows what the answers about the AC offer", async (context) 
   const pi = await new MemoryOffice(context).add("lab-0", "lab", JSON.stringify({ actuators }));
   pi.measure(27);
   pi.measure(27, { room: "hall", sensor: "hall" });
+
   const visitor = { ip: "192.0.2.50" };
   const ask = (question: string) =>
     pi.call<AnswerDocument>(`GET /v1/ask?q=${encodeURIComponent(question)}`, undefined, visitor);
   const token = await pi.createToken({ name: "Rui", role: "use" });
-  const follow = async (question: string) => {
+  const askAndApply = async (question: string) => {
     const { thermostat, target, answer } = await ask(question);
     const { room, ...update } = thermostat ?? assert.fail(answer);
     await pi.call(`PATCH /v1/thermostats/${room}`, update, token);
     return [update.mode, update.preset, target?.value].filter(Boolean).join(" ");
   };
 
-  assert.equal(await follow("turn the AC on"), "cool");
+  assert.equal(await askAndApply("turn the AC on"), "cool");
 
-  // The same request again would change nothing.
+  // Repeating the request would change nothing, so the answer offers no thermostat update.
   const again = await ask("turn the AC on");
   assert.match(again.answer, opening(en("alreadyCooling")));
   assert.equal(again.thermostat, undefined);
@@ -98,14 +102,14 @@ test("a share link allows what the answers about the AC offer", async (context) 
   assert.match(off.answer, en("alreadyNotHeating"));
   assert.equal(off.thermostat, undefined);
 
-  assert.equal(await follow("turn the heating on"), "auto");
+  assert.equal(await askAndApply("turn the heating on"), "auto");
   for (const question of [
     "cool the lab to 23",
     "set the AC to 23",
     "arrefece o lab para 23 graus",
   ]) {
-    assert.equal(await follow(question), "cool 23");
-    assert.equal(await follow("turn off the AC in the lab"), "off");
+    assert.equal(await askAndApply(question), "cool 23");
+    assert.equal(await askAndApply("turn off the AC in the lab"), "off");
   }
   assert.match(
     (await ask("cool the hall to 23")).answer,
@@ -115,7 +119,7 @@ test("a share link allows what the answers about the AC offer", async (context) 
   assert.match((await ask("turn the AC on for 2 hours")).answer, en("switchHow"));
 
   await pi.setOffice({ week: { monday: "closed" } });
-  assert.equal(await follow("turn the AC on"), "cool comfort");
+  assert.equal(await askAndApply("turn the AC on"), "cool comfort");
   await pi.setOffice({ access: { visitors: "view" } });
   assert.match((await ask("turn the AC off")).answer, en("needsLink"));
 });

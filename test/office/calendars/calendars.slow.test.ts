@@ -19,11 +19,14 @@ import { en, opening, pt } from "../ask/answer-patterns.ts";
 import { summaryOf } from "../thermostats/summary.ts";
 
 const ADDRESS = "https://calendar.example/hush.ics";
-/** The hour of a Saturday. */
-const at = (hour: number) => Date.UTC(2026, 0, 10) + hour * HOUR_MS;
-const MEETING = { fromMs: at(10), toMs: at(11), title: "Budget" };
+/** Returns the timestamp of this hour on Saturday, 10 January 2026. */
+const atHour = (hour: number) => Date.UTC(2026, 0, 10) + hour * HOUR_MS;
+const MEETING = { fromMs: atHour(10), toMs: atHour(11), title: "Budget" };
 
-/** An office at 9:00 whose lab has a calendar. `feed` is the server of all Pis. */
+/**
+ * Creates an office of `count` Pis at 9:00, whose lab has a calendar. The returned `feed` is the
+ * fake calendar server that all Pis read.
+ */
 async function withCalendar(context: TestContext, count: number, bookings: readonly Booking[]) {
   const office = new MemoryOffice(context);
   const feed = { bookings, isDown: (_: MemoryPi) => false, asked: [] as FeedRequest[] };
@@ -43,15 +46,20 @@ async function withCalendar(context: TestContext, count: number, bookings: reado
       return ok(request.etag === etag ? null : content);
     };
   }
+
   const running = () => office.pis.filter(({ host }) => host.isRunning);
+  /** Returns one of the running Pis. */
   const any = () => running()[0] ?? assert.fail();
   const goTo = async (hour: number) => {
-    for (const { host } of running()) host.parts.clock.step(at(hour) - host.parts.clock.wallMs());
+    for (const { host } of running())
+      host.parts.clock.step(atHour(hour) - host.parts.clock.wallMs());
     await office.run(12 * SECOND_MS);
   };
+
   await goTo(9);
   await any().change([calendarTable.change({ room: "lab" }, ADDRESS)]);
   await office.run(12 * SECOND_MS);
+
   const shown = async () => (await any().call<BookingsDocument[]>("GET /v1/bookings"))[0];
   const rows = () => bookingsTable.rows(any().context.replica);
   const fetching = () =>
@@ -59,7 +67,7 @@ async function withCalendar(context: TestContext, count: number, bookings: reado
   return { office, feed, running, any, goTo, shown, rows, fetching };
 }
 
-test("one Pi fetches and writes only news; a failure and a failover keep the bookings", async (context) => {
+test("one Pi fetches a calendar and writes only changes, and bookings survive a failover", async (context) => {
   const { office, feed, running, any, goTo, shown, rows, fetching } = await withCalendar(
     context,
     3,
@@ -68,6 +76,7 @@ test("one Pi fetches and writes only news; a failure and a failover keep the boo
   const bookings = [{ from: "2026-01-10T10:00:00.000Z", to: "2026-01-10T11:00:00.000Z" }];
   const [written] = rows();
   assert.deepEqual([(await shown())?.bookings, feed.asked.length], [bookings, 1]);
+
   office.world.run(5 * MINUTE_MS);
   await office.run(SECOND_MS);
   assert.ok(feed.asked[1]?.etag);
@@ -83,62 +92,68 @@ test("one Pi fetches and writes only news; a failure and a failover keep the boo
   const problem = () => faultsOf(any().use(calendarsFeature).problems(), "calendar-failing");
   assert.deepEqual(problem(), [fault("calendar-failing", { reason: "it is down" })]);
 
-  // One Pi still has no way to the Internet.
+  // The server is back, but one Pi still can't reach the internet.
   feed.isDown = (pi) => pi === any();
   feed.bookings = [];
   await goTo(24);
   assert.deepEqual([(await shown())?.bookings, (await shown())?.problem], [[], undefined]);
   assert.deepEqual([fetching(), problem()], [running().slice(1), []]);
+
   await any().change([calendarTable.change({ room: "lab" }, undefined)]);
   await office.run(6 * SECOND_MS);
   assert.deepEqual([await shown(), fetching()], [undefined, []]);
 });
 
-test("bookings are unknown while no clock is set, and if they were read with a wrong one", async (context) => {
+test("bookings are unknown while the clock isn't set, or if they were fetched with a wrong clock", async (context) => {
   const { feed, goTo, shown } = await withCalendar(context, 1, [MEETING]);
-  await goTo(-at(0) / HOUR_MS);
+  await goTo(-atHour(0) / HOUR_MS);
   assert.equal((await shown())?.updated_at, null);
+
   await goTo(365 * 24);
   feed.isDown = () => true;
   await goTo(10);
   assert.equal((await shown())?.updated_at, null);
+
   feed.isDown = () => false;
   await goTo(24);
   assert.equal((await shown())?.problem, undefined);
   assert.notEqual((await shown())?.updated_at, null);
 });
 
-test("the bookings of a Pi with a wrong clock end when it is unplugged, whatever their date", async (context) => {
+test("future-dated bookings from a Pi with a wrong clock are dropped when it goes offline", async (context) => {
   const { office, running, goTo, shown, rows } = await withCalendar(context, 3, [MEETING]);
-  // The lowest id wins a tie.
-  const [ahead] = running().sort((one, other) => (one.host.id < other.host.id ? -1 : 1));
+  // Choose the Pi with the lowest ID, because it would win a tie.
+  const [ahead] = running().sort((first, second) => (first.host.id < second.host.id ? -1 : 1));
   assert.ok(ahead);
   ahead.use(calendarsFeature).fetcher.stop();
   const row = { feed: rows()[0]?.value.feed ?? "", updatedMs: WALL_MS_MAX, untilMs: WALL_MS_MAX };
   bookingsTable.set(ahead.context, "lab", { ...row, bookings: [], problem: undefined });
   await goTo(9);
   assert.equal((await shown())?.bookings.length, 0);
+
   ahead.kill();
   await office.run(45 * SECOND_MS);
   assert.equal((await shown())?.bookings.length, 1);
 });
 
-test("titles are shared only while they are turned on, and no answer has the address", async (context) => {
+test("titles are shared only while enabled, and the API never reveals the calendar's address", async (context) => {
   const { office, feed, any, shown, rows } = await withCalendar(context, 1, [MEETING]);
   const titles = async () => [
     rows()[0]?.value.bookings[0]?.title,
     (await shown())?.bookings[0]?.title,
   ];
-  const turn = async (isOn: boolean) => {
+  const shareTitles = async (isOn: boolean) => {
     await any().setOffice({ calendars: { titles: isOn } });
     await office.run(6 * SECOND_MS);
   };
+
   assert.deepEqual(await titles(), [undefined, undefined]);
-  await turn(true);
+  await shareTitles(true);
   assert.deepEqual(await titles(), ["Budget", "Budget"]);
   feed.isDown = () => true;
-  await turn(false);
+  await shareTitles(false);
   assert.deepEqual(await titles(), [undefined, undefined]);
+
   for (const path of ["bookings", "audit-log", "nodes", "settings"]) {
     assert.doesNotMatch(JSON.stringify(await any().call(`GET /v1/${path}`)), /hush/, path);
   }
@@ -150,8 +165,8 @@ test("titles are shared only while they are turned on, and no answer has the add
   await assert.rejects(check, /not allowed/);
 });
 
-test("the state, the answers and the history follow bookings and sensors", async (context) => {
-  const next = { fromMs: at(11), toMs: at(12) };
+test("a room's state, answers and history reflect both its bookings and its sensors", async (context) => {
+  const next = { fromMs: atHour(11), toMs: atHour(12) };
   const { office, any, goTo, shown } = await withCalendar(context, 1, [MEETING, next]);
   const ask = async (question: string) =>
     (await any().call<{ answer: string }>(`GET /v1/ask?q=${encodeURIComponent(question)}`)).answer;
@@ -185,6 +200,7 @@ test("the state, the answers and the history follow bookings and sensors", async
   assert.match(await ask("o lab está livre?"), opening("Não", pt("nobodyCame", { when: "12:00" })));
   assert.match(await ask("which room is free"), en("noneFree"));
   assert.match(await ask("is anybody in the lab"), /^No\./);
+
   await goTo(11.1);
   assert.equal((await shown())?.now, "booked", "people may be late");
   assert.deepEqual(await stateWith(1), ["in-use", "booked"]);
@@ -192,6 +208,7 @@ test("the state, the answers and the history follow bookings and sensors", async
     await office.wait(ask("when is the lab free")),
     pattern`${en("takenFor")} ${booked}$`,
   );
+
   await goTo(12);
   assert.deepEqual(await stateWith(1), ["in-use", "not-booked"]);
   assert.equal(any().use(historyFeature).segments("lab", "booked")[0]?.sensor, "@lab");
@@ -200,11 +217,11 @@ test("the state, the answers and the history follow bookings and sensors", async
   assert.equal((await shown())?.bookings.length, 0);
 });
 
-test("a booking warms the room with an early start, but a long one not all night", async (context) => {
+test("a booking heats the room with an early start, but a long booking doesn't heat it all night", async (context) => {
   const bookings = [
-    { fromMs: at(14), toMs: at(15) },
-    { fromMs: at(18), toMs: at(40) },
-    { fromMs: at(24), toMs: at(48) },
+    { fromMs: atHour(14), toMs: atHour(15) },
+    { fromMs: atHour(18), toMs: atHour(40) },
+    { fromMs: atHour(24), toMs: atHour(48) },
   ];
   const { any, goTo } = await withCalendar(context, 1, bookings);
   await any().addDevices({
@@ -216,6 +233,7 @@ test("a booking warms the room with an early start, but a long one not all night
     await goTo(hour);
     return summaryOf(await any().call<ThermostatDocument>("GET /v1/thermostats/lab"));
   };
+
   assert.equal(await aimAt(11), "eco 16 until 01-10 12:00, for a booking");
   assert.equal(await aimAt(12), "early 21 until 01-10 14:00, for a booking");
   assert.equal(await aimAt(14), "working 21 until 01-10 15:00, for a booking");
@@ -232,7 +250,7 @@ test("a title that another Pi still shares is not shown while titles are off", a
 
 test("standby ends in time for a booking, and while the calendar can't be read", async (context) => {
   const { office, feed, any, goTo } = await withCalendar(context, 1, [
-    { fromMs: at(14), toMs: at(15) },
+    { fromMs: atHour(14), toMs: atHour(15) },
   ]);
   await any().addDevices({
     actuators: [{ platform: "simulated_switch", name: "stove", kind: "heating" }],

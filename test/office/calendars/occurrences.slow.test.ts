@@ -12,25 +12,29 @@ const QUERY = {
 const HOUR = "DURATION:PT1H";
 const AT_NINE = `DTSTART:20260327T090000Z|${HOUR}`;
 const DAILY = `UID:a|DTSTART;TZID=Europe/Berlin:20200101T100000|${HOUR}|RRULE:FREQ=DAILY`;
-const OWN_ZONE =
+const CUSTOM_ZONE =
   "BEGIN:VTIMEZONE|TZID:Ours|BEGIN:STANDARD|DTSTART:16010101T000000|TZOFFSETFROM:+0530|" +
   "TZOFFSETTO:+0530|END:STANDARD|END:VTIMEZONE";
 
-/** Reads events whose lines are joined by "|". */
+/** Parses a calendar with these events. In each event, "|" stands for a line break. */
 function read(events: readonly string[], hasTitles = true, head = "VERSION:2.0") {
-  const text = [head, ...events.map((one) => `BEGIN:VEVENT|${one}|END:VEVENT`), OWN_ZONE].join("|");
+  const text = [
+    head,
+    ...events.map((event) => `BEGIN:VEVENT|${event}|END:VEVENT`),
+    CUSTOM_ZONE,
+  ].join("|");
   const bytes = Buffer.from(text.replaceAll("|", "\r\n")).toString("latin1");
   return bookingsIn(bytes, { ...QUERY, hasTitles });
 }
 
-/** As "27T09-27T10", in UTC. */
+/** Returns the events' bookings as days and hours in UTC, such as "27T09-27T10". */
 function spansOf(...events: readonly string[]): string {
   const short = (atMs: number) => new Date(atMs).toISOString().slice(8, 16).replace(":00", "");
   const { bookings } = read(events);
   return bookings.map(({ fromMs, toMs }) => `${short(fromMs)}-${short(toMs)}`).join(" ");
 }
 
-test("a time has its own zone, or else that of the office", () => {
+test("an event uses its own time zone, or the office's if it has none", () => {
   const inZone = (zone: string) => spansOf(`DTSTART${zone}:20260330T100000|${HOUR}`);
   assert.equal(inZone(";TZID=America/New_York"), "30T14-30T15");
   assert.equal(inZone(";TZID=/mozilla.org/20050126_1/Europe/Berlin"), "30T08-30T09");
@@ -41,8 +45,9 @@ test("a time has its own zone, or else that of the office", () => {
   assert.equal(spansOf("DTSTART:20260320|DTEND:20260328"), "20T00-28T00");
 });
 
-test("a series keeps its time of day, without its removed, moved and cancelled days", () => {
+test("a series keeps its local time, and respects removed, moved and cancelled occurrences", () => {
   assert.equal(spansOf(DAILY), "27T09-27T10 28T09-28T10 29T08-29T09 30T08-30T09");
+
   const changed = (day: number) => `UID:a|RECURRENCE-ID:202603${day}T090000Z|${HOUR}`;
   const series = [
     `${DAILY};UNTIL=20260330T080000Z|EXDATE;TZID=Europe/Berlin:20260329T100000`,
@@ -61,7 +66,7 @@ test("a series that ends on a date includes that day, and not the next", () => {
   assert.equal(spansOf(wholeDays), "27T00-28T00 28T00-29T00");
 });
 
-test("titles are short, and only those of public events are read, if they are wanted", () => {
+test("titles are read only if enabled and only for public events, and long ones are shortened", () => {
   const titles = (...events: string[]) => read(events).bookings.map(({ title }) => title);
   const alarm = "BEGIN:VALARM|SUMMARY:Ring|DURATION:PT5M|END:VALARM";
   assert.deepEqual(titles(`${alarm}|${AT_NINE}|SUMMARY:Reuni| ão\\nA`), ["Reunião A"]);
@@ -72,15 +77,15 @@ test("titles are short, and only those of public events are read, if they are wa
   assert.equal(read([`${AT_NINE}|SUMMARY:Pay`], false).bookings[0]?.title, undefined);
 });
 
-test("a broken or endless event is skipped and counted, and costs no other one", () => {
+test("a broken or endless event is skipped and counted, without affecting other events", () => {
   const old = `DTSTART:20200101T090000Z|${HOUR}|RRULE:FREQ=`;
   const events = [`${old}SECONDLY`, `${old}DAILY;BYMONTH=2;BYMONTHDAY=30`, "DTSTART:soon", AT_NINE];
   const { bookings, skipped } = read(events);
   assert.deepEqual([bookings.length, skipped], [1, 2]);
 });
 
-test("a huge interval, many rules or an endless time zone cost no other event", () => {
-  const zone = OWN_ZONE.replace("Ours", "Endless").replace("|END", "|RRULE:FREQ=MINUTELY|END");
+test("an event with a huge interval, many rules or an endless time zone doesn't affect others", () => {
+  const zone = CUSTOM_ZONE.replace("Ours", "Endless").replace("|END", "|RRULE:FREQ=MINUTELY|END");
   const { bookings, skipped } = read([
     `${AT_NINE}|RRULE:FREQ=DAILY;INTERVAL=2000000000`,
     AT_NINE + "|RRULE:FREQ=DAILY".repeat(99),
@@ -99,7 +104,7 @@ test("the text of an invitation can't add lines to its event", () => {
   );
 });
 
-test("an event in an unknown zone is skipped and counted, not moved to the office's", () => {
+test("an event in an unknown time zone is skipped and counted, not read as office time", () => {
   const zone = 'TZID="(UTC-05:00) Eastern Time (US & Canada)"';
   const { bookings, skipped } = read([`DTSTART;${zone}:20260330T120000|${HOUR}`, AT_NINE]);
   assert.deepEqual([bookings.length, skipped], [1, 1]);
@@ -113,6 +118,7 @@ test("a booking that the room has declined is left out, whatever guests and othe
   const declined = attendee("lab", "RESOURCE", "DECLINED");
   const den = attendee("den", "ROOM", "ACCEPTED");
   const guest = attendee("ana", "INDIVIDUAL", "DECLINED");
+
   assert.equal(count("lab@example.com", declined), 0);
   assert.equal(count("Calendar", declined, attendee("ana", "INDIVIDUAL", "ACCEPTED")), 0);
   assert.equal(count("lab@example.com", declined, den), 0);

@@ -20,13 +20,13 @@ const QUERY = {
   hasTitles: false,
 };
 
-test("the reader's process fetches a feed, or says what is wrong without its address", async (context) => {
+test("the reader process fetches a feed, or explains the failure without revealing the address", async (context) => {
   const server = createServer(({ url = "", headers }, response) => {
     const path = url.replace("?hush", "");
     const plug = `http://localhost:${headers.host?.split(":")[1]}/feed`;
     const location = { "/moved": "/feed", "/loop": url, "/plug": plug, "/file": "file:///" }[path];
     if (location) response.writeHead(302, { location }).end();
-    // As Microsoft 365 does.
+    // Like Microsoft 365, refuse clients that don't identify as a browser.
     else if (!/^Mozilla.* Chrome\/\d/.test(`${headers["user-agent"]}`))
       response.writeHead(500).end();
     else if (headers["if-none-match"] === '"1"') response.writeHead(304).end();
@@ -34,6 +34,7 @@ test("the reader's process fetches a feed, or says what is wrong without its add
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
+
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const read = (path: string, etag?: string, scheme = "http") =>
     readFeed({ ...QUERY, etag, address: `${scheme}://${host}${path}?hush` });
@@ -43,6 +44,7 @@ test("the reader's process fetches a feed, or says what is wrong without its add
   const { bookings, count, untilMs, etag } = answer.value;
   assert.deepEqual([bookings.length, count, untilMs], [64, 192, Date.UTC(2026, 0, 12, 16)]);
   assert.deepEqual(await read("/feed", etag), { ok: true, value: null });
+
   const failures = [
     [() => read("/gone"), /HTTP 404/],
     [() => read("/page"), /does not point to a calendar/],
@@ -54,14 +56,14 @@ test("the reader's process fetches a feed, or says what is wrong without its add
     // This server does not speak TLS.
     [() => read("/feed", undefined, "webcal"), /TLS handshake failed/],
   ] as const;
-  for (const [attempt, says] of failures) {
+  for (const [attempt, expected] of failures) {
     const text = JSON.stringify(await attempt());
-    assert.match(text, says);
+    assert.match(text, expected);
     assert.doesNotMatch(text, /hush|127/);
   }
 });
 
-test("a redirect may come with a long page, and close its connection", async (context) => {
+test("a redirect is followed even if it has a long body and closes its connection", async (context) => {
   const server = createServer(({ url }, response) => {
     if (url === "/feed") return void response.end(FEED);
 

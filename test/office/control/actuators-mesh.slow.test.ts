@@ -12,8 +12,8 @@ import { thermostatTable } from "#office/rooms/targets/tables";
 import { MemoryOffice, type MemoryPi, type Sender } from "../../support/memory-office.ts";
 import { faultsOf, problemPattern } from "../../support/problems.ts";
 
-const FREE = { min_run_time: "0s", min_off_time: "0s", max_run_time: "4h" };
-const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...FREE };
+const LOOSE_LIMITS = { min_run_time: "0s", min_off_time: "0s", max_run_time: "4h" };
+const HEATER = { name: "heater", kind: "heating", platform: "relay", pin: 17, ...LOOSE_LIMITS };
 
 const yamlOf = (actuators: readonly object[]) => `actuators: ${JSON.stringify(actuators)}`;
 const actuatorsOf = (pi: MemoryPi) => pi.use(controlFeature).actuators;
@@ -37,6 +37,7 @@ const alertsAt = (pi: MemoryPi) => pi.call<AlertDocument[]>("GET /v1/alerts");
 test("a heater follows a target that was set on another Pi, and each Pi says why", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   assert.deepEqual(seenBy(desk).reason, { type: "thermostat-off" });
+
   lab.measure(18);
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
@@ -61,9 +62,11 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
       node: "lab-0",
     },
   );
+
   await desk.call("PATCH /v1/thermostats/lab", { mode: "off" });
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "off");
+
   const switchEvents = actuatorsOf(desk).switchEvents("lab", "heating");
   assert.ok(switchEvents.ok);
   assert.deepEqual(
@@ -75,7 +78,7 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
   );
 });
 
-test("a room that has nothing but an actuator is known on all Pis", async (context) => {
+test("a room that only contains an actuator is known to all Pis", async (context) => {
   const { desk } = await labAndDesk(context, [{ ...HEATER, room: "attic" }]);
   const known = desk
     .use(roomsFeature)
@@ -84,23 +87,25 @@ test("a room that has nothing but an actuator is known on all Pis", async (conte
   assert.ok(known.includes("attic"), `known are ${known}`);
 });
 
-test("somebody switches an actuator from another Pi, and it ends by itself", async (context) => {
+test("a manual override from another Pi switches an actuator, and expires by itself", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   lab.measure(25);
   const ana = await desk.createToken({ name: "Ana", role: "use", room: "lab" });
   await desk.switch("lab", "heater", { state: "on", forMs: 30 * MINUTE_MS }, ana);
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "on");
+
   const { reason, who, until = "" } = seenBy(desk);
   const leftMs = Date.parse(until) - desk.context.clock.wallMs();
   assert.deepEqual([reason, who], [{ type: "manual", who: "Ana" }, "Ana"]);
   assert.ok(Math.abs(leftMs - 30 * MINUTE_MS) < 40 * SECOND_MS, "it ends at a full minute");
+
   await office.run(30 * MINUTE_MS);
   assert.equal(heater.state, "off");
   assert.equal(seenBy(desk).mode, "automatic");
 });
 
-test("an API token for its room switches an actuator, and a visitor never does", async (context) => {
+test("an API token for the room can switch an actuator, but a visitor can't", async (context) => {
   const { office, desk, heater } = await labAndDesk(context);
   const switchOn = (sender: Sender) =>
     office.wait(desk.call("PUT /v1/actuators/lab/heater", { state: "on" }, sender));
@@ -124,11 +129,12 @@ test("an API token for its room switches an actuator, and a visitor never does",
   assert.deepEqual([heater.state, seenBy(desk).who], ["on", longestName]);
 });
 
-test("automatic takes a request back", async (context) => {
+test('switching to "auto" cancels a manual override', async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   await lab.switch("lab", "heater", { state: "on" });
   await office.run(SECOND_MS);
   assert.equal(heater.state, "on");
+
   await desk.switch("lab", "heater", { state: "auto" });
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "off");
@@ -147,27 +153,32 @@ test("nobody can switch an actuator on for longer than its maximum run time", as
   assert.equal(heater.changes.length, 0);
 });
 
-test("a request to switch on is obeyed once: not after a restart, and not hours later", async (context) => {
+test("a request to switch on isn't replayed after a restart or a network partition", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   await desk.switch("lab", "heater", { state: "on", forMs: 3 * HOUR_MS });
   await office.run(10 * SECOND_MS);
+
   lab.kill();
   await office.run(10 * SECOND_MS);
   await lab.start();
   await office.run(MINUTE_MS);
   assert.equal(heater.state, "off", "the Pi of the actuator has restarted");
+
   const connect = office.partition([lab], [desk]);
   await desk.switch("lab", "heater", { state: "on", forMs: 3 * HOUR_MS });
   await office.run(10 * MINUTE_MS);
   await assert.rejects(desk.switch("lab", "heater", { state: "on" }), /its Pi, lab-0, is offline/);
   assert.equal(seenBy(desk).state, null);
+
   connect();
   await office.run(2 * MINUTE_MS);
   assert.equal(heater.changes.filter(({ state }) => state === "on").length, 1);
   assert.match(seenBy(desk).problem ?? "", problemPattern("request-lost"));
+
   await desk.switch("lab", "heater", { state: "on" });
   await office.run(2 * SECOND_MS);
   assert.equal(heater.state, "on", "a new request works again");
+
   desk.kill();
   await lab.switch("lab", "heater", { state: "auto" });
   await office.run(SECOND_MS);
@@ -176,7 +187,7 @@ test("a request to switch on is obeyed once: not after a restart, and not hours 
   assert.equal(heater.state, "off", "the Pi that took the request has restarted");
 });
 
-test("the minimum off time holds after a restart", async (context) => {
+test("the minimum off time still applies after a restart", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context, [
     { ...HEATER, min_off_time: "5min" },
   ]);
@@ -185,6 +196,7 @@ test("the minimum off time holds after a restart", async (context) => {
   await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await office.run(6 * MINUTE_MS);
   assert.equal(heater.state, "on");
+
   lab.kill();
   await office.run(5 * SECOND_MS);
   await lab.start();
@@ -192,12 +204,13 @@ test("the minimum off time holds after a restart", async (context) => {
   await office.run(4 * MINUTE_MS);
   assert.equal(heater.state, "off");
   assert.deepEqual(seenBy(desk).reason, { type: "min-off-time", spanMs: 5 * MINUTE_MS });
+
   lab.measure(18);
   await office.run(2 * MINUTE_MS);
   assert.equal(heater.state, "on");
 });
 
-test("a heater that was just added has no pause to wait for, but a compressor has", async (context) => {
+test("a newly added heater skips its minimum off time, but a compressor doesn't", async (context) => {
   const heater = { ...HEATER, min_off_time: "5min" };
   const ac = { ...heater, name: "ac", kind: "cooling", pin: 18, room: "attic" };
   const { office, lab } = await labAndDesk(context, [heater, ac]);
@@ -207,7 +220,7 @@ test("a heater that was just added has no pause to wait for, but a compressor ha
   assert.deepEqual([lab.device("heater").state, lab.device("ac").state], ["on", "off"]);
 });
 
-test("a device that fails is tried again, and everybody sees the problem", async (context) => {
+test("a failing device is retried, and the other Pis see the problem", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   heater.isBroken = true;
   await lab.switch("lab", "heater", { state: "on" });
@@ -215,12 +228,13 @@ test("a device that fails is tried again, and everybody sees the problem", async
   const { state, problem } = seenBy(desk);
   assert.deepEqual([state, problem], [null, "no route to the plug: check its power"]);
   assert.equal(faultsOf(await alertsAt(desk), "device-failing")[0]?.figures.detail, problem);
+
   heater.isBroken = false;
   await office.run(15 * SECOND_MS);
   assert.deepEqual([seenBy(desk).state, seenBy(desk).problem], ["on", undefined]);
 });
 
-test("a heater is off when the Pi with the only sensor dies, and says so", async (context) => {
+test("a heater switches off and says why when the Pi with the only sensor goes offline", async (context) => {
   const { office, desk, heater } = await labAndDesk(context);
   const window = await office.add("window-2", "window");
   window.measure(18, { room: "lab" });
@@ -228,48 +242,53 @@ test("a heater is off when the Pi with the only sensor dies, and says so", async
   await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   await office.run(30 * SECOND_MS);
   assert.equal(heater.state, "on");
+
   window.kill();
   await office.run(30 * MINUTE_MS);
   assert.equal(heater.state, "off");
   assert.deepEqual(seenBy(desk).reason, { type: "stale", kind: "temperature" });
 });
 
-test("a heater follows the other sensor of its room when a Pi with one dies", async (context) => {
+test("a heater follows the room's other sensor when the Pi with one sensor goes offline", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   const window = await office.add("window-2", "window");
   const measure = (value: number) => {
     lab.measure(value);
     if (window.host.process !== undefined) window.measure(value, { room: "lab" });
   };
+
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   measure(18);
   await office.run(30 * SECOND_MS);
   assert.equal(heater.state, "on");
+
   window.kill();
   await office.run(30 * MINUTE_MS);
   measure(18);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");
+
   measure(22);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "off");
 });
 
-test("a heater goes off when a Pi's entry has an impossible value", async (context) => {
+test("a heater switches off when its sensor reports an impossible temperature", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   desk.use(roomsFeature).targets.set("lab", "temperature", 21, BY_MQTT);
   await desk.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   lab.measure(18);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "on");
+
   lab.measure(85);
   await office.run(10 * SECOND_MS);
   assert.equal(heater.state, "off");
   assert.deepEqual(seenBy(desk).reason, { type: "no-reading", kind: "temperature" });
 });
 
-test("an actuator that somebody switched and forgot is automatic again after an hour", async (context) => {
+test("a manual override without a duration expires after an hour", async (context) => {
   const { office, lab, desk, heater } = await labAndDesk(context);
   await desk.switch("lab", "heater", { state: "on" });
   await office.run(59 * MINUTE_MS);
@@ -278,71 +297,78 @@ test("an actuator that somebody switched and forgot is automatic again after an 
   assert.deepEqual([heater.state, seenBy(lab).mode], ["off", "automatic"]);
 });
 
-test("only infrared devices stay on when their Pi dies, and the other Pis say so", async (context) => {
+test("only infrared devices are reported as left on when their Pi goes offline", async (context) => {
   const ac = {
     name: "ac",
     kind: "ventilation",
     platform: "ir",
     on_code: "nec:0x1",
     off_code: "nec:0x2",
-    ...FREE,
+    ...LOOSE_LIMITS,
   };
   const { office, lab, desk } = await labAndDesk(context, [HEATER, ac]);
   const leftOn = async () =>
     (await alertsAt(desk))
-      .filter((one) => isOfType(one, "device-left-on"))
+      .filter((alert) => isOfType(alert, "device-left-on"))
       .map(({ subject }) => subject.name);
+
   for (const { name } of [HEATER, ac]) {
     await desk.switch("lab", name, { state: "on" });
   }
   await office.run(10 * SECOND_MS);
   assert.deepEqual(await leftOn(), []);
+
   lab.kill();
   await office.run(10 * MINUTE_MS);
   assert.deepEqual(await leftOn(), ["ac"]);
+
   await lab.start();
   await office.run(MINUTE_MS);
   assert.deepEqual(await leftOn(), []);
 });
 
-test("a device that confirms nothing is unconfirmed, and gets a lost command again", async (context) => {
+test("a device that never confirms commands has an unknown state, and its commands are repeated", async (context) => {
   const zigbee = {
     name: "heater",
     kind: "heating",
     platform: "mqtt",
     topic: "heater/set",
-    ...FREE,
+    ...LOOSE_LIMITS,
   };
   const { office, desk, heater } = await labAndDesk(context, [zigbee]);
   await desk.switch("lab", "heater", { state: "on" });
   await office.run(10 * MINUTE_MS);
   await desk.switch("lab", "heater", { state: "off" });
   await office.run(2 * SECOND_MS);
-  // The command has not arrived.
+
+  // Simulate a lost command, which leaves the heater on.
   heater.set("on");
   const { desired, sent, state } = seenBy(desk);
   assert.deepEqual([desired, sent, state], ["off", "off", null]);
   await office.run(35 * SECOND_MS);
   assert.equal(heater.state, "off");
+
   await office.run(20 * MINUTE_MS);
-  const told = heater.commands.length;
+  const commandCount = heater.commands.length;
   await office.run(30 * MINUTE_MS);
-  assert.equal(heater.commands.length - told, 3, "every ten minutes in the end");
+  assert.equal(heater.commands.length - commandCount, 3, "every ten minutes in the end");
 });
 
-test("a Pi with very many actuators keeps fewer changes of each, and says so", async (context) => {
-  const lamps = Array.from({ length: 129 }, (_, at) => ({
-    name: `lamp-${at}`,
+test("a Pi with too many actuators keeps fewer switch events for each, and reports that", async (context) => {
+  const lamps = Array.from({ length: 129 }, (_, index) => ({
+    name: `lamp-${index}`,
     kind: "light",
     platform: "simulated_switch",
   }));
   const { office, lab, desk } = await labAndDesk(context);
   await lab.addDevices({ actuators: lamps });
   await office.run(5 * SECOND_MS);
+
   for (const state of ["on", "off", "on", "off", "on"] as const) {
     await desk.switch("lab", "lamp-0", { state });
     await office.run(4 * SECOND_MS);
   }
+
   const switchEvents = actuatorsOf(desk).switchEvents("lab", "lamp-0");
   assert.deepEqual(switchEvents.ok && switchEvents.value.map(({ state }) => state), [
     "on",
@@ -353,7 +379,7 @@ test("a Pi with very many actuators keeps fewer changes of each, and says so", a
   assert.deepEqual(found?.figures, { count: 130, kept: 3 });
 });
 
-test("a wrong clock does not switch anything at the wrong hour", async (context) => {
+test("a Pi with a wrong clock doesn't switch an actuator at the wrong hour", async (context) => {
   const office = new MemoryOffice(context);
   const now = new Date(Date.UTC(2026, 0, 5, 8));
   const hourIn = (hours: number) => {
@@ -368,6 +394,7 @@ test("a wrong clock does not switch anything at the wrong hour", async (context)
   const desk = await office.add("desk-1", "desk");
   await office.add("hall-2", "hall");
   await office.run(20 * SECOND_MS);
+
   const rules = [{ hours: `${hourIn(2)}-${hourIn(10)}`, switch: "light" }];
   await desk.setOffice({ rules });
   lab.host.parts.clock.step(4 * HOUR_MS);
@@ -376,7 +403,7 @@ test("a wrong clock does not switch anything at the wrong hour", async (context)
   assert.deepEqual(lab.device("lamp").changes, []);
 });
 
-test("with two machines of one identity, the one that leaves the mesh switches its heater off", async (context) => {
+test("when two Pis share an identity, the one that leaves the mesh switches its heater off", async (context) => {
   const { office, lab, desk } = await labAndDesk(context);
   const twin = await office.add("lab-2", "lab", yamlOf([HEATER]), lab);
   const both = [lab, twin];
@@ -384,6 +411,7 @@ test("with two machines of one identity, the one that leaves the mesh switches i
   const [left, ...others] = both.filter(({ host }) => !host.isMember);
   assert.ok(left !== undefined && others.length === 0);
   assert.equal(left.device("heater").state, "off");
+
   await desk.switch("lab", "heater", { state: "on" });
   await office.run(5 * SECOND_MS);
   assert.deepEqual(both.map((pi) => [pi.host.isMember, pi.device("heater").state]).sort(), [

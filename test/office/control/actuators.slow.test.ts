@@ -31,13 +31,14 @@ test("people see on every node why a heater is on, and switch it only with permi
     { name: "hall-pi" },
   );
   for (const node of [lab, hall]) node.start();
-  const shown = (state: ActuatorDocument["state"], reason: Reason) =>
+
+  const waitForState = (state: ActuatorDocument["state"], reason: Reason) =>
     until(
       `the other node shows ${state} because of ${JSON.stringify(reason)}`,
       async () => {
         const actuators = await hall.get<ActuatorDocument[]>("/v1/actuators");
         return isDeepStrictEqual(
-          actuators?.map((one) => [one.state, one.reason]),
+          actuators?.map((actuator) => [actuator.state, actuator.reason]),
           [[state, reason]],
         );
       },
@@ -45,8 +46,8 @@ test("people see on every node why a heater is on, and switch it only with permi
     );
   const cli = (...args: string[]) => hall.cli(...args);
 
-  // It follows the target, also one that somebody sets on another node.
-  await shown("off", { type: "thermostat-off" });
+  // The heater follows the target, even if it is set on another node.
+  await waitForState("off", { type: "thermostat-off" });
   const reading = { sensor: "box", kind: "temperature", value: 19.4 };
   assert.equal(await lab.write("POST", "/v1/readings", reading), 202);
   const target = async (...words: string[]) => (await cli("target", ...words)).stdout;
@@ -59,15 +60,15 @@ test("people see on every node why a heater is on, and switch it only with permi
     await target("lab", "mode", "heat"),
     /Mode: heat\. Comfort temperature: 21 °C\. Eco temperature: 16 °C/,
   );
-  await shown("on", tooCold(19.4));
+  await waitForState("on", tooCold(19.4));
   const listed = await cli("actuators");
   const isTooCold = explainInEnglish(tooCold(19.4), "on");
   assert.match(listed.stdout, pattern`Lab +heater +heating +on +automatic +${isTooCold}`);
 
-  // Manually, from the other node.
+  // The heater can be switched manually from the other node.
   const off = await cli("actuators", "switch", "lab", "heating", "off", "--for", "30min");
   assert.equal(off.code, 0, off.stderr);
-  await shown("off", BY_ROOT);
+  await waitForState("off", BY_ROOT);
   const byRoot = explainInEnglish(BY_ROOT, "off");
   const end = textPattern("actuator-reasons", "until", { until: /\d{4}-\d\d-\d\d \d\d:\d\d/ });
   assert.match((await cli("why", "lab", "heater")).stdout, pattern`${byRoot} ${end}\n`);
@@ -76,6 +77,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   assert.equal(now?.who, "root");
   const lastsMs = Date.parse(now?.until ?? "") - Date.now();
   assert.ok(lastsMs > 28 * 60_000 && lastsMs < 32 * 60_000, now?.until);
+
   assertFailed(
     await cli("actuators", "switch", "lab", "heater", "on", "--for", "3h"),
     1,
@@ -86,8 +88,9 @@ test("people see on every node why a heater is on, and switch it only with permi
     1,
     /Lab has no actuator called "lamp"\. Use one of these: heater/,
   );
+
   assert.equal((await cli("actuators", "confirm", "lab", "heater")).code, 0);
-  await shown("on", tooCold(19.4));
+  await waitForState("on", tooCold(19.4));
   const why = await cli("why", "lab", "heater");
   const working = textPattern("thermostat-states", "sentences.working", { setpoint: "21 °C" });
   assert.match(why.stdout, pattern`^Thermostat in Lab: heating\. ${working}\n`);
@@ -96,17 +99,17 @@ test("people see on every node why a heater is on, and switch it only with permi
   const switchEvents = await hall.get<SwitchEventDocument[]>(`${PATH}/events`);
   assert.ok((switchEvents?.length ?? 0) >= 3 && switchEvents?.every(({ valid }) => valid));
 
-  // An API token switches under its own name. A visitor switches nothing.
+  // A request with an API token is shown under the token's name. A visitor can't switch anything.
   const ana = await hall.createToken({ name: "Ana", role: "use", room: "lab" });
   const asAna = (...args: string[]) => cli(...args, "--token", ana.token);
   assert.equal((await asAna("actuators", "switch", "lab", "heater", "off")).code, 0);
-  await shown("off", { type: "manual", who: "Ana" });
+  await waitForState("off", { type: "manual", who: "Ana" });
   const headers = { "content-type": "application/json" };
   const refused = await fetch(hall.api + PATH, { method: "PUT", body: '{"state":"on"}', headers });
   assert.equal(refused.status, 401);
   assert.equal((await hall.get<TargetDocument>("/v1/targets/lab/temperature"))?.value, 21);
 
-  // A question switches nothing.
+  // Asking a question doesn't switch anything.
   const asked = await cli("ask", "turn the heating on in the lab");
   assert.match(asked.stdout, /already set to heat/);
   const reason = await cli("ask", "why is the heating off in the lab");
@@ -117,7 +120,7 @@ test("people see on every node why a heater is on, and switch it only with permi
     en("actuatorOff", { room: "Lab", actuator: "heating", why: untilLater }),
   );
 
-  // A rule is checked before it is tried.
+  // A rule is validated before it is previewed.
   const rule = "kind: temperature, below: 20, switch: light";
   assert.match(
     (await cli("actuators", "try-rule", "lab", rule, "--since", "1h")).stdout,
@@ -142,13 +145,13 @@ test("people see on every node why a heater is on, and switch it only with permi
   );
   assert.match(tried.stdout, /^Lab, 2.*: heating would have been on .*those temperatures\.\n$/s);
 
-  // The reason has the current value, not the one from the time of switching.
+  // The reason shows the current temperature, not the temperature at the time of switching.
   assert.equal((await cli("actuators", "switch", "lab", "heater", "auto")).code, 0);
-  await shown("on", tooCold(19.4));
+  await waitForState("on", tooCold(19.4));
   assert.equal(await lab.write("POST", "/v1/readings", { ...reading, value: 19.9 }), 202);
-  await shown("on", tooCold(19.9));
+  await waitForState("on", tooCold(19.9));
 
-  // A thermostat that is off says so, and the office's file has its mode.
+  // A thermostat that is off says so, and its mode is exported and imported with the settings.
   assertFailed(await cli("target", "lab", "mode", "cool"), 1, /Choose off or heat/);
   const asVisitor = { method: "PATCH", body: '{"mode":"off"}', headers };
   assert.equal((await fetch(`${hall.api}/v1/thermostats/lab`, asVisitor)).status, 401);
@@ -158,6 +161,7 @@ test("people see on every node why a heater is on, and switch it only with permi
     /until midnight\. .* lab comfort 23\n.* Off\..*\n.* mode heat/,
   );
   assert.match(await target(), /Lab +off +19\.9 °C +\d+ °C/);
+
   const file = join(hall.plan.data, "office.yaml");
   const exported = await cli("settings", "export");
   assert.match(
@@ -171,26 +175,30 @@ test("people see on every node why a heater is on, and switch it only with permi
   assert.match(await target("lab", "standby", "3.6F"), /Standby offset: 2 °C/);
   assert.doesNotMatch(await target("lab", "standby", "off"), /Standby/);
 
-  // Nobody knows the state when the heater's own Pi is off.
+  // The heater's state is unknown while its Pi is offline.
   await lab.end("SIGKILL");
-  await shown(null, { type: "offline", node: "lab-pi" });
+  await waitForState(null, { type: "offline", node: "lab-pi" });
 
-  // "Off" is accepted meanwhile, and outlives kill -9 of the only Pi that has it.
+  // A request to switch off is still accepted, and survives kill -9 of the only Pi that stores it.
   const stored = await cli("actuators", "switch", "lab", "heater", "off", "--for", "7d");
   assert.match(stored.stdout, problemPattern("request-waiting"));
   await hall.end("SIGKILL");
   for (const node of [lab, hall]) node.start();
-  await shown("off", BY_ROOT);
+  await waitForState("off", BY_ROOT);
 });
 
-test("actuators try-rule says for how long a rule would have applied, also with nobody there", async (context) => {
-  const at = (hour: number) => new Date(Date.UTC(2026, 10, 20, hour)).toISOString();
-  const points = Array.from({ length: 20 }, (_, hour) => [at(hour), 20 + hour / 4, +(hour > 12)]);
+test("try-rule prints how long a rule would have applied, in total and in an empty room", async (context) => {
+  const atHour = (hour: number) => new Date(Date.UTC(2026, 10, 20, hour)).toISOString();
+  const points = Array.from({ length: 20 }, (_, hour) => [
+    atHour(hour),
+    20 + hour / 4,
+    +(hour > 12),
+  ]);
   const preview = {
     room: "lab",
     kind: "temperature",
-    from: at(0),
-    to: at(20),
+    from: atHour(0),
+    to: atHour(20),
     step_s: 3_600,
     on_s: 41 * 3_600,
     starts: 12,
@@ -198,6 +206,7 @@ test("actuators try-rule says for how long a rule would have applied, also with 
     unknown_s: 0,
     points,
   };
+
   const { url } = await fakeNode(context, { "/v1/rules/try": preview });
   const rule = "kind: temperature, above: 23, switch: ventilation";
   const { stdout, stderr } = await run(["actuators", "try-rule", "lab", rule, "--node", url]);

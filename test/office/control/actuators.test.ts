@@ -20,11 +20,12 @@ async function actuatorsOf(yaml: string) {
   return (parse(yaml) as object[]).map(actuatorConfig);
 }
 
-test("the limits of an actuator depend on what it does", async () => {
+test("an actuator's default safety limits depend on its kind", async () => {
   const [heater, cooler, lamp] = await actuatorsOf(`
   - { platform: relay, name: heater, kind: heating, pin: 17, room: "Küche", max_run_time: 30min }
   - { platform: simulated_switch, name: ac, kind: cooling }
   - { platform: simulated_switch, name: lamp, kind: light, safe: on }`);
+
   const minute = 60_000;
   assert.equal(heater?.maxRunTimeMs, 30 * minute);
   assert.equal(heater?.safe, "off");
@@ -32,13 +33,17 @@ test("the limits of an actuator depend on what it does", async () => {
   assert.deepEqual([lamp?.safe, lamp?.minRunTimeMs], ["on", 0]);
 });
 
-/** A relay on a line in memory. */
+/**
+ * Creates a relay on a fake GPIO line. `levels` records every level that the line gets. Set an
+ * error message in `trouble` to make opening or setting the line fail.
+ */
 async function relay(yaml: string) {
   const [config] = await actuatorsOf(`  - { platform: relay, name: r, kind: heating, ${yaml} }`);
   assert.ok(config);
   const levels: LineLevel[] = [];
   const trouble = { open: "", set: "" };
   const { clock, timers } = new Fixture();
+
   const driver = await createActuator(config, {
     clock,
     timers,
@@ -63,7 +68,7 @@ async function relay(yaml: string) {
   return { driver, levels, trouble };
 }
 
-test("gpio: a relay gets its safe level at the start and at the end", async () => {
+test("a GPIO relay is set to its safe level when it is opened and when it is closed", async () => {
   const high = await relay("pin: 17");
   assert.deepEqual(high.levels, [], "nothing is touched before the first switch");
   await high.driver.switch("on", 0);
@@ -71,46 +76,53 @@ test("gpio: a relay gets its safe level at the start and at the end", async () =
   await high.driver.switch("on", 0);
   await high.driver.close();
   assert.deepEqual(high.levels, [0, 1, 0, 1, 0]);
+
   const low = await relay("pin: 17, inverted: true");
   await low.driver.switch("on", 0);
   await low.driver.close();
   assert.deepEqual(low.levels, [1, 0, 1], "this relay is on while the line is low");
+
   const fan = await relay("pin: 17, safe: on");
   await fan.driver.switch("off", 0);
   await fan.driver.close();
   assert.deepEqual(fan.levels, [1, 0, 1]);
 });
 
-test("gpio: a relay reports the level that its line has confirmed", async () => {
+test("a GPIO relay reports the level that its line has confirmed", async () => {
   const { driver, levels, trouble } = await relay("pin: 17, inverted: true");
   assert.deepEqual(await driver.read?.(), { state: "off" });
   await driver.switch("on", 0);
   assert.deepEqual(await driver.read?.(), { state: "on" });
   assert.deepEqual(levels, [1, 1, 0]);
+
   trouble.set = "GPIO17 does not change its level";
   await assert.rejects(driver.switch("off", 0));
   await assert.rejects(async () => driver.read?.(), /does not change/);
 });
 
-test("gpio: after a failure the line is safe, and the next switch tries again", async () => {
+test("a GPIO relay returns to its safe level after a failure, and retries on the next switch", async () => {
   const { driver, levels, trouble } = await relay("pin: 17");
   trouble.open = "GPIO17 is in use";
   await assert.rejects(driver.switch("on", 0), /in use/);
+
   trouble.open = "";
   await driver.switch("on", 0);
   trouble.set = "GPIO17 does not change its level";
   await assert.rejects(driver.switch("on", 0), /does not change/);
   assert.equal(levels.at(-1), 0);
+
   trouble.set = "";
   await driver.switch("on", 0);
   assert.equal(levels.at(-1), 1);
+
   await driver.close();
   assert.equal(levels.at(-1), 0);
 });
 
 /**
- * Fake tools of libgpiod, with the options of a version. The file `line` has the level of GPIO17,
- * and `float` when nothing holds it. `holder` has the process that holds it.
+ * Creates fake libgpiod tools that accept the options of the given version. The file `line`
+ * contains the level of GPIO17, or `float` when nothing holds the line. The file `holder` names the
+ * process that holds it.
  */
 async function fakeGpiod(version: "1.6.3" | "2.2.1") {
   const folder = await mkdtemp(join(tmpdir(), "watercooler-actuator-"));
@@ -136,10 +148,12 @@ async function fakeGpiod(version: "1.6.3" | "2.2.1") {
       trap ': > ${folder}/holder; echo float > ${line}; exit 0' TERM
       echo gpioset > ${folder}/holder; while :; do sleep 0.02; done`,
   };
+
   for (const [name, text] of Object.entries({ ...tools, line: "", holder: "" })) {
     await writeFile(join(folder, name), name in tools ? `#!/bin/sh\n${text}\n` : text);
     await chmod(join(folder, name), 0o755);
   }
+
   const read = (name: string) => readFileSync(join(folder, name), "utf8").trim();
   return {
     folder,
@@ -151,22 +165,25 @@ async function fakeGpiod(version: "1.6.3" | "2.2.1") {
 }
 
 for (const version of ["1.6.3", "2.2.1"] as const) {
-  test(`gpiod ${version}: holds each level, and leaves the safe one`, async () => {
+  test(`gpiod ${version} holds each level, and leaves the line at its safe level when closed`, async () => {
     const tools = await fakeGpiod(version);
     const path = process.env.PATH;
     process.env.PATH = tools.path;
     const open = () => openGpiodOutput({ pin: 17, safe: 0 }, "gpiod-without-sysfs");
     const line = await open();
     const busy = await open();
+
     try {
       await line.set(1);
       assert.equal(tools.level(), "1");
       await line.set(0);
       await line.set(1);
       assert.equal(tools.level(), "1");
+
       await line.close();
       assert.equal(tools.level(), "0");
       assert.equal(tools.levels(), "1 0 1 0");
+
       await writeFile(join(tools.folder, "busy"), "");
       await assert.rejects(busy.set(1), /GPIO17 is in use/);
     } finally {
@@ -178,7 +195,7 @@ for (const version of ["1.6.3", "2.2.1"] as const) {
 }
 
 for (const signal of ["SIGKILL", "SIGTERM"] as const) {
-  test(`gpiod: a relay gets its safe level after ${signal} ended the node`, async () => {
+  test(`a gpiod relay returns to its safe level when ${signal} ends the node`, async () => {
     const tools = await fakeGpiod("1.6.3");
     const module = new URL("../../../firmware-bridge/src/buses/gpio/gpiod.ts", import.meta.url)
       .href;
@@ -188,6 +205,7 @@ for (const signal of ["SIGKILL", "SIGTERM"] as const) {
     const env = { ...process.env, PATH: tools.path };
     const args = [WITH_TSX, "--input-type=module", "-e", program];
     const node = spawn(process.execPath, args, { env, stdio: "ignore" });
+
     try {
       await until("a high level", () => tools.level() === "1");
       node.kill(signal);

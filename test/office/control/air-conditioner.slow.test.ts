@@ -11,7 +11,10 @@ import { MemoryOffice } from "../../support/memory-office.ts";
 
 const HEATER = { platform: "simulated_switch", name: "heater", kind: "heating" };
 
-/** A lab at 27 °C in working hours, with a unit that nobody has adopted yet. */
+/**
+ * Creates a lab at 27 °C during working hours. Its air conditioner, `unit`, isn't added to the
+ * office until the test calls `adopt`.
+ */
 async function warmLab(context: TestContext) {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-0", "lab");
@@ -20,6 +23,8 @@ async function warmLab(context: TestContext) {
   await lab.addDevices({ sensors: [{ platform: "push", name: "air", update_interval: "1min" }] });
 
   const air = { degC: 27, intakeError: 0 };
+
+  /** Lets this many minutes pass, while the unit and the room's sensor report the temperature. */
   const pass = async (minutes: number) => {
     for (let minute = 0; minute < minutes; minute++) {
       unit.measure(air.degC + air.intakeError);
@@ -28,27 +33,33 @@ async function warmLab(context: TestContext) {
       await office.run(MINUTE_MS);
     }
   };
+
   const adopt = async (settings: object = {}, pi = lab) => {
     await pi.addDevices({
       actuators: [{ ...unit.settings, name: "unit", room: "lab", ...settings }],
     });
     await pass(1);
   };
+
   const set = async (update: object) => {
     await lab.call("PATCH /v1/thermostats/lab", update);
     await pass(1);
     return lab.call<ThermostatDocument>("GET /v1/thermostats/lab");
   };
+
   const shown = (id = "unit") => lab.call<ActuatorDocument>(`GET /v1/actuators/lab/${id}`);
+
+  /** Returns the modes and setpoints that the unit has received since the last call, sorted. */
   const sent = () =>
     unit.commands
       .splice(0)
       .map((text) => Number(text) || text)
       .sort();
+
   return { office, lab, unit, air, pass, adopt, set, shown, sent };
 }
 
-test("a unit is left alone, then follows thermostat, window and remote", async (context) => {
+test("a new unit is left alone at first, and then obeys the thermostat, a window and its remote", async (context) => {
   const { lab, unit, air, pass, adopt, set, shown, sent } = await warmLab(context);
   air.intakeError = 2;
   unit.remote({ mode: "dry" });
@@ -81,7 +92,7 @@ test("a unit is left alone, then follows thermostat, window and remote", async (
   assert.equal(unit.mode, "cool");
 });
 
-test("a unit keeps its setting when it is adopted, and never works against a heater", async (context) => {
+test("a unit keeps its settings when it is added, and never works against a heater", async (context) => {
   const { lab, unit, air, pass, adopt, set, shown, sent } = await warmLab(context);
   await lab.addDevices({ actuators: [HEATER] });
   await set({ mode: "off", comfort: 20 });
@@ -95,16 +106,18 @@ test("a unit keeps its setting when it is adopted, and never works against a hea
   air.degC = 18;
   await pass(3);
   assert.equal((await shown("heater")).reason.type, "opposite");
+
   unit.isDeaf = false;
   await pass(10);
   assert.deepEqual([unit.mode, (await shown("heater")).state], ["off", "on"]);
 });
 
-test("with may_heat, a unit heats too", async (context) => {
+test("a unit with may_heat heats as well as cools", async (context) => {
   const { unit, air, pass, adopt, set } = await warmLab(context);
   air.degC = 18;
   await adopt({ may_heat: true });
   assert.deepEqual([(await set({ mode: "auto" })).action, unit.mode], ["heating", "heat"]);
+
   air.degC = 26;
   await pass(4);
   assert.equal(unit.mode, "off");
@@ -114,9 +127,9 @@ test("with may_heat, a unit heats too", async (context) => {
 
 test("a failover sends no command, and keeps what the remote has set meanwhile", async (context) => {
   const { office, unit, pass, adopt, set, shown, sent } = await warmLab(context);
-  const own = await office.add("hall-0", "hall");
+  const hall = await office.add("hall-0", "hall");
   await pass(1);
-  await adopt({}, own);
+  await adopt({}, hall);
   await set({ mode: "cool" });
   assert.deepEqual(sent(), [23.5, "cool"]);
 
@@ -124,11 +137,11 @@ test("a failover sends no command, and keeps what the remote has set meanwhile",
     [23.5, "unit"],
     [19, "at-device"],
   ] as const) {
-    await own.kill("kill");
+    await hall.kill("kill");
     unit.remote({ setpoint });
     await pass(2);
     assert.deepEqual([(await shown()).node, (await shown()).reason.type], ["lab-0", why]);
-    await own.start();
+    await hall.start();
     await pass(2);
     assert.deepEqual(
       [(await shown()).node, (await shown()).reason.type, sent()],
@@ -137,28 +150,29 @@ test("a failover sends no command, and keeps what the remote has set meanwhile",
   }
 });
 
-test("the off of a Pi that was cut off does not come back to it as the remote's", async (context) => {
+test('after a partition, a Pi doesn\'t mistake its own "off" for a use of the remote', async (context) => {
   const { office, lab, unit, pass, adopt, set, shown } = await warmLab(context);
-  const own = await office.add("hall-0", "hall");
+  const hall = await office.add("hall-0", "hall");
   await lab.addDevices({ actuators: [HEATER] });
   await pass(1);
-  await adopt({}, own);
+  await adopt({}, hall);
   await set({ mode: "cool" });
   assert.equal(unit.mode, "cool");
 
-  // Without news of the heater, its Pi stops cooling. The other one can't tell who did that.
-  const heal = office.partition([own], [lab]);
+  // The unit's Pi stops cooling, because it no longer knows the heater's state. The other Pi can't
+  // tell who switched the unit off.
+  const heal = office.partition([hall], [lab]);
   await pass(1);
   assert.deepEqual([unit.mode, (await shown()).reason.type], ["off", "at-device"]);
 
-  // At this moment the other Pi hands the unit back before it has read of the command.
+  // Heal at a moment when the other Pi hands the unit back before it learns of that command.
   await office.run(4 * SECOND_MS);
   heal();
   await pass(6);
   assert.deepEqual([unit.mode, (await shown()).reason.type], ["cool", "unit"]);
 });
 
-test("a switched cooler aims at the temperature for cooling, never at that for heating", async (context) => {
+test("an on/off cooler uses the comfort temperature for cooling, never the one for heating", async (context) => {
   const { lab, set } = await warmLab(context);
   await lab.addDevices({ actuators: [HEATER, { ...HEATER, name: "cooler", kind: "cooling" }] });
   const coolsTo = async () => (await set({ mode: "cool" })).setpoint;

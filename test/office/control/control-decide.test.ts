@@ -16,19 +16,19 @@ const POLICY: ActuatorPolicy = {
   rules: [{ kind: "temperature", belowTarget: 0.3, forMs: 0, hysteresis: 0.3 }],
 };
 
-function warmth(value: number, over: Partial<ControlFacts["readings"][number]> = {}) {
+function withTemperature(value: number, overrides: Partial<ControlFacts["readings"][number]> = {}) {
   const reading = { kind: "temperature", value, ageMs: 0, stale: false, sensor: "lab-pi/climate" };
-  return { readings: [{ ...reading, kind: "temperature" as const, ...over }] };
+  return { readings: [{ ...reading, kind: "temperature" as const, ...overrides }] };
 }
 
-function facts(over: Partial<ControlFacts> = {}): ControlFacts {
+function facts(overrides: Partial<ControlFacts> = {}): ControlFacts {
   return {
-    ...warmth(18),
+    ...withTemperature(18),
     targets: [{ kind: "temperature", value: 21 }],
     state: "off",
     lastedMs: HOUR_MS,
     standings: [],
-    ...over,
+    ...overrides,
   };
 }
 
@@ -52,7 +52,7 @@ test("a rule follows the target of its room, with hysteresis", () => {
   let before = decide(POLICY, facts());
   for (const value of [21, 20.8, 20.6, 20.8, 20.9, 21, 21.2, 20.8, 20.6]) {
     const { state, standings } = before;
-    before = decide(POLICY, facts({ ...warmth(value), state, standings }));
+    before = decide(POLICY, facts({ ...withTemperature(value), state, standings }));
     states.push(before.state);
   }
   assert.deepEqual(states, ["off", "off", "on", "on", "on", "off", "off", "off", "on"]);
@@ -61,25 +61,32 @@ test("a rule follows the target of its room, with hysteresis", () => {
 test("each decision has a reason with its figures", () => {
   const cases: readonly (readonly [Partial<ControlFacts>, string])[] = [
     [{}, "on beyond kind=temperature value=18 limit=20.7 target=21"],
-    [warmth(22), "off within kind=temperature value=22 limit=20.7 target=21"],
+    [withTemperature(22), "off within kind=temperature value=22 limit=20.7 target=21"],
     [{ targets: [] }, "off no-target kind=temperature"],
     [{ readings: [] }, "off no-reading kind=temperature"],
-    [warmth(18, { stale: true }), "off stale kind=temperature"],
-    [warmth(18, { doubt: "simulated" }), "off simulated kind=temperature"],
+    [withTemperature(18, { stale: true }), "off stale kind=temperature"],
+    [withTemperature(18, { doubt: "simulated" }), "off simulated kind=temperature"],
     [{ request: { state: "off", who: "Ana" } }, "off manual who=Ana"],
-    [{ ...warmth(25), request: { state: "on", who: "Ana" } }, "on manual who=Ana"],
+    [{ ...withTemperature(25), request: { state: "on", who: "Ana" } }, "on manual who=Ana"],
     [{ lastedMs: 10 * SECOND_MS }, "off min-off-time spanMs=60000"],
-    [{ ...warmth(22), state: "on", lastedMs: 10 * SECOND_MS }, "on min-run-time spanMs=60000"],
+    [
+      { ...withTemperature(22), state: "on", lastedMs: 10 * SECOND_MS },
+      "on min-run-time spanMs=60000",
+    ],
     [{ state: "on", lastedMs: 4 * HOUR_MS }, "off max-run-time runMs=14400000"],
     [{ targets: [], state: "on", lastedMs: 0 }, "off no-target kind=temperature"],
   ];
-  for (const [over, expected] of cases)
-    assert.equal(outcomeOf(decide(POLICY, facts(over))), expected);
+
+  for (const [overrides, expected] of cases)
+    assert.equal(outcomeOf(decide(POLICY, facts(overrides))), expected);
 });
 
 test("only a simulated actuator obeys simulated sensors", () => {
   const { readings } = facts();
-  const room = { readings: readings.map((one) => ({ ...one, simulated: true })), targets: [] };
+  const room = {
+    readings: readings.map((reading) => ({ ...reading, simulated: true })),
+    targets: [],
+  };
   const doubts = [true, false].map((isSimulated) => {
     const measured = measuredFacts(room, POLICY, { isSimulated, time: () => undefined });
     return measured.readings[0]?.doubt;
@@ -90,32 +97,33 @@ test("only a simulated actuator obeys simulated sensors", () => {
 test("a clock that was never set does not count as midnight", () => {
   const hours = { fromMinute: 0, toMinute: 24 * 60 };
   const policy = withRules({ hours });
-  const at = (wallMs: number) => {
+  const outcomeAt = (wallMs: number) => {
     const measured = measuredFacts(undefined, policy, {
       isSimulated: false,
       time: () => ruleTime({ zone: "UTC", hours: [], holidays: [] }, wallMs),
     });
     return outcomeOf(decide(policy, facts(measured)));
   };
-  assert.equal(at(Date.UTC(2026, 0, 5)), "on rule");
-  assert.equal(at(MINUTE_MS), "off no-clock");
+
+  assert.equal(outcomeAt(Date.UTC(2026, 0, 5)), "on rule");
+  assert.equal(outcomeAt(MINUTE_MS), "off no-clock");
 });
 
-test("the safety limits of an actuator hold against people, too", () => {
+test("an actuator's safety limits also apply to manual overrides", () => {
   const request = { state: "on", who: "Ana" } as const;
-  const over = facts({ request, state: "on", lastedMs: 4 * HOUR_MS });
-  assert.equal(decide(POLICY, over).state, "off");
+  const atMaxRunTime = facts({ request, state: "on", lastedMs: 4 * HOUR_MS });
+  assert.equal(decide(POLICY, atMaxRunTime).state, "off");
   assert.equal(decide(POLICY, facts({ request, lastedMs: 0 })).state, "off");
   assert.equal(decide({ ...POLICY, maxRunTimeMs: 0 }, facts({ request })).state, "off");
 });
 
-test("an actuator that is safe when on is on while nothing is known", () => {
+test("an actuator whose safe state is on switches on while there is no reading", () => {
   const fan = { ...POLICY, safe: "on" } as const;
   assert.equal(decide(fan, facts({ readings: [] })).state, "on");
-  assert.equal(decide(fan, facts(warmth(22))).state, "off");
+  assert.equal(decide(fan, facts(withTemperature(22))).state, "off");
 });
 
-test("a rule applies at its hours and while somebody is in", () => {
+test("a rule can be limited to certain hours and to an occupied room", () => {
   const rule = { kind: "temperature", below: 19, while: "occupied" } as const;
   const hours = { fromMinute: 7 * 60, toMinute: 19 * 60 };
   const policy = withRules({ ...rule, hours });
@@ -123,24 +131,26 @@ test("a rule applies at its hours and while somebody is in", () => {
     occupancy: { state: "taken" },
     time: { weekday: 0, minute: 12 * 60, isWorking: true },
   } as const;
+
   const cases: readonly (readonly [Partial<ControlFacts>, string])[] = [
     [taken, "on beyond kind=temperature value=18 limit=19"],
-    [{ ...taken, ...warmth(20) }, "off within kind=temperature value=20 limit=19"],
+    [{ ...taken, ...withTemperature(20) }, "off within kind=temperature value=20 limit=19"],
     [{ ...taken, time: { weekday: 0, minute: 6 * 60, isWorking: true } }, "off hours"],
     [{ ...taken, occupancy: { state: "empty" } }, "off empty"],
     [{ occupancy: { state: "taken" } }, "off no-clock"],
     [{ time: { weekday: 0, minute: 12 * 60, isWorking: true } }, "off no-occupancy"],
   ];
-  for (const [over, expected] of cases)
-    assert.equal(outcomeOf(decide(policy, facts(over))), expected);
+
+  for (const [overrides, expected] of cases)
+    assert.equal(outcomeOf(decide(policy, facts(overrides))), expected);
 });
 
-test("a rule whose value is within its limits needs neither the hour nor a motion sensor", () => {
+test("a rule whose value is within its limits needs neither a clock nor a motion sensor", () => {
   const policy = withRules({ kind: "temperature", below: 17, while: "occupied", hours: "working" });
   assert.equal(decide({ ...policy, safe: "on" }, facts()).reason.type, "within");
 });
 
-test("a rule for an empty room rests while somebody is in", () => {
+test("a rule for an empty room doesn't apply while the room is occupied", () => {
   const decision = decide(withRules({ while: "empty" }), facts({ occupancy: { state: "taken" } }));
   assert.equal(outcomeOf(decision), "off occupied");
 });
@@ -159,40 +169,45 @@ test("a rule waits until its value has been beyond the limit for long enough", (
 
 test("a rule with two limits names the nearer one", () => {
   const policy = withRules({ kind: "temperature", below: 19, above: 26 });
-  assert.match(outcomeOf(decide(policy, facts(warmth(27)))), / limit=26$/);
-  assert.match(outcomeOf(decide(policy, facts(warmth(20)))), / limit=19$/);
+  assert.match(outcomeOf(decide(policy, facts(withTemperature(27)))), / limit=26$/);
+  assert.match(outcomeOf(decide(policy, facts(withTemperature(20)))), / limit=19$/);
 });
 
-test("a rule can need no value at all, and several rules add up", () => {
+test("an actuator is on if any of its rules applies, including a rule that needs no reading", () => {
   const policy = withRules({ while: "occupied" }, { kind: "co2", above: 1_000 });
   const empty = { occupancy: { state: "empty" } } as const;
   assert.equal(decide(policy, facts({ occupancy: { state: "taken" } })).state, "on");
+
   const air = { kind: "co2", value: 1_200, ageMs: 0, stale: false, sensor: "a/b" } as const;
   assert.equal(decide(policy, facts({ ...empty, readings: [air] })).state, "on");
   const fresh = { ...air, value: 600 };
   assert.equal(decide(policy, facts({ ...empty, readings: [fresh] })).state, "off");
 });
 
-test("rules are for a kind of actuator or one actuator, and for a room", () => {
+test("a rule selects actuators by kind or by name, and optionally by room", () => {
   const rule = { kind: "temperature", below: 19, forMs: 0, hysteresis: 0 } as const;
-  const counts = (own: Partial<Rule>) => rulesFor(MAT, [{ ...rule, ...own }]).length === 1;
-  assert.equal(counts({ switch: "switch" }), true);
-  assert.equal(counts({ switch: "mat", room: "lab" }), true);
-  assert.equal(counts({ switch: "switch", room: "kitchen" }), false);
-  assert.equal(counts({ switch: "light" }), false);
-  assert.equal(counts({ say: "Cold." }), false);
+  const applies = (overrides: Partial<Rule>) =>
+    rulesFor(MAT, [{ ...rule, ...overrides }]).length === 1;
+
+  assert.equal(applies({ switch: "switch" }), true);
+  assert.equal(applies({ switch: "mat", room: "lab" }), true);
+  assert.equal(applies({ switch: "switch", room: "kitchen" }), false);
+  assert.equal(applies({ switch: "light" }), false);
+  assert.equal(applies({ say: "Cold." }), false);
   assert.deepEqual(rulesFor({ ...MAT, kind: "heating" }, [{ ...rule, switch: "mat" }]), []);
 });
 
-test("a rule on motion or on a contact counts yes as 1 and no as 0", () => {
+test("a rule about motion or a contact treats true as 1 and false as 0", () => {
   const outcomeAt = (rule: Partial<Rule>, value: boolean) => {
-    const readings = warmth(0, { kind: rule.kind ?? "motion" }).readings;
-    const found = { readings: readings.map((one) => ({ ...one, value })) };
+    const readings = withTemperature(0, { kind: rule.kind ?? "motion" }).readings;
+    const found = { readings: readings.map((reading) => ({ ...reading, value })) };
     return outcomeOf(decide(withRules(rule), facts(found)));
   };
+
   const motion = { kind: "motion", above: 0.5 } as const;
   assert.equal(outcomeAt(motion, true), "on beyond kind=motion value=1 limit=0.5");
   assert.equal(outcomeAt(motion, false), "off within kind=motion value=0 limit=0.5");
+
   const open = { kind: "contact", below: 0.5 } as const;
   assert.equal(outcomeAt(open, false), "on beyond kind=contact value=0 limit=0.5");
   assert.equal(outcomeAt(open, true), "off within kind=contact value=1 limit=0.5");

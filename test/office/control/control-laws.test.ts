@@ -1,3 +1,5 @@
+// Checks properties that every control decision must have, in thousands of random cases.
+
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import test from "node:test";
@@ -17,10 +19,11 @@ const hash = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(b
 
 function* cases(count: number) {
   const random = new SeededRandom(1);
-  for (let at = 0; at < count; at++) yield (at % 2 ? randomThermostatCase : randomCase)(random);
+  for (let index = 0; index < count; index++)
+    yield (index % 2 ? randomThermostatCase : randomCase)(random);
 }
 
-test("no run is longer and no pause is shorter than allowed, whatever the rules and people say", () => {
+test("no rule or person can override the maximum run time or the minimum off time", () => {
   for (const { policy, facts } of cases(CASES)) {
     const { state } = decide(policy, facts);
     if (facts.state === "on" && facts.lastedMs >= policy.maxRunTimeMs) assert.equal(state, "off");
@@ -39,18 +42,20 @@ test("a tripped actuator is off, whatever else is true", () => {
 test("an actuator without any usable value is in its safe state, unless a person switched it", () => {
   for (const { policy, facts } of cases(CASES)) {
     if (policy.kind !== undefined) continue;
+
     const { request: _, ...blind } = { ...facts, readings: [], state: policy.safe };
     const rules = policy.rules.filter(({ kind }) => kind !== undefined);
-    const free = { ...policy, maxRunTimeMs: Infinity, minOffTimeMs: 0, rules };
-    assert.equal(decide(free, blind).state, policy.safe);
+    const unlimited = { ...policy, maxRunTimeMs: Infinity, minOffTimeMs: 0, rules };
+    assert.equal(decide(unlimited, blind).state, policy.safe);
   }
 });
 
-test("nothing starts while its opposite may run, at an open window or on an old value", () => {
+test("no heater or cooler starts against its opposite, an open window or a stale reading", () => {
   let starts = 0;
   for (const { policy, facts } of cases(CASES)) {
     const { state, reason } = decide(policy, facts);
     if (policy.kind === undefined || facts.state === "on" || state === "off") continue;
+
     starts += 1;
     assert.notEqual(facts.opposite?.mayRun, true);
     assert.ok(!facts.thermostat?.isWindowOpen || reason.type === "frost");
@@ -60,7 +65,7 @@ test("nothing starts while its opposite may run, at an open window or on an old 
   assert.ok(starts > 50, `${starts} starts`);
 });
 
-test("each switch event is still true after its way to another node", () => {
+test("every switch event still verifies after it has been encoded and decoded", () => {
   for (const { policy, facts } of cases(1_000)) {
     const made = createSwitchEvent(policy, facts, decide(policy, facts), hash);
     const sent = switchEventRecord.decode(
@@ -71,12 +76,12 @@ test("each switch event is still true after its way to another node", () => {
   }
 });
 
-test("each of 1,000 forged switch events is found", () => {
+test("all of 1,000 forged switch events are detected", () => {
   const random = new SeededRandom(2);
   const flipped = { on: "off", off: "on" } as const;
   const forgeries: readonly ((switchEvent: SwitchEvent) => SwitchEvent)[] = [
     (switchEvent) => ({ ...switchEvent, state: flipped[switchEvent.state] }),
-    // The forger also made the hashes fit.
+    // This forgery also recomputes the hash.
     (switchEvent) => {
       const state = flipped[switchEvent.state];
       return { ...switchEvent, state, resultHash: hash(utf8(`{"state":"${state}"}`)) };
@@ -95,15 +100,16 @@ test("each of 1,000 forged switch events is found", () => {
     },
     (switchEvent) => {
       const resultHash = switchEvent.resultHash.slice();
-      const at = randomInt(random, resultHash.length);
-      resultHash[at] = (resultHash[at] ?? 0) ^ 1;
+      const index = randomInt(random, resultHash.length);
+      resultHash[index] = (resultHash[index] ?? 0) ^ 1;
       return { ...switchEvent, resultHash };
     },
   ];
-  let at = 0;
+
+  let caseNumber = 0;
   for (const { policy, facts } of cases(1_000)) {
     const switchEvent = createSwitchEvent(policy, facts, decide(policy, facts), hash);
-    const forge = forgeries[at++ % forgeries.length] as (typeof forgeries)[number];
+    const forge = forgeries[caseNumber++ % forgeries.length] as (typeof forgeries)[number];
     assert.equal(
       checkSwitchEvent(forge(switchEvent), hash),
       undefined,

@@ -7,7 +7,7 @@ import { EffectWatch, type RoomNeed, RunLimit } from "#office/control/effect-wat
 import type { ActuatorPolicy } from "#office/control/inputs";
 import { HEATER, roomAt, THERMOSTAT } from "./control-cases.ts";
 
-/** The minutes with a problem, of a device that runs for 8 hours towards 21 °C. */
+/** Runs a device for 8 hours with a setpoint of 21 °C, and returns the minutes with a fault. */
 function reported(kind: RoomNeed["kind"], temperatureAt: (hours: number) => number): number[] {
   const watch = new EffectWatch();
   return Array.from({ length: 8 * 60 }, (_, minute) => minute).filter((minute) => {
@@ -17,7 +17,7 @@ function reported(kind: RoomNeed["kind"], temperatureAt: (hours: number) => numb
   });
 }
 
-test("a room that warms or cools slowly, or holds its setpoint, is no fault", () => {
+test("no fault is reported if a room warms or cools slowly, or holds its setpoint", () => {
   const slow = (hours: number) => 0.4 * hours;
   const rooms = [
     reported("heating", (hours) => 15 + slow(hours)),
@@ -28,7 +28,7 @@ test("a room that warms or cools slowly, or holds its setpoint, is no fault", ()
   assert.deepEqual(rooms.flat(), []);
 });
 
-test("a device without effect is reported after two hours, until the room follows", () => {
+test("a device that has no effect is reported after two hours, until the temperature responds", () => {
   assert.equal(reported("heating", (hours) => 17 - hours / 4)[0], 120);
   assert.equal(reported("cooling", (hours) => 25 + hours / 4)[0], 120);
   const minutes = reported("heating", (hours) => (hours < 3 ? 17 : 14.5 + hours));
@@ -56,9 +56,10 @@ test("a broken heater stays a problem while its room needs no heat, until a run 
 });
 
 /**
- * A day of a heater: the minutes in which it is limited, and the share of them in which it runs.
+ * Simulates a heater for a day. Returns the minutes in which it is limited, the share of those in
+ * which it runs, and the average length of those runs.
  */
-function dayOf(policy: ActuatorPolicy, temperatureAt: (hours: number) => number) {
+function simulateDay(policy: ActuatorPolicy, temperatureAt: (hours: number) => number) {
   const limit = new RunLimit(undefined);
   let actuator = { state: "off" as Switched, sinceMs: -HOUR_MS, mayRun: true };
   const limited: number[] = [];
@@ -68,8 +69,16 @@ function dayOf(policy: ActuatorPolicy, temperatureAt: (hours: number) => number)
   for (let minute = 0; minute < 24 * 60; minute += 1) {
     const nowMs = minute * MINUTE_MS;
     const room = roomAt(Math.round(temperatureAt(minute / 60) * 10) / 10);
-    const own = { state: actuator.state, lastedMs: nowMs - actuator.sinceMs, standings: [] };
-    const { state } = decide(limit.apply(policy, room, actuator, nowMs), { ...room, ...own });
+    const deviceFacts = {
+      state: actuator.state,
+      lastedMs: nowMs - actuator.sinceMs,
+      standings: [],
+    };
+    const { state } = decide(limit.apply(policy, room, actuator, nowMs), {
+      ...room,
+      ...deviceFacts,
+    });
+
     if (limit.isLimited && state === "on" && actuator.state === "off") starts += 1;
     if (state !== actuator.state) actuator = { ...actuator, state, sinceMs: nowMs };
     if (limit.isLimited) limited.push(minute);
@@ -80,42 +89,44 @@ function dayOf(policy: ActuatorPolicy, temperatureAt: (hours: number) => number)
 
 const TURNED_OFF: ActuatorPolicy = { ...HEATER, thermostat: { ...THERMOSTAT, mode: "off" } };
 
-test("a maximum run time without gain limits a heater to a quarter of the time, or half in frost", () => {
-  const cold = dayOf(HEATER, () => 18.9);
+test("after a full run without effect, a heater runs a quarter of the time, or half in frost", () => {
+  const cold = simulateDay(HEATER, () => 18.9);
   assert.deepEqual([cold.limited[0], cold.limited.length, cold.share], [240, 1_200, 0.25]);
-  assert.equal(dayOf(TURNED_OFF, () => 3).share, 0.5);
-  assert.equal(dayOf(HEATER, () => 6.5).share, 0.5, "the target is 21 °C, not 8 °C");
-  assert.equal(dayOf({ ...HEATER, maxRunTimeMs: MINUTE_MS }, () => 12).limited[0], 1);
+  assert.equal(simulateDay(TURNED_OFF, () => 3).share, 0.5);
+  assert.equal(simulateDay(HEATER, () => 6.5).share, 0.5, "the target is 21 °C, not 8 °C");
+  assert.equal(simulateDay({ ...HEATER, maxRunTimeMs: MINUTE_MS }, () => 12).limited[0], 1);
 });
 
 test("a limited run takes 15 minutes, within the minimum and the maximum run time", () => {
   const limits = [{}, { minRunTimeMs: 30 * MINUTE_MS }, { maxRunTimeMs: 5 * MINUTE_MS }];
-  const runs = limits.map((own) => dayOf({ ...HEATER, ...own }, () => 12).runMinutes);
+  const runs = limits.map(
+    (overrides) => simulateDay({ ...HEATER, ...overrides }, () => 12).runMinutes,
+  );
   assert.deepEqual(runs, [15, 30, 5]);
 });
 
-test("a run counts only if it began in a room that was far too cold", () => {
-  assert.equal(dayOf(HEATER, (hours) => (hours === 0 ? 20 : 12)).limited[0], 481);
+test("a run only leads to a limit if it began in a room that was far too cold", () => {
+  assert.equal(simulateDay(HEATER, (hours) => (hours === 0 ? 20 : 12)).limited[0], 481);
 });
 
-test("a new Pi judges a run that the former one began", () => {
+test("after a failover, the new Pi evaluates a run that the previous Pi began", () => {
   const limit = new RunLimit({ coldRunFrom: 28_515 });
   limit.apply(HEATER, roomAt(12), { state: "on", sinceMs: 0, mayRun: true }, 4 * HOUR_MS);
   assert.deepEqual(limit.memory("off"), { coldRunFrom: undefined, limitedUntil: 28_545 });
 });
 
-test("a wavering sensor is no gain, and neither is a room that cools", () => {
+test("a heater stays limited if the temperature only fluctuates or falls", () => {
   const wavering = (hours: number) => 12 + 0.1 * Math.sin(7 * hours);
-  assert.equal(dayOf(HEATER, wavering).limited.length, 1_200);
-  assert.equal(dayOf(HEATER, (hours) => 17 - hours / 4).limited.length, 1_200);
+  assert.equal(simulateDay(HEATER, wavering).limited.length, 1_200);
+  assert.equal(simulateDay(HEATER, (hours) => 17 - hours / 4).limited.length, 1_200);
 });
 
-test("a heater is not limited if its room gains, or was within 2 °C during the run", () => {
+test("a heater isn't limited if its room warms up, or came within 2 °C of the target", () => {
   const halfHour = { ...HEATER, maxRunTimeMs: 30 * MINUTE_MS };
-  assert.deepEqual(dayOf(HEATER, (hours) => 12 + hours / 10).limited, []);
-  assert.deepEqual(dayOf(halfHour, (hours) => 9 + 0.4 * hours).limited, []);
-  assert.deepEqual(dayOf(HEATER, () => 19).limited, []);
-  assert.equal(dayOf(HEATER, (hours) => (hours === 1 ? 20 : 12)).limited[0], 481);
+  assert.deepEqual(simulateDay(HEATER, (hours) => 12 + hours / 10).limited, []);
+  assert.deepEqual(simulateDay(halfHour, (hours) => 9 + 0.4 * hours).limited, []);
+  assert.deepEqual(simulateDay(HEATER, () => 19).limited, []);
+  assert.equal(simulateDay(HEATER, (hours) => (hours === 1 ? 20 : 12)).limited[0], 481);
 });
 
 test("a valve, a shared boiler and a cooler are never limited", () => {
@@ -131,11 +142,11 @@ test("a valve, a shared boiler and a cooler are never limited", () => {
   }
 });
 
-test("the limit ends when the room gains 0.3 °C, or 1 °C from its coldest", () => {
+test("the limit ends when the room warms by 0.3 °C, or by 1 °C from its lowest temperature", () => {
   const rising = (hours: number) => 12 + Math.max(0, hours - 6);
   const dipping = (hours: number) => (hours < 5 ? 12 : 9 + Math.max(0, hours - 6));
-  assert.equal(dayOf(HEATER, rising).limited.at(-1), 6 * 60 + 14);
-  assert.equal(dayOf(HEATER, dipping).limited.at(-1), 6 * 60 + 56);
+  assert.equal(simulateDay(HEATER, rising).limited.at(-1), 6 * 60 + 14);
+  assert.equal(simulateDay(HEATER, dipping).limited.at(-1), 6 * 60 + 56);
 });
 
 test("a run counts if the plug's timer has just ended it, but not if that was long ago", () => {
@@ -146,6 +157,7 @@ test("a run counts if the plug's timer has just ended it, but not if that was lo
     limit.apply(HEATER, roomAt(12), { ...end, sinceMs: 0 }, 4 * HOUR_MS - 1_000);
     return limit.isLimited;
   };
+
   assert.equal(isLimitedBy({ state: "off", mayRun: false }), true);
   assert.equal(isLimitedBy({ state: "on", mayRun: false }), false);
 });

@@ -14,19 +14,21 @@ import { RealOffice } from "../../support/real-office.ts";
 import { until } from "../../support/until.ts";
 import { heatedByPlug, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
-test("another Pi continues a run, a request and the switch events, and so does the first when it returns", async (context) => {
+test("a run, its manual override and its switch events survive a failover and the Pi's return", async (context) => {
   const { office, plug, lab, desk, shown, run, runUntil, assertBounds } = await heatedByPlug(
     context,
     "tasmota",
   );
   await desk.switch("lab", "heater", { state: "on", forMs: RUN_MS });
   await run(55 * SECOND_MS);
+
   const switchEvents = () =>
     desk.call<SwitchEventDocument[]>("GET /v1/actuators/lab/heater/events");
   const before = await shown();
   const changes = await switchEvents();
   assert.equal(changes.length, 1);
-  const assertSame = async () => {
+
+  const assertRunUnchanged = async () => {
     const { state, who, until: end = "", node } = await shown();
     assert.deepEqual([state, who], ["on", before.who]);
     assert.ok(Math.abs(Date.parse(end) - Date.parse(before.until ?? "")) <= MINUTE_MS);
@@ -38,17 +40,21 @@ test("another Pi continues a run, a request and the switch events, and so does t
     assert.deepEqual(Object.fromEntries(samples), expected);
     return node;
   };
+
   lab.kill();
   await run(4 * MINUTE_MS);
-  assert.notEqual(await assertSame(), "lab-0");
+  assert.notEqual(await assertRunUnchanged(), "lab-0");
+
   await lab.start();
   await run(MINUTE_MS);
-  assert.equal(await assertSame(), "lab-0");
+  assert.equal(await assertRunUnchanged(), "lab-0");
+
   const asked = desk.call<HistoryDocument>(
     "GET /v1/history?device=heater&kind=relay&from=-15min&step=1s",
   );
   const line = (await office.wait(asked)).points.map(([, value]) => value);
   assert.match(line.join(""), /^0+1{355,}$/, "six minutes on, without a gap");
+
   await runUntil("off", 5 * MINUTE_MS);
   await run(30 * SECOND_MS);
   lab.kill();
@@ -66,12 +72,15 @@ test("a restart and a changed setting neither interrupt a run nor make it longer
   await run(5 * SECOND_MS);
   await lab.start();
   await run(2 * MINUTE_MS);
+
   await desk.change([
     deviceTable.change("heater", { ...settings, pi: lab.host.id, min_run_time: "1s" }),
   ]);
   await run(2 * MINUTE_MS);
+
   await desk.change([deviceTable.change("heater", { ...settings, pi: desk.host.id, room: "lab" })]);
   await run(2 * MINUTE_MS);
+
   assert.deepEqual(plug.changes, ["on"]);
   await runUntil("off", 2 * MINUTE_MS);
   assertBounds();
@@ -81,31 +90,35 @@ test("a Pi that has just started leaves the plugs alone while it looks for the o
   const { office, plug, lab, desk, hall, run } = await heatedByPlug(context, "shelly1");
   hall.kill();
   await run(6 * MINUTE_MS);
-  // Its readings are old by now, so it would switch the heater off.
+
+  // The restarting Pi's readings are stale by now, so it would switch the heater off.
   const connect = office.partition([hall], [lab, desk]);
   await desk.switch("lab", "heater", { state: "on" });
   await hall.start();
   await run(45 * SECOND_MS);
   connect();
   await run(MINUTE_MS);
+
   assert.equal(actuatorTable.get(hall.context.replica, hall.host.id, "heater"), undefined);
   assert.deepEqual(plug.changes, ["on"]);
 });
 
-test("in a partitioned office both halves show the plug's state, and manual off reaches it", async (context) => {
+test('both sides of a partition show a plug\'s state, and a manual "off" reaches the plug', async (context) => {
   const { office, plug, lab, desk, hall, shown, run, assertBounds } = await heatedByPlug(
     context,
     "shelly-plus",
   );
-  // Each half needs a thermometer.
+  // Each side of the partition needs a thermometer.
   lab.measure(17, { sensor: "own" });
   const connect = office.partition([lab], [desk, hall]);
   const states = async () => [(await shown(lab)).state, (await shown(desk)).state];
   await run(MINUTE_MS);
   assert.deepEqual(await states(), ["on", "on"]);
+
   await desk.switch("lab", "heater", { state: "off", forMs: 120 * MINUTE_MS });
   await run(15 * SECOND_MS);
   assert.deepEqual(await states(), ["off", "off"]);
+
   connect();
   await run(2 * PAUSE_MS);
   const { node, reason } = await shown();
@@ -114,20 +127,21 @@ test("in a partitioned office both halves show the plug's state, and manual off 
   assertBounds();
 });
 
-test("a removed plug is switched off and released, and its entries go", async (context) => {
+test("a removed plug is switched off and released, and its entries are deleted", async (context) => {
   const { office, plug, lab, desk } = await heatedByPlug(context, "tasmota");
   await desk.change([deviceTable.change("heater")]);
   await office.run(10 * SECOND_MS);
   assert.deepEqual([plug.isOn, plug.tasmota.pulseS], [false, 0]);
   assert.deepEqual(await desk.call("GET /v1/actuators"), []);
-  const own = lab.context.replica.state(lab.host.id);
+
+  const labState = lab.context.replica.state(lab.host.id);
   const rows = [actuatorTable, switchEventTable, sampleTable].map(
-    (table) => table.rowsIn(own).length,
+    (table) => table.rowsIn(labState).length,
   );
   assert.deepEqual(rows, [0, 0, 0]);
 });
 
-test("real processes: after kill -9 another Pi keeps the plug on, and can switch it off", async (context) => {
+test("after kill -9 of a real node, another node keeps the plug on and can switch it off", async (context) => {
   const plug = new FakePlug("shelly-plus");
   const served = await ServedPlug.start(plug);
   context.after(() => served.stop());
@@ -138,23 +152,27 @@ test("real processes: after kill -9 another Pi keeps the plug on, and can switch
     { name: "hall-pi" },
   );
   for (const node of [lab, hall]) node.start();
-  const shown = (wanted: string) =>
+
+  const waitForState = (wanted: string) =>
     until(
       `the actuator is ${wanted}`,
       async () => {
-        const [one] = (await hall.get<ActuatorDocument[]>("/v1/actuators")) ?? [];
-        return `${one?.state}, ${one?.mode}, ${one?.node}` === wanted;
+        const [actuator] = (await hall.get<ActuatorDocument[]>("/v1/actuators")) ?? [];
+        return `${actuator?.state}, ${actuator?.mode}, ${actuator?.node}` === wanted;
       },
       90 * SECOND_MS,
     );
-  await shown("off, automatic, lab-pi");
+
+  await waitForState("off, automatic, lab-pi");
   plug.press();
-  await shown("on, manual, lab-pi");
+  await waitForState("on, manual, lab-pi");
+
   await lab.end("SIGKILL");
-  await shown("on, manual, hall-pi");
+  await waitForState("on, manual, hall-pi");
   assert.deepEqual(plug.changes, ["on"]);
+
   const { stdout } = await hall.cli("actuators", "switch", "lab", "lamp", "off");
   assert.match(stdout, pattern`^lamp in Lab: ${textPattern("actuator-reasons", "manual-off")}`);
-  await shown("off, manual, hall-pi");
+  await waitForState("off, manual, hall-pi");
   assert.deepEqual(plug.changes, ["on", "off"]);
 });

@@ -1,4 +1,6 @@
-// A thermostat's "off" against manual "on", and the limit of a heater without effect, at the relay.
+// Checks what a plug's relay really does when a manual "on" conflicts with turning the thermostat
+// off, and when a heater is limited because it has no effect.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { fault } from "#base/problems/fault";
@@ -22,7 +24,7 @@ async function heatedLab(context: TestContext) {
   return { ...fixture, setMode, setTarget, thermostat };
 }
 
-test("turning the thermostat off ends an earlier on, and a later one counts again", async (context) => {
+test('turning the thermostat off cancels an earlier manual "on", but not a later one', async (context) => {
   const { plug, desk, run, shown, setMode, thermostat } = await heatedLab(context);
   const ways = [() => desk.switch("lab", "heater", { state: "on" }), () => plug.press()];
   await setMode("off");
@@ -46,7 +48,7 @@ test("turning the thermostat off ends an earlier on, and a later one counts agai
   }
 });
 
-test("off and on keep their order when they arrive together, whatever the clocks say", async (context) => {
+test('a thermostat\'s "off" and a manual "on" keep their order, whatever the clocks say', async (context) => {
   const { desk, hall, run, shown, setMode } = await heatedLab(context);
   const on = () => hall.switch("lab", "heater", { state: "on" });
   await on();
@@ -61,7 +63,7 @@ test("off and on keep their order when they arrive together, whatever the clocks
   assert.equal((await shown()).mode, "manual");
 });
 
-test("a failover keeps a press that came after off, and ends one that came before", async (context) => {
+test("a failover keeps a button press only if it came after the thermostat was turned off", async (context) => {
   const { plug, lab, run, setMode } = await heatedLab(context);
   await setMode("off");
   await run(PAUSE_MS + SOON_MS);
@@ -79,7 +81,7 @@ test("a failover keeps a press that came after off, and ends one that came befor
   assert.equal(plug.isOn, false);
 });
 
-test("a target ends no off, and manual on stops at 28 °C", async (context) => {
+test('a new target doesn\'t cancel a manual "off", and a manual "on" stops at 28 °C', async (context) => {
   const { office, plug, desk, run, shown, setTarget, thermostat } = await heatedLab(context);
   await desk.switch("lab", "heater", { state: "off" });
   await setTarget(25);
@@ -92,6 +94,7 @@ test("a target ends no off, and manual on stops at 28 °C", async (context) => {
   plug.press();
   await run(SOON_MS);
   assert.equal(plug.isOn, true);
+
   desk.measure(28, { room: "lab" });
   await office.run(SOON_MS);
   assert.deepEqual(
@@ -100,7 +103,7 @@ test("a target ends no off, and manual on stops at 28 °C", async (context) => {
   );
 });
 
-test("a heater without effect is limited over failovers and restarts, until a person confirms", async (context) => {
+test("an ineffective heater stays limited across failovers and restarts, until someone confirms", async (context) => {
   const { office, plug, lab, desk, run, runUntil, shown, setTarget, thermostat } =
     await heatedLab(context);
   const problem = async () =>
@@ -121,6 +124,7 @@ test("a heater without effect is limited over failovers and restarts, until a pe
   for (const pi of office.pis) await pi.start();
   desk.measure(17, { room: "lab" });
   await run(2 * PAUSE_MS);
+
   await desk.setOffice({ mqtt: { url: "mqtt://broker", actuators: "write" } });
   assert.ok(desk.use(controlFeature).actuators.switch("lab", "heater", { state: "auto" }).ok);
   await run(SOON_MS);

@@ -1,4 +1,6 @@
-// A lamp in the network gets its command before its Pi writes the change.
+// To make a networked lamp react quickly, its Pi sends the command first, and only then writes the
+// change to the shared state.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
@@ -8,7 +10,10 @@ import { MemoryOffice } from "../../support/memory-office.ts";
 const URLS = { platform: "http", on_url: "http://lamp/on", off_url: "http://lamp/off" };
 const HTTP_LAMP = { ...URLS, kind: "light" };
 
-/** A device on the Pi `lab` that follows the motion at the Pi `desk`. It is off. */
+/**
+ * Creates a lamp on the Pi `lab` that follows a motion sensor on the Pi `desk`. The lamp is off at
+ * first.
+ */
 async function labWith(context: TestContext, settings: object) {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab");
@@ -19,7 +24,7 @@ async function labWith(context: TestContext, settings: object) {
   const move = (value: boolean) =>
     desk.call("POST /v1/readings", { sensor: "box", kind: "motion", value });
   await move(false);
-  // Until then, the other Pi may count as one that was out of contact.
+  // Wait until the other Pi no longer counts as recently out of contact.
   await office.run(30 * SECOND_MS);
 
   const lamp = lab.device("lamp");
@@ -35,7 +40,7 @@ async function labWith(context: TestContext, settings: object) {
   return { office, lab, lamp, move, desired, changes, waitUnanswered };
 }
 
-test("a lamp's change is written after its answer, or soon without one", async (context) => {
+test("a lamp's change is written after the lamp answers, or after a short wait if it doesn't", async (context) => {
   const { office, lamp, move, desired, changes, waitUnanswered } = await labWith(
     context,
     HTTP_LAMP,
@@ -51,7 +56,7 @@ test("a lamp's change is written after its answer, or soon without one", async (
   assert.deepEqual([lamp.state, desired(), changes()], ["off", "off", ["off", "on"]]);
 });
 
-test("a change that ends before the lamp has answered keeps its switch event", async (context) => {
+test("a change that is reversed before the lamp has answered still gets a switch event", async (context) => {
   const { office, lab, lamp, move, changes } = await labWith(context, HTTP_LAMP);
   const answer = () => new Promise<void>((done) => lab.context.timers.set(SECOND_MS / 2, done));
   context.mock.method(lamp, "switch", answer, { times: 1 });
@@ -76,7 +81,7 @@ for (const [what, settings] of Object.entries({
   });
 }
 
-test("a lamp that is switched manually is written without waiting", async (context) => {
+test("a manual change of a lamp is written without waiting for the answer", async (context) => {
   const { lab, desired, waitUnanswered } = await labWith(context, HTTP_LAMP);
   await lab.switch("lab", "lamp", { state: "on" });
   waitUnanswered(100);

@@ -1,4 +1,5 @@
-// A person switches a heater off in a cold room, and then something goes wrong.
+// In most of these tests, someone switches a heater off in a cold room, and then something goes
+// wrong. The manual override must last for as long as they asked, and no longer.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -20,7 +21,7 @@ const PLATFORMS = {
   tasmota: { address: ADDRESS },
 };
 
-/** `lab` serves a heater that runs. Ana may use its room. */
+/** Creates a running heater on the Pi `lab`, and a token for Ana that is limited to its room. */
 async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   const office = new MemoryOffice(context);
   const plug = office.addPlug(ADDRESS, "tasmota");
@@ -30,6 +31,7 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   const settings = { name: "heater", kind: "heating", platform, ...PLATFORMS[platform], ...limits };
   await lab.addDevices({ actuators: [settings] });
   const ana = await lab.createToken({ name: "Ana", role: "use", room: "lab" });
+
   const nowMs = () => office.world.scheduler.nowMs;
   const changes = () => (platform === "tasmota" ? plug.history : lab.device("heater").changes);
   const setTargets = () => {
@@ -44,6 +46,7 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
   };
   const shown = async (pi: MemoryPi = desk) =>
     (await pi.call<ActuatorDocument[]>("GET /v1/actuators"))[0] ?? assert.fail();
+
   // A room loses its mode when its last heater moves out.
   const modes = ["lab", "desk"].map((room) =>
     thermostatTable.change({ room, field: "mode" }, "heat"),
@@ -53,7 +56,10 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
       deviceTable.change("heater", { ...settings, pi: lab.host.id, ...changed }),
       ...("room" in changed ? modes : []),
     ]);
-  /** A power cut of all Pis, after which their clocks have moved by this much. */
+
+  /**
+   * Cuts the power of all Pis, moves their clocks by `stepMs`, and restarts those in `starting`.
+   */
   const cutPower = async (stepMs: Millis, starting = office.pis) => {
     for (const pi of office.pis) pi.kill("powerCut");
     for (const { host } of office.pis) host.parts.clock.step(stepMs);
@@ -62,18 +68,20 @@ async function coldLab(context: TestContext, platform: keyof typeof PLATFORMS) {
     setTargets();
   };
   const isOn = () => changes().at(-1)?.state === "on";
+
   setTargets();
   await lab.change(modes);
   await run(15 * SECOND_MS);
   assert.ok(isOn());
+
   const off = (forMs = OFF_MS) => desk.switch("lab", "heater", { state: "off", forMs }, ana);
   return { office, lab, desk, plug, nowMs, changes, isOn, run, shown, edit, cutPower, off, ana };
 }
 
 type ColdLab = Awaited<ReturnType<typeof coldLab>>;
 
-/** Each calls `off` at its start. */
-const MISFORTUNES: Record<string, (cold: ColdLab) => Promise<unknown>> = {
+/** Each scenario first switches the heater off, and then causes the disruption that it names. */
+const DISRUPTIONS: Record<string, (cold: ColdLab) => Promise<unknown>> = {
   "kill -9 right after the answer, and a second restart": async ({ lab, off, run }) => {
     await off();
     for (const _ of [1, 2]) {
@@ -100,8 +108,8 @@ const MISFORTUNES: Record<string, (cold: ColdLab) => Promise<unknown>> = {
 };
 
 for (const platform of ["relay", "ir", "tasmota"] as const) {
-  for (const [what, happen] of Object.entries(MISFORTUNES)) {
-    test(`${platform}: manual off outlives ${what}, and ends on time`, async (context) => {
+  for (const [what, happen] of Object.entries(DISRUPTIONS)) {
+    test(`a manual "off" (${platform}) survives ${what}, and ends on time`, async (context) => {
       const cold = await coldLab(context, platform);
       const endMs = cold.nowMs() + OFF_MS;
       await happen(cold);
@@ -112,13 +120,14 @@ for (const platform of ["relay", "ir", "tasmota"] as const) {
         cold.changes().map(({ state }) => state),
         ["on", "off"],
       );
+
       await cold.run(30 * SECOND_MS);
       assert.ok(cold.isOn());
     });
   }
 }
 
-test("manual off outlives a failover by a Pi that the first could not tell", async (context) => {
+test('a manual "off" applies after a failover, even if the first Pi never received it', async (context) => {
   const { lab, off, run, isOn, shown } = await coldLab(context, "tasmota");
   lab.kill();
   await off();
@@ -128,36 +137,40 @@ test("manual off outlives a failover by a Pi that the first could not tell", asy
   assert.ok(isOn());
 });
 
-test("manual off waits for a Pi that is offline, says so, and ends on time", async (context) => {
+test('a manual "off" for an offline Pi is shown as waiting, applies later and ends on time', async (context) => {
   const { office, lab, desk, off, run, isOn, shown } = await coldLab(context, "relay");
   const connect = office.partition([lab], [desk]);
   await run(MINUTE_MS);
   await off(13 * MINUTE_MS);
   assert.match((await shown()).problem ?? "", problemPattern("request-waiting"));
+
   await run(10 * MINUTE_MS);
   connect();
   await run(2 * MINUTE_MS);
   const { who, problem } = await shown();
   assert.deepEqual([isOn(), who, problem], [false, "Ana", undefined]);
+
   await run(75 * SECOND_MS);
   assert.ok(isOn());
 });
 
-test("off for a week ends after a week, also if all Pis were off for days", async (context) => {
+test('a manual "off" for a week ends after a week, even if all Pis were off for days', async (context) => {
   const { off, run, isOn, shown, cutPower } = await coldLab(context, "relay");
   await off(WEEK_MS);
   await run(5 * SECOND_MS);
   const promisedMs = Date.parse((await shown()).until ?? "");
+
   await cutPower(6 * DAY_MS);
   await run(15 * SECOND_MS);
   assert.equal(isOn(), false);
   assert.ok(Math.abs(Date.parse((await shown()).until ?? "") - promisedMs) <= MINUTE_MS);
+
   await cutPower(DAY_MS);
   await run(15 * SECOND_MS);
   assert.ok(isOn());
 });
 
-test("manual off does not end when the clocks jump", async (context) => {
+test('a manual "off" doesn\'t end when the clocks jump forward', async (context) => {
   const { office, off, run, isOn } = await coldLab(context, "relay");
   await off();
   await run(5 * SECOND_MS);
@@ -166,18 +179,19 @@ test("manual off does not end when the clocks jump", async (context) => {
   assert.equal(isOn(), false);
 });
 
-test("manual off lasts when the clocks are lost, but does not begin again", async (context) => {
+test('a manual "off" continues when the clocks are reset, without starting over', async (context) => {
   const { lab, off, run, isOn, cutPower } = await coldLab(context, "relay");
   await off(7 * MINUTE_MS);
   await run(6 * MINUTE_MS);
   await cutPower(DAY_MS - lab.context.clock.wallMs());
   await run(30 * SECOND_MS);
   assert.equal(isOn(), false);
+
   await run(2 * MINUTE_MS);
   assert.ok(isOn());
 });
 
-test("the button interrupts manual off, but the other half of a partitioned office does not", async (context) => {
+test("a plug's button interrupts a manual \"off\", but the other side of a partition doesn't", async (context) => {
   const { office, lab, desk, plug, off, run, isOn, shown, edit } = await coldLab(
     context,
     "tasmota",
@@ -185,11 +199,13 @@ test("the button interrupts manual off, but the other half of a partitioned offi
   await edit({ max_run_time: "1min" });
   await off(WEEK_MS);
   await run(15 * SECOND_MS);
+
   plug.press();
   await run(30 * SECOND_MS);
   assert.deepEqual([isOn(), (await shown()).reason.type], [true, "at-device"]);
   await run(45 * SECOND_MS);
   assert.deepEqual([isOn(), (await shown()).who], [false, "Ana"]);
+
   office.partition([lab], [desk]);
   await run(30 * SECOND_MS);
   plug.command("on");
@@ -197,12 +213,13 @@ test("the button interrupts manual off, but the other half of a partitioned offi
   assert.equal(isOn(), false);
 });
 
-test("automatic in the new room ends manual off from the old one", async (context) => {
+test('switching a moved heater to "auto" cancels a manual "off" from its previous room', async (context) => {
   const { desk, off, run, isOn, edit } = await coldLab(context, "relay");
   await off(WEEK_MS);
   await edit({ room: "desk" });
   await run(10 * SECOND_MS);
   assert.equal(isOn(), false);
+
   await desk.switch("desk", "heater", { state: "auto" });
   await run(10 * SECOND_MS);
   await edit({ room: "lab" });
@@ -216,15 +233,17 @@ test("a request that ends early is reported for as long as it should have lasted
   await desk.switch("lab", "heater", { state: "on", forMs: MINUTE_MS });
   await run(10 * SECOND_MS);
   assert.equal(await isReported(), false);
+
   lab.kill();
   await lab.start();
   await run(15 * SECOND_MS);
   assert.ok(await isReported(), "a restart has ended it");
+
   await run(45 * SECOND_MS);
   assert.equal(await isReported(), false);
 });
 
-test("manual off lasts when its API token is revoked", async (context) => {
+test('a manual "off" continues after its API token is revoked', async (context) => {
   const { desk, ana, off, run, isOn, shown } = await coldLab(context, "relay");
   await off();
   await run(5 * SECOND_MS);

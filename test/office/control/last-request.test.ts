@@ -4,7 +4,7 @@ import { MINUTE_MS } from "#base/time/time";
 import { NewRequests, ticketFor } from "#office/control/last-request";
 import { Node } from "../../mesh/replica-bench.ts";
 
-test("a ticket is new although its Pi has missed an entry that was overwritten", () => {
+test("a request's ticket counts as new even if its Pi missed an entry that was later overwritten", () => {
   const lab = new Node(0, 1);
   const desk = new Node(1, 1);
   const requests = new NewRequests(lab.replica, lab.id, 0);
@@ -19,7 +19,7 @@ test("a ticket is new although its Pi has missed an entry that was overwritten",
     requests.noteWrites(minute * MINUTE_MS);
   }
 
-  // With equal entries, no exchange closes the gap.
+  // Both replicas have the same entries, so no synchronisation will ever fill the gap.
   assert.deepEqual(desk.replica.originDigest(lab.id), lab.replica.originDigest(lab.id));
   assert.ok(requests.isNew(ticket()));
   assert.ok(!requests.isNew(early));

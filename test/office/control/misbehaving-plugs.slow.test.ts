@@ -1,4 +1,5 @@
-// Each second, `run` checks that the page shows the relay's state or none within 15 s.
+// While `run` advances the time, it checks every second that the dashboard never shows a wrong
+// state for more than 15 s. Showing the state as unknown is allowed.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -9,7 +10,7 @@ import { problemPattern } from "../../support/problems.ts";
 import { ADDRESS, heatedByPlug, MODELS, PAUSE_MS, RUN_MS } from "./plug-office.ts";
 
 for (const model of MODELS) {
-  test(`${model}: after a reboot that leaves it off, it pauses`, async (context) => {
+  test(`a ${model} plug that is off after a reboot waits for its minimum off time`, async (context) => {
     const { plug, run, runUntil, shown, assertBounds } = await heatedByPlug(context, model, {
       restores: false,
     });
@@ -21,13 +22,14 @@ for (const model of MODELS) {
     assertBounds();
   });
 
-  test(`${model}: a tripped protection stays tripped until a person resets it`, async (context) => {
+  test(`a tripped ${model} plug stays off until a person resets it`, async (context) => {
     const { plug, lab, desk, run, runUntil, shown } = await heatedByPlug(context, model);
     plug.overload();
     await run(40 * SECOND_MS);
     const { state, reason, problem } = await shown();
     assert.deepEqual([state, reason.type], ["off", "tripped"]);
     assert.match(problem ?? "", problemPattern("plug-tripped", { protection: "overload" }));
+
     const alerts = await desk.call<AlertDocument[]>("GET /v1/alerts");
     const failures = alerts.filter(({ severity }) => severity === "warning");
     assert.deepEqual(
@@ -44,17 +46,19 @@ for (const model of MODELS) {
       await run(PAUSE_MS + 20 * SECOND_MS);
     }
     assert.deepEqual(plug.changes, ["on", "off"]);
+
     plug.loadW = 1_000;
     await desk.switch("lab", "heater", { state: "auto" });
     await runUntil("on", 5 * SECOND_MS);
   });
 
-  test(`${model}: its button is shown and respected, within the maximum run time`, async (context) => {
+  test(`a button press on a ${model} plug is shown and respected, within the maximum run time`, async (context) => {
     const { office, plug, run, runUntil, shown, assertBounds } = await heatedByPlug(context, model);
     plug.press();
     await run(15 * SECOND_MS);
     const { state, mode, reason } = await shown();
     assert.deepEqual([state, mode, reason.type], ["off", "manual", "at-device"]);
+
     await run(2 * PAUSE_MS);
     plug.press();
     await runUntil("off", RUN_MS + SECOND_MS);
@@ -62,6 +66,7 @@ for (const model of MODELS) {
       (plug.history[3]?.atMs ?? 0) - (plug.history[2]?.atMs ?? 0) > RUN_MS - 10 * SECOND_MS,
     );
     await runUntil("on", PAUSE_MS + 10 * SECOND_MS);
+
     if (model === "tasmota") {
       await run(5 * SECOND_MS);
       plug.press();
@@ -72,7 +77,7 @@ for (const model of MODELS) {
     assertBounds();
   });
 
-  test(`${model}: a lost command is repeated until the plug confirms it`, async (context) => {
+  test(`a lost command is repeated until a ${model} plug confirms it`, async (context) => {
     const { plug, desk, run, runUntil, shown, assertBounds } = await heatedByPlug(context, model);
     plug.loseCommands = 3;
     await desk.switch("lab", "heater", { state: "off" });
@@ -80,6 +85,7 @@ for (const model of MODELS) {
     const { desired, state } = await shown();
     assert.deepEqual([desired, state], ["off", "on"]);
     assert.match((await shown()).problem ?? "", problemPattern("plug-not-switching"));
+
     await runUntil("off", 15 * SECOND_MS);
     await run(5 * SECOND_MS);
     assert.equal((await shown()).reason.type, "manual");
@@ -87,7 +93,7 @@ for (const model of MODELS) {
     assertBounds();
   });
 
-  test(`${model}: another plug with its address is never switched, by no Pi`, async (context) => {
+  test(`no Pi switches another plug that has taken over the address of a ${model} plug`, async (context) => {
     const { office, plug, lab, run, runUntil, shown, assertBounds } = await heatedByPlug(
       context,
       model,
@@ -98,9 +104,11 @@ for (const model of MODELS) {
     await run(15 * SECOND_MS);
     assert.equal((await shown()).state, null);
     assert.match((await shown()).problem ?? "", problemPattern("device-address-taken"));
+
     lab.kill();
     await run(5 * MINUTE_MS);
     assert.equal(plug.isOn, false, "by its own timer");
+
     office.lan.isMapped = true;
     await runUntil("on", PAUSE_MS + 10 * SECOND_MS);
     assert.deepEqual(stranger.changes, []);
@@ -108,7 +116,7 @@ for (const model of MODELS) {
   });
 }
 
-test("a plug that reboots and restores its state gets its timer back, and its run goes on counting", async (context) => {
+test("a plug that reboots and switches back on gets its timer again, and keeps its run time", async (context) => {
   const { plug, lab, desk, hall, office, run, runUntil } = await heatedByPlug(
     context,
     "shelly-plus",
@@ -118,8 +126,10 @@ test("a plug that reboots and restores its state gets its timer back, and its ru
   plug.cutPower(SECOND_MS);
   await run(10 * SECOND_MS);
   assert.ok(plug.isOn && plug.timerLeftS > 100);
+
   await runUntil("off", 5 * MINUTE_MS);
   await runUntil("on", PAUSE_MS + 10 * SECOND_MS);
+
   for (const pi of [lab, desk, hall]) pi.kill();
   await office.run(2 * MINUTE_MS);
   assert.equal(plug.isOn, false);
@@ -130,23 +140,26 @@ test("a plug that runs out of nonces keeps running, and still obeys", async (con
     password: "secret",
   });
   plug.shelly.restart();
-  /** Another program takes all the nonces that it can get. */
-  const crowd = async (seconds: number) => {
+
+  /** Simulates another program that keeps using up the plug's nonces. */
+  const exhaustNonces = async (seconds: number) => {
     for (let second = 0; second < seconds; second++) {
       plug.takeNonces(33);
       await run(SECOND_MS);
     }
   };
-  await crowd(150);
+
+  await exhaustNonces(150);
   assert.deepEqual(plug.changes, ["on"]);
+
   plug.shelly.restart();
   await desk.switch("lab", "heater", { state: "off" });
-  await crowd(15);
+  await exhaustNonces(15);
   assert.deepEqual(plug.changes, ["on", "off"]);
   assertBounds();
 });
 
-test("an API token resets a trip", async (context) => {
+test("a request with an API token resets a tripped plug", async (context) => {
   const { plug, desk, run } = await heatedByPlug(context, "shelly-plus");
   const token = await desk.createToken({ name: "Rui", role: "use" });
   plug.overload();
@@ -159,15 +172,17 @@ test("an API token resets a trip", async (context) => {
   assert.equal(plug.isOn, true);
 });
 
-test("a command over MQTT does not reset a trip, and the plug's button does", async (context) => {
+test("a tripped plug is reset by its button, but not by a command over MQTT", async (context) => {
   const { plug, desk, run, shown } = await heatedByPlug(context, "shelly-plus");
   await desk.setOffice({ mqtt: { url: "mqtt://broker", actuators: "write" } });
   plug.overload();
   await run(2 * PAUSE_MS);
   plug.loadW = 1_000;
+
   assert.ok(desk.use(controlFeature).actuators.switch("lab", "heater", { state: "on" }).ok);
   await run(15 * SECOND_MS);
   assert.equal(plug.isOn, false);
+
   plug.press();
   await run(15 * SECOND_MS);
   assert.deepEqual([plug.isOn, (await shown()).reason.type], [true, "at-device"]);

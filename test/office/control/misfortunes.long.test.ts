@@ -5,6 +5,6 @@ import { playMisfortunes } from "./unlucky-office.ts";
 const SEEDS = 200;
 
 for (let seed = 1; seed <= SEEDS; seed++) {
-  test(`the misfortunes of seed ${seed} keep the promises`, (context) =>
+  test(`the safety guarantees hold during random failures (seed ${seed})`, (context) =>
     playMisfortunes(context, seed, 15 * MINUTE_MS));
 }

@@ -15,12 +15,12 @@ for (const [seed, what] of [
   [45, "a row that comes back late"],
   [48, "a slow plug whose timer is about to end"],
 ] as const) {
-  test(`random misfortunes keep the promises: ${what}`, (context) =>
+  test(`the safety guarantees hold during random failures, including ${what}`, (context) =>
     playMisfortunes(context, seed, 12 * MINUTE_MS));
 }
 
 for (const walled of ["desk", "hall"] as const) {
-  test(`a Pi that can't reach a plug leaves the failover to the next: ${walled}`, async (context) => {
+  test(`if the ${walled} Pi can't reach a plug, it leaves the failover to the next Pi`, async (context) => {
     const heated = await heatedByPlug(context, "shelly1");
     const { plug, lab, shown, run } = heated;
     heated[walled].reachesPlugs = false;
@@ -28,18 +28,20 @@ for (const walled of ["desk", "hall"] as const) {
     lab.kill();
     await run(3 * MINUTE_MS);
     assert.equal((await shown()).state, "on");
+
     await lab.start();
     await run(30 * SECOND_MS);
     assert.deepEqual([(await shown()).node, plug.changes], ["lab-0", ["on"]]);
   });
 }
 
-test("a plug that its own Pi can't reach is failing, and works after a move to another Pi", async (context) => {
+test("a plug that its Pi can't reach is shown as failing, and works once moved to another Pi", async (context) => {
   const { plug, lab, desk, settings, run, shown } = await heatedByPlug(context, "shelly-plus");
   const listed = async () => (await desk.call<DeviceDocument[]>("GET /v1/devices"))[0]?.state;
   lab.reachesPlugs = false;
   await run(15 * SECOND_MS);
   assert.deepEqual([await listed(), (await shown()).state], ["failing", null]);
+
   await desk.change([deviceTable.change("heater", { ...settings, pi: desk.host.id, room: "lab" })]);
   await run(3 * MINUTE_MS);
   assert.deepEqual([await listed(), plug.changes], ["ok", ["on"]]);
@@ -56,7 +58,7 @@ test("a run does not get longer when all Pis restart", async (context) => {
   assertBounds();
 });
 
-test("a Pi that only heard of a trip still knows it after a power cut of all Pis", async (context) => {
+test("a Pi remembers that another Pi's plug has tripped, even after a power cut of all Pis", async (context) => {
   const { office, plug, desk, run, shown } = await heatedByPlug(context, "tasmota");
   plug.overload();
   await run(20 * SECOND_MS);
@@ -66,7 +68,7 @@ test("a Pi that only heard of a trip still knows it after a power cut of all Pis
   assert.deepEqual([(await shown()).reason.type, plug.changes], ["tripped", ["on", "off"]]);
 });
 
-test("a trip counts again when the only Pi that knows it returns, until it is reset", async (context) => {
+test("a trip applies again when the only Pi that knows of it returns, until it is reset", async (context) => {
   const { office, plug, lab, desk, hall, run, runUntil, shown } = await heatedByPlug(
     context,
     "tasmota",
@@ -75,12 +77,14 @@ test("a trip counts again when the only Pi that knows it returns, until it is re
   plug.overload();
   await office.run(20 * SECOND_MS);
   lab.kill("powerCut");
+
   plug.loadW = 1_000;
   for (const pi of [desk, hall]) await pi.start();
   await office.run(PAUSE_MS);
   await lab.start();
   await run(20 * SECOND_MS);
   assert.equal((await shown()).reason.type, "tripped");
+
   lab.kill();
   await run(30 * SECOND_MS);
   await desk.switch("lab", "heater", { state: "auto" });
@@ -90,13 +94,14 @@ test("a trip counts again when the only Pi that knows it returns, until it is re
   await runUntil("on", 2 * PAUSE_MS);
 });
 
-test("a Pi that started during a run ends it in time, although the first Pi's clock was wrong", async (context) => {
+test("a Pi that starts during a run ends it on time, even if the first Pi's clock was wrong", async (context) => {
   const heated = await heatedByPlug(context, "shelly1");
   const { office, lab, desk, hall, run, runUntil, assertBounds } = heated;
   for (const pi of [desk, hall]) pi.kill();
   lab.host.parts.clock.step(HOUR_MS);
   await lab.switch("lab", "heater", { state: "on", forMs: RUN_MS });
   await office.run(2 * MINUTE_MS);
+
   for (const pi of [desk, hall]) await pi.start();
   desk.measure(17, { room: "lab" });
   await run(20 * SECOND_MS);
@@ -106,17 +111,19 @@ test("a Pi that started during a run ends it in time, although the first Pi's cl
 });
 
 for (const model of MODELS) {
-  test(`${model}: a wrong state is corrected within 15 s of the plug being reachable`, async (context) => {
+  test(`a ${model} plug's wrong state is corrected within 15 s of it becoming reachable`, async (context) => {
     const { office, plug, lab, desk, run, runUntil } = await heatedByPlug(context, model);
-    // Each request then waits for its time limit.
+    // With this delay, every request times out.
     office.lan.delayMs = 20 * SECOND_MS;
     plug.fault = "slow";
     await desk.switch("lab", "heater", { state: "off" });
     await run(17 * SECOND_MS);
+
     office.lan.delayMs = 0;
     plug.fault = "none";
     await runUntil("off", 15 * SECOND_MS);
     await run(5 * SECOND_MS);
+
     lab.reachesPlugs = false;
     await run(10 * SECOND_MS);
     plug.command("on");
@@ -131,6 +138,7 @@ test("a plug that is off and still draws power is reported", async (context) => 
   await desk.switch("lab", "heater", { state: "off" });
   await run(15 * SECOND_MS);
   assert.equal((await shown()).problem, undefined, "its meter may lag");
+
   await run(30 * SECOND_MS);
   assert.match((await shown()).problem ?? "", problemPattern("relay-stuck"));
 });
@@ -155,7 +163,7 @@ test("a plug that is removed while its Pi is off is switched off and released", 
   assert.deepEqual([plug.changes, plug.tasmota.pulseS], [["on", "off"], 0]);
 });
 
-test("an MQTT actuator is confirmed only while its broker and the device answer", async (context) => {
+test("an MQTT actuator's state is known only while both its broker and the device answer", async (context) => {
   const office = new MemoryOffice(context);
   let hear = (_: string | undefined) => {};
   let working = "all";
@@ -170,6 +178,7 @@ test("an MQTT actuator is confirmed only while its broker and the device answer"
     if (!isConnected) hear(retained);
     isConnected = true;
   };
+
   office.openBroker = () => (subscription) => {
     hear = (text) =>
       subscription?.hear(text ? { topic: "lamp", text, isRetained: false } : undefined);
@@ -181,6 +190,7 @@ test("an MQTT actuator is confirmed only while its broker and the device answer"
     };
     return { connect, publish, close: () => {} };
   };
+
   const lab = await office.add("lab-0", "lab");
   const topics = { topic: "lamp/set", state_topic: "lamp", on_text: "ON {seconds}" };
   await lab.addDevices({
@@ -191,31 +201,38 @@ test("an MQTT actuator is confirmed only while its broker and the device answer"
     const [lamp] = await lab.call<ActuatorDocument[]>("GET /v1/actuators");
     return `${lamp?.state}, ${lamp?.reason.type}`;
   };
+
   assert.equal(await shownAfter(15), "off, no-rule");
   await lab.switch("lab", "lamp", { state: "on" });
   assert.equal(await shownAfter(200), "on, manual");
+
   working = "nothing";
   assert.equal(await shownAfter(15), "null, manual");
   working = "all";
   assert.equal(await shownAfter(15), "on, manual");
+
   hear("OFF");
   assert.equal(await shownAfter(15), "off, at-device");
   await lab.switch("lab", "lamp", { state: "on" });
   assert.equal(await shownAfter(15), "on, manual");
+
   working = "only the broker";
   assert.equal(await shownAfter(135), "null, manual");
 });
 
-test("a press of the button that a person has ended does not return from a Pi that was cut off", async (context) => {
+test("a button press that someone has cancelled doesn't come back from a Pi that was cut off", async (context) => {
   const { office, plug, lab, desk, hall, shown } = await heatedByPlug(context, "shelly-plus");
   plug.press();
   await office.run(10 * SECOND_MS);
+
   hall.reachesPlugs = false;
   const heal = office.partition([hall], [lab, desk]);
   await office.run(MINUTE_MS);
+
   desk.measure(22, { room: "lab" });
   await desk.switch("lab", "heater", { state: "auto" });
   await office.run(5 * SECOND_MS);
+
   for (const pi of [lab, desk]) pi.kill("powerCut");
   await office.run(12 * MINUTE_MS);
   heal();

@@ -13,6 +13,7 @@ async function labWith(context: TestContext, rule: object) {
   });
   await lab.setOffice({ rules: { lights: { ...rule, switch: "light" } } });
   await office.run(6 * SECOND_MS);
+
   const push = (kind: string, value: boolean) =>
     desk.call("POST /v1/readings", { sensor: "box", kind, value });
   return { office, push, lamp: lab.device("lamp") };
@@ -38,6 +39,7 @@ test("a light goes off 10 minutes after the end of the motion, not its start", a
   await push("motion", false);
   await office.run(5 * MINUTE_MS - SECOND_MS);
   assert.equal(lamp.state, "on");
+
   await office.run(7 * SECOND_MS);
   assert.deepEqual(
     lamp.changes.map(({ state }) => state),

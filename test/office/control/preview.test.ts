@@ -7,17 +7,18 @@ import { storePast } from "./stored-past.ts";
 
 const HOUR_S = 3_600;
 
-test("a preview counts short peaks that the means of hours hide, for any span", async (context) => {
+test("a preview counts short peaks that hourly averages would hide, whatever its time span", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-0", "lab");
-  // Above the limit for 20 minutes of each hour. The mean of an hour is 800.
+  // CO₂ is above the limit for 20 minutes of each hour, although the hourly average is only 800.
   const valueAt = (atMs: number) => (atMs % HOUR_MS < 20 * MINUTE_MS ? 1_200 : 600);
   storePast(pi, { hour: 2, minute: 2 }, [{ sensor: "air", kind: "co2", valueAt }]);
+
   const rule = { kind: "co2", above: 900, switch: "ventilation" };
   for (const span of ["3d", "8d"]) {
     const body = { room: "lab", rule, for: span };
     const preview = await office.wait(pi.call<RulePreviewDocument>("POST /v1/rules/try", body));
-    // Two days, and today until 8:00.
+    // The history covers 56 hours: two days, plus today until 8:00.
     assert.deepEqual([preview.on_s, preview.starts], [(56 * HOUR_S) / 3, 56]);
     assert.ok(preview.points.length <= 1_101);
     const shownS = preview.points.reduce((sum, [, , share]) => sum + share * preview.step_s, 0);
@@ -25,7 +26,7 @@ test("a preview counts short peaks that the means of hours hide, for any span", 
   }
 });
 
-test("a thermostat is tried with the week, the people and the windows of the past", async (context) => {
+test("a thermostat's preview uses the working hours, and past occupancy and open windows", async (context) => {
   const office = new MemoryOffice(context);
   const devices = `
 actuators: [{ name: heater, kind: heating, platform: simulated_switch }]
@@ -34,6 +35,7 @@ sensors:
   - { id: door, name: door, platform: push, mounted_on: door }`;
   const pi = await office.add("lab-0", "lab", devices);
   for (const sensor of ["window", "door"]) pi.measure(1, { kind: "contact", sensor });
+
   // It is Monday 8:00 now, and the preview begins on Friday at 8:00.
   const fridayMs = Date.UTC(2026, 0, 2);
   const during = (from: number, to: number) => (atMs: number) =>
@@ -49,16 +51,21 @@ sensors:
     { sensor: "window", kind: "contact", valueAt: (atMs) => 1 - during(12, 13)(atMs) },
     { sensor: "door", kind: "contact", valueAt: () => 0 },
   ]);
+
+  /** Returns the hours of heating with the proposed settings, in total and in an empty room. */
   const hoursWith = async (proposed: object) => {
     const body = { kind: "heating", for: "3d", ...proposed };
     const tried = pi.call<RulePreviewDocument>("POST /v1/thermostats/lab/try", body);
     const { on_s: onS, empty_s: emptyS } = await office.wait(tried);
     return [onS, emptyS ?? Number.NaN].map((seconds) => Math.round(seconds / HOUR_S));
   };
-  // Friday without the open window, the visit, and an early start of two hours for two degrees.
+
+  // The heater runs for 9 hours on Friday (the window was open for one), for 1 hour during the
+  // visit, and for 2 hours of early start on Monday to gain two degrees.
   assert.deepEqual(await hoursWith({}), [9 + 1 + 2, 2]);
   assert.deepEqual(await hoursWith({ comfort: 19 }), [0, 0]);
   assert.deepEqual(await hoursWith({ eco: 20 }), [72 - 1, 72 - 11]);
+
   await assert.rejects(
     hoursWith({ kind: "cooling" }),
     /Lab has no devices that support the mode "cool"/,

@@ -21,7 +21,7 @@ async function problemWith(pi: MemoryPi, rule: object) {
   return faultsOf(alerts, "rule-ignored", "rule-without-device");
 }
 
-test("a rule that switches no device is a problem", async (context) => {
+test("a rule that matches no device is reported as a problem", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab", LAMP);
   assert.deepEqual(await problemWith(pi, { switch: "lamp" }), []);
   assert.deepEqual(await problemWith(pi, { switch: "lmp" }), [
@@ -33,7 +33,7 @@ test("a rule that switches no device is a problem", async (context) => {
   ]);
 });
 
-test("a rule against frost can't name a heater, and is reported if the heater comes later", async (context) => {
+test("a rule for a heater is refused, or reported as ignored if the heater is added later", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-0", "lab");
   await problemWith(pi, { switch: "heater" });
   await pi.addDevices(HEATER);
@@ -44,31 +44,39 @@ test("a rule against frost can't name a heater, and is reported if the heater co
   await pi.setOffice({ rules: { cold: null } });
 });
 
-test("a light keeps its days in the office's zone, its room's hours and holidays, with switch events", async (context) => {
+test("a light's rule respects the office's time zone, the room's hours and holidays", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-0", "lab", LAMP);
   await pi.addDevices(HEATER);
+
   const nowMs = pi.context.clock.wallMs();
-  // The day in one of these zones is not that of UTC.
+  // At any time, at least one of these zones has a different date than UTC.
   const [zone = ""] = ["Etc/GMT-14", "Etc/GMT+12"].filter(
-    (one) => localTime(one, nowMs).date !== localTime("UTC", nowMs).date,
+    (candidate) => localTime(candidate, nowMs).date !== localTime("UTC", nowMs).date,
   );
   const { date, weekday } = localTime(zone, nowMs);
-  const each = (hours: string) => Object.fromEntries(WEEKDAYS.map((day) => [day, hours]));
+
+  const everyDay = (hours: string) => Object.fromEntries(WEEKDAYS.map((day) => [day, hours]));
   const stateAfter = async (patch: object) => {
     await pi.setOffice(patch);
     await office.run(6_000);
     return (await pi.call<{ state: string }>("GET /v1/actuators/lab/lamp")).state;
   };
+
   const lamp = { days: [RULE_DAYS[weekday]], switch: "light" };
   assert.equal(await stateAfter({ rules: { lamp } }), "off");
-  assert.equal(await stateAfter({ office: { time_zone: zone }, week: each("closed") }), "on");
+  assert.equal(await stateAfter({ office: { time_zone: zone }, week: everyDay("closed") }), "on");
   assert.equal(await stateAfter({ rules: { lamp: { hours: "working" } } }), "off");
+
   await pi.change([
-    thermostatTable.change({ room: "lab", field: "hours" }, each("00:00-24:00") as WrittenHours),
+    thermostatTable.change(
+      { room: "lab", field: "hours" },
+      everyDay("00:00-24:00") as WrittenHours,
+    ),
   ]);
   assert.equal(await stateAfter({}), "on");
   assert.equal(await stateAfter({ week: { holidays: [date] } }), "off");
+
   const switchEvents = await pi.call<SwitchEventDocument[]>("GET /v1/actuators/lab/lamp/events");
   assert.ok(switchEvents.length >= 4 && switchEvents.every(({ valid }) => valid));
 });
@@ -79,6 +87,7 @@ test("a new office says to open a window after five minutes of stuffy air", asyn
   pi.measure(1_200, { kind: "co2" });
   await office.run(290_000);
   assert.deepEqual(await readRuleMessages(pi, "lab"), []);
+
   await office.run(20_000);
   assert.deepEqual(await readRuleMessages(pi, "lab"), [textsIn("en", "rule-messages")("stuffy")]);
 });

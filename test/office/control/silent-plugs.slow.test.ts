@@ -1,4 +1,5 @@
-// Plugs that can be read, and stop confirming. None has Zigbee2MQTT's optional availability.
+// Tests plugs that normally report their state, but stop confirming commands. None of them uses
+// Zigbee2MQTT's optional availability messages.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -43,23 +44,28 @@ async function heatedLab(context: TestContext, settings: object) {
   await desk.call("PUT /v1/targets/lab/temperature", { value: 21 });
   await desk.call("PATCH /v1/thermostats/lab", { mode: "heat" });
 
-  /** The actuator on the other Pi, after the room has had this temperature for a while. */
+  /**
+   * Keeps the room at `degC` for a while, and returns what the other Pi then shows. `brief`
+   * consists of the actuator's state, the thermostat's action and the type of the alert.
+   */
   const shownAfter = async (spanMs: Millis, degC: number) => {
     desk.measure(degC, { room: "lab" });
     await office.run(spanMs);
+
     const [actuator] = await desk.call<ActuatorDocument[]>("GET /v1/actuators");
     const { action } = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
-    const all = await desk.call<Problem[]>("GET /v1/alerts");
-    const alert = all.find(({ subject }) => subject.id === "heater");
+    const alerts = await desk.call<Problem[]>("GET /v1/alerts");
+    const alert = alerts.find(({ subject }) => subject.id === "heater");
     assert.equal(actuator?.problem, alert?.text);
     return { brief: `${actuator?.state}, ${action}, ${alert?.type}`, alert };
   };
+
   assert.equal((await shownAfter(MINUTE_MS, 17)).brief, "on, heating, undefined");
   return { office, plug, link, lab, shownAfter };
 }
 
 for (const [name, settings] of Object.entries(PLUGS)) {
-  test(`${name} that does not confirm "off" may still be on, until it does`, async (context) => {
+  test(`${name} is reported as possibly on until it confirms "off"`, async (context) => {
     const { plug, shownAfter } = await heatedLab(context, settings);
     plug.answers = "nothing";
     const { brief, alert = assert.fail("no alert") } = await shownAfter(MINUTE_MS, 28);
@@ -87,7 +93,7 @@ for (const [name, settings] of Object.entries(PLUGS)) {
   });
 }
 
-test('an old "off" confirms nothing after an "on" that may have arrived', async (context) => {
+test('an old report of "off" is no longer trusted once an "on" may have reached the plug', async (context) => {
   const { plug, shownAfter } = await heatedLab(context, PLUGS["another discovered plug"]);
   assert.equal((await shownAfter(20 * SECOND_MS, 28)).brief, "off, idle, undefined");
   plug.answers = "nothing";
@@ -95,7 +101,7 @@ test('an old "off" confirms nothing after an "on" that may have arrived', async 
   assert.match((await shownAfter(MINUTE_MS, 28)).alert?.text ?? "", MAY_BE_ON);
 });
 
-test("a silent plug may still be on after its Pi has restarted", async (context) => {
+test("a silent plug is still reported as possibly on after its Pi has restarted", async (context) => {
   const { plug, lab, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
   plug.answers = "nothing";
   await shownAfter(MINUTE_MS, 28);
@@ -113,12 +119,13 @@ test("a plug that dies while it is off is reported, but not as on", async (conte
   assert.doesNotMatch(alert?.text ?? "", MAY_BE_ON);
 });
 
-test("a plug that can't be asked, or loses one command, is no problem", async (context) => {
+test("a plug that ignores state requests, or loses one command, raises no alert", async (context) => {
   const { plug, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
   plug.answers = "commands";
   for (let step = 0; step < 60; step++) {
     assert.equal((await shownAfter(15 * SECOND_MS, 17)).alert, undefined);
   }
+
   plug.loseCommands = 1;
   for (let step = 0; step < 12; step++) {
     assert.equal((await shownAfter(5 * SECOND_MS, 28)).alert, undefined);
@@ -126,7 +133,7 @@ test("a plug that can't be asked, or loses one command, is no problem", async (c
   assert.equal(plug.state, "off");
 });
 
-test("a plug behind a failed broker may still be on", async (context) => {
+test("a plug is reported as possibly on when its broker fails", async (context) => {
   const { office, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
   for (const pi of office.pis) office.broker.refused.add(pi);
   const { brief, alert } = await shownAfter(MINUTE_MS, 28);
@@ -134,7 +141,7 @@ test("a plug behind a failed broker may still be on", async (context) => {
   assert.match(alert?.text ?? "", MAY_BE_ON);
 });
 
-test("a plug on Wi-Fi may still be on, until its own timer has ended", async (context) => {
+test("an unreachable Wi-Fi plug is reported as possibly on until its own timer has run out", async (context) => {
   const { plug, run, shown } = await heatedByPlug(context, "shelly-plus");
   plug.fault = "slow";
   await run(20 * SECOND_MS);
@@ -142,12 +149,13 @@ test("a plug on Wi-Fi may still be on, until its own timer has ended", async (co
   const { problem = "" } = await shown();
   assert.match(problem, unreachable);
   assert.match(problem, MAY_BE_ON);
+
   await run(3 * MINUTE_MS);
   assert.match((await shown()).problem ?? "", unreachable);
   assert.doesNotMatch((await shown()).problem ?? "", MAY_BE_ON);
 });
 
-test("a board without a timer, as with ESPHome, may be on while it is silent", async (context) => {
+test("a silent ESPHome board, which has no timer, keeps being reported as possibly on", async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-0", "lab");
   const board = { address: "192.0.2.60", mac: "06:35:69:ab:f6:79", entity: "fan" };
@@ -165,7 +173,7 @@ test("a board without a timer, as with ESPHome, may be on while it is silent", a
   assert.match(actuator?.problem ?? "", MAY_BE_ON);
 });
 
-test('a Zigbee plug that draws power beside a cached "off" is asked, and shown as on', async (context) => {
+test('a Zigbee plug that draws power despite a cached "off" is queried, and shown as on', async (context) => {
   const { plug, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
   await shownAfter(MINUTE_MS, 24);
   plug.report({ power: 0 });
@@ -177,7 +185,7 @@ test('a Zigbee plug that draws power beside a cached "off" is asked, and shown a
   assert.match((await shownAfter(20 * SECOND_MS, 24)).brief, /^on, heating/);
 });
 
-test("a Zigbee plug whose relay sticks is reported, but not for a cached power", async (context) => {
+test("a Zigbee plug's relay is reported as stuck, but not because of a cached power reading", async (context) => {
   const { plug, shownAfter } = await heatedLab(context, PLUGS["a Zigbee plug"]);
   plug.report({ power: 1_900 });
   await shownAfter(3 * MINUTE_MS, 24);

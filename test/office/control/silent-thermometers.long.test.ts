@@ -1,4 +1,5 @@
-// The rows of "When a thermometer stops reporting" in docs/heating.md that take a day.
+// Tests the rows of the table "When a thermometer stops reporting" in docs/heating.md that take up
+// to a day of simulated time.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -6,7 +7,7 @@ import type { Problem } from "#base/problems/problem";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { labWithThermometer, ZIGBEE } from "./thermometer-office.ts";
 
-test("a sensor that sends a burst, then hourly, never pauses a heater", async (context) => {
+test("a sensor that sends a burst and then only reports hourly never pauses a heater", async (context) => {
   const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE, 2);
   const [, other = assert.fail()] = office.pis;
   // The room stays near its target, so that only the thermometer could pause the heater.
@@ -23,7 +24,7 @@ test("a sensor that sends a burst, then hourly, never pauses a heater", async (c
       await other.start();
     }
     await office.run(30 * MINUTE_MS);
-    // Some send all values in one report, so that a steady temperature looks like a cached one.
+    // Some sensors send all values in one report, so a steady temperature looks like a cached one.
     if (hour !== LOST_HOUR) zigbee.report({ temperature: 20.1, pressure: 100 + hour / 10 });
     const problems = await lab.call<Problem[]>("GET /v1/alerts");
     assert.ok(!problems.some(({ subject }) => subject.id === "air"));
@@ -31,13 +32,14 @@ test("a sensor that sends a burst, then hourly, never pauses a heater", async (c
   assert.deepEqual([heater().state, heater().changes.length], ["on", 1]);
 });
 
-test("Zigbee: a day, if the device lives and gives no new temperature", async (context) => {
+test("a Zigbee temperature is used for a day if the device only updates its other values", async (context) => {
   const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
   const isFollowed = async () => {
     const path = "GET /v1/thermostats/lab";
     return (await lab.call<{ temperature: number | null }>(path)).temperature !== null;
   };
-  // Frost asks for heat at any hour, and a target ends at midnight.
+
+  // Use frost, which calls for heating at any hour. A target would end at midnight.
   zigbee.report({ temperature: 6, battery: 100 });
   for (let hour = 1; hour <= 24; hour++) {
     assert.ok(hour === 1 || (await isFollowed()), `hour ${hour}`);
@@ -49,6 +51,7 @@ test("Zigbee: a day, if the device lives and gives no new temperature", async (c
   assert.deepEqual([await isFollowed(), heater().state], [false, "off"]);
   const problems = await lab.call<Problem[]>("GET /v1/alerts");
   assert.equal(problems.find(({ subject }) => subject.id === "air")?.type, "sensor-stuck");
+
   zigbee.report({ temperature: 6.1 });
   await office.run(20 * SECOND_MS);
   assert.ok(await isFollowed());

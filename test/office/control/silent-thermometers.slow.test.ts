@@ -1,5 +1,6 @@
-// The table "When a thermometer stops reporting" in docs/heating.md. Wired sensors and scripts
-// are in `stale-values.slow.test.ts`, and a whole day is in the long test of this name.
+// Tests the table "When a thermometer stops reporting" in docs/heating.md. Wired sensors and
+// scripts are tested in `stale-values.slow.test.ts`, and the cases that take a whole day in
+// `silent-thermometers.long.test.ts`.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -13,13 +14,14 @@ import { labWithThermometer, ZIGBEE } from "./thermometer-office.ts";
 
 const mac = addressOf(1);
 
-test("Wi-Fi: a minute after a value was due", async (context) => {
+test("a heater stops within a minute when its Wi-Fi thermometer stops answering", async (context) => {
   let isAnswering = true;
   const request = async () =>
     isAnswering ? json({ ...AIRGRADIENT, atmpCompensated: 17 }) : assert.fail("no answer");
   const create = async (...[config, deps]: Parameters<typeof airGradient>) =>
     airGradient(config, { ...deps, request });
   context.mock.method(SENSOR_PLATFORMS.airgradient, "create", create);
+
   const settings = { platform: "airgradient", address: "192.0.2.60", mac: "ec:da:3b:00:00:01" };
   const { office, heater } = await labWithThermometer(context, settings);
   await office.run(3 * MINUTE_MS);
@@ -30,7 +32,7 @@ test("Wi-Fi: a minute after a value was due", async (context) => {
   assert.equal(heater().state, "off");
 });
 
-test("Bluetooth: 15 minutes, also if the value was steady before", async (context) => {
+test("a Bluetooth temperature is used for 15 minutes, even if it was steady before", async (context) => {
   const { office, send, assertFollowedFor } = await labWithThermometer(context, { mac }, 2);
   for (let step = 0; step < 20; step++) {
     await office.run(10 * SECOND_MS);
@@ -39,7 +41,7 @@ test("Bluetooth: 15 minutes, also if the value was steady before", async (contex
   await assertFollowedFor(15 * MINUTE_MS);
 });
 
-test("Bluetooth: a restart of a Pi neither prolongs that, nor resets the age", async (context) => {
+test("restarting a Pi doesn't reset a Bluetooth temperature's age or extend its use", async (context) => {
   const lab = await labWithThermometer(context, { mac }, 2);
   const [, other = assert.fail()] = lab.office.pis;
   const lastMs = lab.nowMs();
@@ -50,13 +52,13 @@ test("Bluetooth: a restart of a Pi neither prolongs that, nor resets the age", a
   await lab.assertFollowedFor(15 * MINUTE_MS, lastMs);
 });
 
-test("Bluetooth that sends only changes: 3 hours", async (context) => {
+test("a temperature from a Bluetooth sensor that only sends changes is used for 3 hours", async (context) => {
   const { send, assertFollowedFor } = await labWithThermometer(context, { mac, sends: "changes" });
   send(thermometer(mac, 17), [-60]);
   await assertFollowedFor(3 * HOUR_MS);
 });
 
-test("Zigbee: 3 hours, although it sent every 10 s before", async (context) => {
+test("a Zigbee temperature is used for 3 hours, even if the sensor used to report every 10 s", async (context) => {
   const { office, zigbee, heater, assertFollowedFor } = await labWithThermometer(context, ZIGBEE);
   for (let step = 0; step < 20; step++) {
     await office.run(10 * SECOND_MS);
@@ -66,7 +68,7 @@ test("Zigbee: 3 hours, although it sent every 10 s before", async (context) => {
   assert.equal(heater().changes.length, 2);
 });
 
-test("Zigbee: a minute, if it is said to be offline", async (context) => {
+test("a heater stops within a minute when its Zigbee thermometer is reported offline", async (context) => {
   const { office, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
   zigbee.report({ temperature: 17 });
   await office.run(MINUTE_MS);
@@ -77,7 +79,7 @@ test("Zigbee: a minute, if it is said to be offline", async (context) => {
   assert.equal(heater().state, "off");
 });
 
-test("Zigbee: a cached temperature that comes with another value keeps its age", async (context) => {
+test("a cached Zigbee temperature keeps its age when it is sent along with another value", async (context) => {
   const { office, zigbee, nowMs, assertMeasuredAt } = await labWithThermometer(context, ZIGBEE);
   const measuredMs = nowMs();
   zigbee.report({ temperature: 17, battery: 90 });
@@ -89,7 +91,7 @@ test("Zigbee: a cached temperature that comes with another value keeps its age",
   await assertMeasuredAt(measuredMs);
 });
 
-test("Zigbee: a retained temperature starts no heater, also when it is sent again", async (context) => {
+test("a retained Zigbee temperature doesn't start a heater, even when the cache repeats it", async (context) => {
   const { office, lab, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
   office.broker.retained.set("zigbee2mqtt/air", JSON.stringify({ temperature: 17, battery: 90 }));
   lab.kill();
@@ -104,7 +106,7 @@ test("Zigbee: a retained temperature starts no heater, also when it is sent agai
   assert.equal(heater().state, "on");
 });
 
-test("a heater goes on when the Pi that reports its quiet thermometer restarts", async (context) => {
+test("a heater keeps running when the Pi that reports its quiet thermometer restarts", async (context) => {
   const { office, send, heater } = await labWithThermometer(context, { mac }, 2);
   const [, other = assert.fail()] = office.pis;
   send(thermometer(mac, 17), [-80, -50]);
@@ -115,7 +117,7 @@ test("a heater goes on when the Pi that reports its quiet thermometer restarts",
   assert.deepEqual([heater().state, heater().changes.length], ["on", 1]);
 });
 
-test("Zigbee: one wild temperature starts no heater when the cache repeats it", async (context) => {
+test("a Zigbee temperature outlier doesn't start a heater when the cache repeats it", async (context) => {
   const { office, zigbee, heater } = await labWithThermometer(context, ZIGBEE);
   for (const values of [
     { temperature: 22, pressure: 100 },

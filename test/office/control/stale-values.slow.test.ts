@@ -16,11 +16,13 @@ async function coldLab(context: TestContext, sensor: object) {
   const plugIn = () => desk.files.put(PROBE, { w1_slave: "58 01 : crc=2d YES\n58 01 t=17500" });
   if ("id" in sensor) plugIn();
   await desk.change([{ key: "device/air", value: { name: "Air", pi: desk.host.id, ...sensor } }]);
+
   const heater = { platform: "relay", pin: 17, kind: "heating", min_off_time: "0s" };
   await lab.addDevices({ actuators: [{ name: "heater", ...heater }] });
   await office.run(3 * SECOND_MS);
   await lab.call("PUT /v1/targets/lab/temperature", { value: 21 });
   await lab.call("PATCH /v1/thermostats/lab", { mode: "heat" });
+
   const push = () =>
     desk.call("POST /v1/readings", { sensor: "air", kind: "temperature", value: 17.5 });
   const stateAfter = async (spanMs: Millis) => {
@@ -34,17 +36,20 @@ async function coldLab(context: TestContext, sensor: object) {
     const room = await lab.call<RoomDocument>("GET /v1/rooms/lab");
     assert.equal(room.readings.temperature?.stale, true);
   };
+
   return { office, lab, desk, plugIn, push, stateAfter, assertSafeAfter };
 }
 
 const CHIP = { platform: "w1", id: "28-0316a2795f3c" };
 
-test("a heater is safe within two minutes after its steady chip was unplugged", async (context) => {
+test("a heater switches off about two minutes after its wired thermometer is unplugged", async (context) => {
   const { lab, desk, plugIn, stateAfter, assertSafeAfter } = await coldLab(context, CHIP);
   assert.equal(await stateAfter(6 * MINUTE_MS), "on");
   assert.equal(lab.device("heater").changes.length, 1, "a steady value stays fresh");
+
   desk.files.remove(PROBE);
   await assertSafeAfter(SAFE_MS + 10 * SECOND_MS);
+
   plugIn();
   assert.equal(await stateAfter(80 * SECOND_MS), "on", "the same value counts again");
 });
@@ -60,7 +65,7 @@ for (const fault of ["dies", "is cut off"]) {
 }
 
 for (const intervalS of [10, 600]) {
-  test(`a script sends the same value twice, ${intervalS} s apart, then nothing`, async (context) => {
+  test(`a heater switches off when a script that reports every ${intervalS} s stops`, async (context) => {
     const script = { platform: "push", update_interval: `${intervalS}s` };
     const { push, stateAfter, assertSafeAfter } = await coldLab(context, script);
     await push();

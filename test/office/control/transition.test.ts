@@ -1,5 +1,5 @@
-// Checks the phases of the state machine of a switch, without a device or a clock. The tests of
-// whole offices check its decisions.
+// Checks the phases of a switch's state machine, without a device or a clock. Its decisions are
+// covered by the tests that run whole offices.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -40,12 +40,14 @@ function play(events: readonly SwitchMachineEvent[]): readonly string[] {
     assert.deepEqual(machine, before, "a transition must not change its argument");
 
     machine = step.machine;
-    const effects = step.effects.map((one) => ("to" in one ? `switch-${one.to}` : one.type));
+    const effects = step.effects.map((effect) =>
+      "to" in effect ? `switch-${effect.to}` : effect.type,
+    );
     return [machine.phase.name, machine.contact.name, ...effects].join(" ");
   });
 }
 
-test("a command comes between two reads, and only one call is under way at a time", () => {
+test("a device is read before and after a command, with only one call in progress at a time", () => {
   const sent = { type: "command-sent", nowMs: 0 } as const;
 
   assert.deepEqual(play([COLD, COLD, report("off"), COLD, COLD, sent, COLD, report("on"), COLD]), [
@@ -71,7 +73,7 @@ test("an unreachable device gets no command, and is not read again at once", () 
   ]);
 });
 
-test("a device that is being closed gets no new call before its safe state", () => {
+test("a device that is being closed gets no further calls until it is set to its safe state", () => {
   const close = { type: "close", how: "removed", nowMs: 0 } as const;
 
   assert.deepEqual(play([COLD, { type: "stop" }, report("off"), COLD, close, COLD]), [

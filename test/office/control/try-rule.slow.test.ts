@@ -10,32 +10,35 @@ const BLOCKED_MS_MAX = 250;
 const RULE = { kind: "co2", above: 900, switch: "ventilation" };
 const isBusy = (atMs: number) => atMs % DAY_MS >= 9 * HOUR_MS && atMs % DAY_MS < 17 * HOUR_MS;
 
-/** Processor time, because other programs may run too. */
-function usedMs(): number {
+/** Returns this process's CPU time, which other programs on the machine don't affect. */
+function cpuTimeMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }
 
-test("a rule is tried on a year in under 3 s, and other work runs in between", async (context) => {
+test("previewing a rule over a year takes under 3 s, and doesn't block other work", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-0", "lab");
   storePast(pi, { hour: 365, minute: 30 }, [
     { sensor: "air", kind: "co2", valueAt: (atMs) => (isBusy(atMs) ? 1_200 : 500) },
     { sensor: "motion", kind: "motion", valueAt: (atMs) => Number(isBusy(atMs)) },
   ]);
+
   const body = { room: "lab", rule: RULE, for: "365d" };
   let preview: RulePreviewDocument | undefined;
-  const startedMs = usedMs();
+  const startedMs = cpuTimeMs();
   const tried = pi
     .call<RulePreviewDocument>("POST /v1/rules/try", body)
-    .then((one) => (preview = one));
+    .then((result) => (preview = result));
+
   let blockedMs = 0;
   while (preview === undefined) {
-    const beforeMs = usedMs();
+    const beforeMs = cpuTimeMs();
     await office.run(1);
-    blockedMs = Math.max(blockedMs, usedMs() - beforeMs);
+    blockedMs = Math.max(blockedMs, cpuTimeMs() - beforeMs);
   }
-  const tookMs = usedMs() - startedMs;
+
+  const tookMs = cpuTimeMs() - startedMs;
   context.diagnostic(`${Math.round(tookMs)} ms, at most ${Math.round(blockedMs)} ms at a time`);
   const { on_s: onS, starts, unknown_s: unknownS } = await tried;
   assert.deepEqual([onS, starts, unknownS], [365 * 8 * 3_600, 365, 0]);

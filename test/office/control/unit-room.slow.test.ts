@@ -1,5 +1,5 @@
-// The real driver and the real control of one air conditioner in a hot week, without a mesh.
-// thermostats/summer.long.test.ts plays that week with whole Pis that fail.
+// Runs the real driver and controller of one air conditioner through a hot week, without a mesh.
+// `thermostats/summer.long.test.ts` simulates such a week with complete Pis that fail.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -32,7 +32,11 @@ const POLICY: ActuatorPolicy = {
   },
 };
 
-/** The unit measures `intakeError` °C more than the room has. People work from 8 to 18. */
+/**
+ * Simulates a week in which the unit's own thermometer reads `intakeError` °C too high. Returns the
+ * share of the working hours (8:00 to 18:00) in which the room is within 1.5 °C of its target, and
+ * the number of commands on each day.
+ */
 async function playWeek(intakeError: number, announced: object) {
   let nowMs = 0;
   const broker = new FakeBroker();
@@ -62,6 +66,7 @@ async function playWeek(intakeError: number, announced: object) {
     const perHour =
       0.15 * (outside - degC) + Number(isWorking) - 5 * Number(unit.action === "cooling");
     degC += (perHour * STEP_MS) / HOUR_MS;
+
     // A unit has a dead band of its own.
     if (Math.abs(degC + intakeError - unit.setpoint) > 0.3) unit.measure(degC + intakeError);
 
@@ -88,7 +93,7 @@ for (const intakeError of [-2, 2.5]) {
     reports: {},
     hides: { curr_temp_t: undefined },
   })) {
-    test(`a unit that ${reports} a temperature ${intakeError} °C off cools well with few commands`, async (context) => {
+    test(`a unit cools well with few commands if it ${reports} a temperature that is ${intakeError} °C off`, async (context) => {
       const { share, commands } = await playWeek(intakeError, announced);
       context.diagnostic(`${(100 * share).toFixed(1)} % pleasant, commands ${commands}`);
       assert.ok(share >= 0.9);

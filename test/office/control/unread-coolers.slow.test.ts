@@ -1,4 +1,5 @@
-// Air conditioners beep at each command, and a command undoes what their remote has set.
+// Commands to a cooler whose state is unknown must not be repeated forever. An air conditioner
+// beeps at every command, and a command undoes whatever someone has set with the remote.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -23,7 +24,7 @@ async function labWith(context: TestContext, kind: string) {
   return { office, lab, commandsIn };
 }
 
-test("a cooler that never answers is left alone, until a person asks", async (context) => {
+test("a cooler that never answers gets no more commands until a person switches it", async (context) => {
   const { lab, commandsIn } = await labWith(context, "cooling");
   assert.equal(await commandsIn(3), 4);
   assert.equal(await commandsIn(15), 0);
@@ -32,13 +33,13 @@ test("a cooler that never answers is left alone, until a person asks", async (co
   assert.equal(await commandsIn(5), 1);
 });
 
-test("a heater that never answers is told again and again", async (context) => {
+test("a heater that never answers keeps getting its command", async (context) => {
   const { commandsIn } = await labWith(context, "heating");
   await commandsIn(3);
   assert.ok((await commandsIn(15)) > 1);
 });
 
-test("a cooler that heats by its remote is unknown, and is left alone", async (context) => {
+test("a cooler that is set to heat with its remote is shown as unknown, and left alone", async (context) => {
   const { office, lab, commandsIn } = await labWith(context, "cooling");
   const state = async () => (await lab.call<ActuatorDocument[]>("GET /v1/actuators"))[0]?.state;
   office.broker.publish("ac", "off", "retained");

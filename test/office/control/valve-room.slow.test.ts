@@ -1,4 +1,7 @@
-// The real driver and the real control of one valve, in a room with a water radiator.
+// Runs the real driver and controller of one valve in a simulated room with a radiator.
+//
+// A valve regulates by its own thermometer, which often differs from the room's. The "shift" is the
+// correction that the controller adds to the valve's setpoint to make up for that.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -32,7 +35,7 @@ const LIMITS = { safe: "off", maxRunTimeMs: 0, minRunTimeMs: 0, minOffTimeMs: 0 
 const THERMOSTAT = { eco: 16, ecoCooling: 28, frost: 7, earlyStartMs: 0, earlyStartMsMax: 0 };
 const WORKING = { workInMs: 0, isEarly: false, isOccupied: false, isWindowOpen: false };
 
-/** The valve measures 24 °C, the room has 18, and the target is 21. */
+/** At first, the room is at 18 °C, its target is 21 °C, and the valve itself measures 24 °C. */
 class Room {
   readonly valve = { mode: "heat" as string | null, preset: "manual", setpoint: 19, own: 24 };
   readonly thermostat = { mode: "heat" as "heat" | "off", comfort: 21 };
@@ -45,12 +48,13 @@ class Room {
 
   constructor(climate: object = {}, settings: { readonly regulates_in?: string } = {}) {
     const clock = { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs };
-    // Only the driver's short wait for the announcement has to end.
+    // The only timer that has to fire is the driver's short wait for the announcement.
     const set = (afterMs: number, run: () => void) => {
       if (afterMs < 1_000) queueMicrotask(run);
       return () => {};
     };
     const parts = { clock, timers: { set }, competitors: () => NO_COMPETITORS, onAnswer: () => {} };
+
     const openBroker = this.broker.opener({ host: { process: 1 } });
     const config = { discovery_id: zigbeeId(1), entity: "climate", ...settings };
     announceZigbee(this.broker, 1, "valve", { "climate/climate": { ...CLIMATE, ...climate } });
@@ -67,16 +71,17 @@ class Room {
     return this.control.fault?.type;
   }
 
-  /** The commands since the last call. */
-  told(): string[] {
+  /** Returns the commands that were sent since the last call. */
+  takeCommands(): string[] {
     return this.sent.splice(0).map(({ text }) => text);
   }
 
-  /** Lets minutes pass. `live` is called in each. */
-  async run(minutes: number, live = () => {}): Promise<void> {
+  /** Lets this many minutes pass, and calls `onMinute` at the start of each. */
+  async run(minutes: number, onMinute = () => {}): Promise<void> {
     for (let minute = 0; minute < minutes; minute++) {
-      live();
+      onMinute();
       this.broker.publish("zigbee2mqtt/valve", this.valve);
+
       const thermostat = { ...THERMOSTAT, ...this.thermostat };
       const policy: ActuatorPolicy = {
         ...LIMITS,
@@ -88,14 +93,17 @@ class Room {
       const reading = { kind: "temperature", ageMs: 0, sensor: "s", ...this.thermometer } as const;
       const now = { ...WORKING, ...this.week };
       this.control.check(policy, { readings: [reading], targets: [], thermostat: now });
+
       await settle();
       this.nowMs += MINUTE_MS;
     }
   }
 }
 
-/** A room in which both thermometers have 21 °C, and whose valve has its first setpoint. */
-async function evenRoom(
+/**
+ * Creates a room in which both thermometers read 21 °C, and lets its valve get a first setpoint.
+ */
+async function roomAtTarget(
   valve: Partial<Room["valve"]>,
   ...more: ConstructorParameters<typeof Room>
 ) {
@@ -114,8 +122,8 @@ const OPENINGS: Readonly<Record<string, (missing: number, before: number) => num
   },
   "opens gradually over 2 °C": (missing) => Math.min(Math.max(missing / 2, 0), 1),
 };
-/** How much warmer than the room a valve is, by how much warmer its radiator is. */
-const WARMTHS: Readonly<Record<string, (radiator: number) => number>> = {
+/** How much too warm a valve reads, given how much warmer the radiator is than the room, in °C. */
+const THERMOMETER_ERRORS: Readonly<Record<string, (radiator: number) => number>> = {
   "feels its radiator": (radiator) => 0.25 * radiator,
   "is always 5 °C too warm": () => 5,
   "is 3 °C too cold": () => -3,
@@ -128,29 +136,29 @@ const ONLY_ACTION = {
 const REPORTS = { "": {}, ", and hides its temperature": ONLY_ACTION };
 
 for (const [opens, opening] of Object.entries(OPENINGS)) {
-  for (const [measures, warmth] of Object.entries(WARMTHS)) {
+  for (const [measures, thermometerError] of Object.entries(THERMOMETER_ERRORS)) {
     for (const [reports, climate] of Object.entries(REPORTS)) {
       test(`a room settles at its target with a valve that ${opens}, ${measures}${reports}`, async () => {
         const room = new Room(climate);
         const { valve, thermometer } = room;
         const radiator = { degC: 42, flow: 0 };
-        // The water has 60 °C, and it is 0 °C outside. The room cools by 1 °C an hour.
-        const live = () => {
+        // The water is at 60 °C, and it is 0 °C outside. Unheated, the room cools by 1 °C an hour.
+        const simulateMinute = () => {
           const above = radiator.degC - thermometer.value;
-          valve.own = thermometer.value + warmth(above);
+          valve.own = thermometer.value + thermometerError(above);
           radiator.flow = opening(valve.setpoint - valve.own, radiator.flow);
           Object.assign(valve, { action: radiator.flow > 0 ? "heating" : "idle" });
           radiator.degC += (radiator.flow * (60 - radiator.degC)) / 10 - above / 40;
           thermometer.value += (above - thermometer.value) / 1_200;
         };
-        await room.run(14 * 60, live);
+        await room.run(14 * 60, simulateMinute);
 
         let farthest = 0;
         await room.run(10 * 60, () => {
-          live();
+          simulateMinute();
           farthest = Math.max(farthest, Math.abs(thermometer.value - 21));
         });
-        // Without the valve's temperature, the shift has to feel its way.
+        // Without the valve's temperature, the shift is found by trial and error, so allow more.
         const limit = climate === ONLY_ACTION ? 1.25 : 1;
         assert.ok(farthest <= limit, `the room was ${farthest} °C from its target`);
         assert.equal(room.problem, undefined);
@@ -159,36 +167,36 @@ for (const [opens, opening] of Object.entries(OPENINGS)) {
         const shifts = room.sent.slice(1);
         assert.ok(shifts.every(({ text }) => Math.abs(Number(text) - 21) <= 6));
         assert.ok(
-          shifts.slice(2).every(({ atMs }, at) => atMs - (shifts[at]?.atMs ?? 0) > HOUR_MS),
+          shifts.slice(2).every(({ atMs }, index) => atMs - (shifts[index]?.atMs ?? 0) > HOUR_MS),
         );
       });
     }
   }
 }
 
-test("a new target is sent at once, and the shift ends when the room's value is old", async () => {
+test("a new target is sent at once, and the shift ends when the room's temperature is stale", async () => {
   const room = new Room();
   await room.run(5);
-  assert.deepEqual(room.told(), ["21", "27"]);
+  assert.deepEqual(room.takeCommands(), ["21", "27"]);
 
   room.thermostat.comfort = 22;
   await room.run(1);
-  assert.deepEqual(room.told(), ["28"]);
+  assert.deepEqual(room.takeCommands(), ["28"]);
 
   room.thermostat.mode = "off";
   await room.run(2);
   room.thermostat.mode = "heat";
   room.thermometer.stale = true;
   await room.run(2);
-  assert.deepEqual(room.told(), ["7", "22"]);
+  assert.deepEqual(room.takeCommands(), ["7", "22"]);
 });
 
-test("a closed valve that hides its temperature is not lowered in a warm room", async () => {
+test("a closed valve that doesn't report its temperature isn't turned down in a warm room", async () => {
   const room = new Room(ONLY_ACTION);
   Object.assign(room.valve, { action: "idle" });
   room.thermostat.comfort = 16;
   await room.run(90);
-  assert.deepEqual(room.told(), ["16"]);
+  assert.deepEqual(room.takeCommands(), ["16"]);
 });
 
 test("a shift never takes the setpoint below the frost limit", async () => {
@@ -196,10 +204,10 @@ test("a shift never takes the setpoint below the frost limit", async () => {
   room.thermostat.comfort = 8;
   room.valve.own = 12;
   await room.run(5);
-  assert.deepEqual(room.told(), ["8", "7"]);
+  assert.deepEqual(room.takeCommands(), ["8", "7"]);
 });
 
-test("a valve with two modes keeps its mode, and says what to set if that is in doubt", async () => {
+test("a valve with two modes keeps its mode, and a doubtful mode or preset is reported", async () => {
   for (const [valve, problem] of [
     [{ mode: "heat" }, undefined],
     [{ mode: "auto" }, undefined],
@@ -209,26 +217,26 @@ test("a valve with two modes keeps its mode, and says what to set if that is in 
     [{ mode: "off" }, "valve-off"],
     [{ mode: null }, "valve-mode-unknown"],
   ] as const) {
-    const room = await evenRoom(valve);
-    assert.deepEqual([[...new Set(room.told())], room.problem], [["21"], problem]);
+    const room = await roomAtTarget(valve);
+    assert.deepEqual([[...new Set(room.takeCommands())], room.problem], [["21"], problem]);
   }
 });
 
-test("a valve gets its only mode, or the one that a person has set", async () => {
-  const only = await evenRoom({ mode: "off" }, { modes: ["off", "auto"] });
-  const named = await evenRoom({ mode: "heat" }, {}, { regulates_in: "auto" });
+test("a valve is set to its only regulating mode, or to the mode in regulates_in", async () => {
+  const only = await roomAtTarget({ mode: "off" }, { modes: ["off", "auto"] });
+  const named = await roomAtTarget({ mode: "heat" }, {}, { regulates_in: "auto" });
   for (const room of [only, named]) {
-    assert.deepEqual([room.told(), room.problem], [["auto", "21"], undefined]);
+    assert.deepEqual([room.takeCommands(), room.problem], [["auto", "21"], undefined]);
   }
 });
 
-test("a mode that can't be read is unknown, until a person has set it", async () => {
+test("an unreadable mode is reported as unknown, unless regulates_in is set", async () => {
   const programs = { mode_state_template: "{% program %}", mode_command_template: "{% program %}" };
-  const unknown = await evenRoom({ mode: "pause" }, programs);
-  assert.deepEqual([unknown.told(), unknown.problem], [["21"], "valve-mode-unknown"]);
+  const unknown = await roomAtTarget({ mode: "pause" }, programs);
+  assert.deepEqual([unknown.takeCommands(), unknown.problem], [["21"], "valve-mode-unknown"]);
 
-  const named = await evenRoom({ mode: "manual" }, programs, { regulates_in: "heat" });
-  assert.deepEqual([named.told(), named.problem], [["21"], undefined]);
+  const named = await roomAtTarget({ mode: "manual" }, programs, { regulates_in: "heat" });
+  assert.deepEqual([named.takeCommands(), named.problem], [["21"], undefined]);
 });
 
 test("a valve that may be forced open is never shown as off", async () => {
@@ -238,16 +246,16 @@ test("a valve that may be forced open is never shown as off", async () => {
     [{ preset: "boost" }, undefined],
     [{ mode: null }, undefined],
   ] as const) {
-    const room = await evenRoom(valve);
+    const room = await roomAtTarget(valve);
     room.thermostat.mode = "off";
     await room.run(3);
     assert.equal(room.control.status?.state, shown, JSON.stringify(valve));
   }
 });
 
-test("the valve's own schedule is no person, also if it reports its preset late", async () => {
+test("a valve's own schedule isn't mistaken for a person, even if its preset is reported late", async () => {
   for (const minutesLate of [0, 1]) {
-    const room = await evenRoom({});
+    const room = await roomAtTarget({});
     room.valve.setpoint = 15;
     await room.run(minutesLate);
     room.valve.preset = "schedule";
@@ -256,8 +264,8 @@ test("the valve's own schedule is no person, also if it reports its preset late"
   }
 });
 
-test("the command of a Pi behind a partition is no person, but the knob is", async () => {
-  const room = await evenRoom({});
+test("turning the knob is a manual override, but a command from a partitioned Pi isn't", async () => {
+  const room = await roomAtTarget({});
   room.broker.publish("zigbee2mqtt/valve/set/setpoint", "24");
   room.valve.setpoint = 24;
   await room.run(3);
@@ -269,7 +277,7 @@ test("the command of a Pi behind a partition is no person, but the knob is", asy
 });
 
 test("a room that stays far from its target for two hours is a problem", async () => {
-  for (const [mode, degC, own, perHour, problem] of [
+  for (const [mode, degC, valveDegC, perHour, problem] of [
     ["heat", 18, 24, 0, "valve-room-cold"],
     ["heat", 15, 24, 0.5, undefined],
     ["heat", 26, 26, 0, "valve-room-warm"],
@@ -281,13 +289,14 @@ test("a room that stays far from its target for two hours is a problem", async (
     const room = new Room();
     room.thermostat.mode = mode;
     room.thermometer.value = degC;
-    room.valve.own = own;
-    const live = () => {
+    room.valve.own = valveDegC;
+    const simulateMinute = () => {
       room.thermometer.value += perHour / 60;
     };
-    await room.run(115, live);
+
+    await room.run(115, simulateMinute);
     assert.equal(room.problem, undefined);
-    await room.run(10, live);
+    await room.run(10, simulateMinute);
     assert.equal(room.problem, problem, `${mode} at ${degC} °C`);
   }
 });

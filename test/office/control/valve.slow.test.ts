@@ -33,10 +33,13 @@ const VALVE = {
 };
 const QUICK = { platform: "simulated_switch", min_run_time: "0s", min_off_time: "0s" };
 
-/** One Pi and a valve that follows its own schedule. The thermostat is on, at 21 °C. */
+/**
+ * Adds a valve that was following its own schedule to a Pi, and turns the thermostat on at 21 °C.
+ */
 async function heatedByValve(context: TestContext, ...others: readonly object[]) {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-0", "lab");
+
   const valve = { setpoint: 19, system_mode: "auto", degC: 18, isAsleep: false };
   const sent: string[] = [];
   const change = (changes: Partial<typeof valve>) => {
@@ -49,6 +52,7 @@ async function heatedByValve(context: TestContext, ...others: readonly object[])
     if (!valve.isAsleep)
       change(topic.endsWith("mode") ? { system_mode: text } : { setpoint: +text });
   };
+
   announceZigbee(office.broker, 1, "valve", { "climate/climate": CLIMATE });
   await lab.setOffice({ week: Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"])) });
   await lab.addDevices({ actuators: [VALVE, ...others] });
@@ -56,25 +60,29 @@ async function heatedByValve(context: TestContext, ...others: readonly object[])
     await lab.call("PATCH /v1/thermostats/lab", update);
     await office.run(10 * SECOND_MS);
   };
+
   await office.run(10 * SECOND_MS);
   assert.deepEqual(sent.splice(0), ["heat", "7"], "a new thermostat is off");
   const { modes } = await lab.call<ThermostatDocument>("GET /v1/thermostats/lab");
   await set({ mode: modes.at(-1), comfort: 21 });
+
   const shown = (id = "valve") => lab.call<ActuatorDocument>(`GET /v1/actuators/lab/${id}`);
   const brief = async () => [(await shown()).state, (await shown()).setpoint];
   return { office, lab, valve, sent, change, set, shown, brief };
 }
 
-test("a valve gets each setpoint once, in its steps, and its boiler follows it", async (context) => {
+test("a valve gets each setpoint once, rounded to its step size, and its boiler follows it", async (context) => {
   const boiler = { ...QUICK, name: "boiler", kind: "heating", for_rooms: ["lab"] };
   const { office, lab, sent, change, set, shown, brief } = await heatedByValve(context, boiler);
   assert.deepEqual([await brief(), (await shown("boiler")).state], [["on", 21], "on"]);
   const { because, action } = await lab.call<ThermostatDocument>("GET /v1/thermostats/lab");
   assert.match(because, /^Set to 21 °C/);
   assert.equal(action, "heating");
+
   change({ degC: 21.5 });
   await office.run(2 * MINUTE_MS);
   assert.deepEqual([await brief(), (await shown("boiler")).state], [["off", 21], "off"]);
+
   for (const comfort of [21.1, 21.4, 27]) await set({ comfort });
   lab.measure(0, { kind: "contact", sensor: "window" });
   await office.run(10 * SECOND_MS);
@@ -99,7 +107,7 @@ test("the room's thermometer shifts the setpoint, until the valve is removed", a
   assert.equal(valve.setpoint, 21);
 });
 
-test("a sleeping valve is asked less and less, and a late answer is not its knob", async (context) => {
+test("a sleeping valve is retried less and less often, and its late answer isn't an override", async (context) => {
   const { office, sent, change, set, shown, brief } = await heatedByValve(context);
   change({ isAsleep: true });
   await set({ comfort: 23 });
@@ -109,18 +117,21 @@ test("a sleeping valve is asked less and less, and a late answer is not its knob
   assert.deepEqual(sent, ["21", "23", "21", "21", "21", "21", "21", "21"]);
   assert.deepEqual(await brief(), ["on", null]);
   assert.match((await shown()).problem ?? "", problemPattern("valve-unconfirmed"));
+
   change({ setpoint: 21 });
   await office.run(10 * SECOND_MS);
   assert.deepEqual([await brief(), (await shown()).problem], [["on", 21], undefined]);
 });
 
-test("the knob counts for an hour, but not against an open window", async (context) => {
+test("turning the knob overrides the thermostat for an hour, unless a window is open", async (context) => {
   const { office, lab, valve, change, shown } = await heatedByValve(context);
   change({ setpoint: 23 });
   await office.run(HOUR_MS - MINUTE_MS);
   assert.deepEqual([valve.setpoint, (await shown()).reason.type], [23, "at-device"]);
+
   await office.run(2 * MINUTE_MS);
   assert.equal(valve.setpoint, 21);
+
   lab.measure(0, { kind: "contact", sensor: "window" });
   await office.run(10 * SECOND_MS);
   change({ setpoint: 23 });
@@ -131,21 +142,23 @@ test("the knob counts for an hour, but not against an open window", async (conte
 test("cooling waits until the valve confirms that it is closed", async (context) => {
   const cooler = { ...QUICK, name: "cooler", kind: "cooling" };
   const { office, lab, valve, change, shown } = await heatedByValve(context, cooler);
-  const after = async (degC: number) => {
+  const statesAt = async (degC: number) => {
     lab.measure(degC);
     await office.run(2 * MINUTE_MS);
     return [valve.setpoint, (await shown("cooler")).state];
   };
-  assert.deepEqual(await after(20.75), [21, "off"]);
+
+  assert.deepEqual(await statesAt(20.75), [21, "off"]);
   change({ isAsleep: true, degC: 26 });
-  assert.deepEqual(await after(26), [21, "off"]);
+  assert.deepEqual(await statesAt(26), [21, "off"]);
+
   change({ isAsleep: false });
-  await after(26);
-  assert.deepEqual(await after(26), [7, "on"]);
-  assert.deepEqual(await after(22), [21, "off"]);
+  await statesAt(26);
+  assert.deepEqual(await statesAt(26), [7, "on"]);
+  assert.deepEqual(await statesAt(22), [21, "off"]);
 });
 
-test("a valve that falls back after it has confirmed is set again, but only once", async (context) => {
+test("a valve that reverts after confirming a setpoint is set again, but only once", async (context) => {
   const { office, valve, change, set, shown } = await heatedByValve(context);
   await set({ comfort: 23 });
   for (const expected of [23, 21]) {
@@ -166,24 +179,26 @@ test("a valve that was turned during a power cut gets its setpoint again", async
   assert.deepEqual([valve.setpoint, await brief()], [21, ["on", 21]]);
 });
 
-test("the report counts a valve only while it heats, its boiler not at all, and cooling", async (context) => {
+test("the report counts the hours that a valve heats or a cooler runs, but not a boiler's", async (context) => {
   const boiler = { ...QUICK, name: "boiler", kind: "heating", room: "cellar", for_rooms: ["lab"] };
   const cooler = { ...QUICK, name: "cooler", kind: "cooling" };
   const { office, lab, change, set } = await heatedByValve(context, boiler, cooler);
-  const live = async (degC: number, motion: number, minutes: number) => {
+  const simulate = async (degC: number, motion: number, minutes: number) => {
     change({ degC: degC + 1 });
     lab.measure(degC);
     lab.measure(motion, { kind: "motion", sensor: "pir" });
     await office.run(minutes * MINUTE_MS);
   };
-  await live(18, 0, 6);
-  await live(21.5, 0, 6);
+
+  await simulate(18, 0, 6);
+  await simulate(21.5, 0, 6);
   await set({ mode: "cool" });
-  await live(28, 0, 6);
-  await live(28, 1, 6);
+  await simulate(28, 0, 6);
+  await simulate(28, 1, 6);
+
   // Cooling begins a minute late.
-  const { office: all } = await reportOf(lab, "this-week");
-  const { heating_h, heating_empty_h, cooling_h, cooling_empty_h } = all;
+  const { office: totals } = await reportOf(lab, "this-week");
+  const { heating_h, heating_empty_h, cooling_h, cooling_empty_h } = totals;
   assert.deepEqual(
     [heating_h, heating_empty_h, cooling_h, cooling_empty_h],
     [0.1, 0.1, 0.18, 0.08],
@@ -191,7 +206,7 @@ test("the report counts a valve only while it heats, its boiler not at all, and 
 });
 
 for (const pausedS of [19, 40]) {
-  test(`a Pi that was paused for ${pausedS} s takes its stand-in for no knob`, async (context) => {
+  test(`a Pi that was frozen for ${pausedS} s doesn't mistake its stand-in's setpoint for the knob`, async (context) => {
     const { office, lab, valve, shown } = await heatedByValve(context);
     const hall = await office.add("hall-0", "hall");
     await office.add("attic-0", "attic");

@@ -23,13 +23,16 @@ async function twoPis(context: TestContext) {
   return { office, lab, hall };
 }
 
-function on(pi: MemoryPi, name: string, settings: object) {
+function deviceOn(pi: MemoryPi, name: string, settings: object) {
   return deviceTable.change(name, { platform: "", name, pi: pi.host.id, ...settings });
 }
 
-/** The reason why a Pi refuses these devices, named a, b and c, or "none". It stores nothing. */
+/**
+ * Returns why a Pi would refuse these devices, or "none". They are named a, b and c, and aren't
+ * stored.
+ */
 function refusal(pi: MemoryPi, ...devices: readonly object[]): string {
-  const changes = devices.map((settings, at) => on(pi, "abc".charAt(at), settings));
+  const changes = devices.map((settings, index) => deviceOn(pi, "abc".charAt(index), settings));
   try {
     const asker = { kind: "root", role: "admin", host: undefined } as const;
     devicesFeature.checkChanges?.(changes, pi.use(devicesFeature), asker);
@@ -39,9 +42,10 @@ function refusal(pi: MemoryPi, ...devices: readonly object[]): string {
   }
 }
 
-test("the header has each line from GPIO0 to GPIO27 once, at its place", () => {
+test("the pin header lists GPIO0 to GPIO27 once each, at the right positions", () => {
   const lines = PINS.flatMap(({ gpio }) => gpio ?? []).sort((left, right) => left - right);
   assert.deepEqual(lines, [...Array(28).keys()]);
+
   const places = (wanted: string) =>
     PINS.filter(({ label }) => label === wanted).map(({ position }) => position);
   assert.deepEqual(places("GND"), [6, 9, 14, 20, 25, 30, 34, 39]);
@@ -52,7 +56,7 @@ test("the header has each line from GPIO0 to GPIO27 once, at its place", () => {
   );
 });
 
-test("a pin, an address, a port or a plug's relay has one device", async (context) => {
+test("two devices can't share a pin, an address, a serial port or a plug's relay", async (context) => {
   const { lab, hall } = await twoPis(context);
   const port = { platform: "serial", path: "/dev/ttyACM0" };
   const input = (channel: number) => ({ platform: "ads1115", channel });
@@ -85,7 +89,8 @@ test("a pin, an address, a port or a plug's relay has one device", async (contex
     ],
     [/^device\/a: pi: The office has no Pi with this ID/, { ...MOTION, pi: EXAMPLE_KEY }],
   ];
-  for (const [says, ...devices] of cases) assert.match(refusal(lab, ...devices), says);
+
+  for (const [expected, ...devices] of cases) assert.match(refusal(lab, ...devices), expected);
 });
 
 test("a pin that the header lacks, or that a bus needs, is refused", async (context) => {
@@ -100,15 +105,17 @@ test("a pin that the header lacks, or that a bus needs, is refused", async (cont
     [/^none$/, { ...RELAY, pin: 40, chip: "other" }],
     [/pin: GPIO0 is reserved for the Pi itself/, { ...MOTION, pin: 0 }],
   ];
-  for (const [says, ...devices] of cases) assert.match(refusal(lab, ...devices), says);
+
+  for (const [expected, ...devices] of cases) assert.match(refusal(lab, ...devices), expected);
 });
 
 test("a relay that is on while the Pi starts gets a warning", async (context) => {
   const { lab } = await twoPis(context);
   const warning = async (settings: object) => {
-    await lab.change([on(lab, "heater", { ...RELAY, ...settings })]);
+    await lab.change([deviceOn(lab, "heater", { ...RELAY, ...settings })]);
     return (await lab.call<DeviceDocument[]>("GET /v1/devices"))[0]?.warning ?? "none";
   };
+
   assert.match(await warning({ pin: 14 }), /^GPIO14 is high while the Pi is starting/);
   assert.match(await warning({ pin: 8 }), /^GPIO8 is high .* from GPIO16 to GPIO27 instead\.$/);
   assert.match(
@@ -121,18 +128,20 @@ test("a relay that is on while the Pi starts gets a warning", async (context) =>
   assert.equal(await warning({ pin: 5, safe: "on" }), "none");
 });
 
-test("of two devices that got one pin during a partition, the Pi opens one", async (context) => {
+test("if two devices were given the same pin during a partition, the Pi only opens one", async (context) => {
   const { office, lab, hall } = await twoPis(context);
   const served = () => lab.use(devicesFeature).served();
   const heal = office.partition([lab], [hall]);
-  await lab.change([on(lab, "heater", { ...RELAY, pin: 17 })]);
-  await hall.change([on(lab, "fan", { ...RELAY, pin: 17 })]);
+  await lab.change([deviceOn(lab, "heater", { ...RELAY, pin: 17 })]);
+  await hall.change([deviceOn(lab, "fan", { ...RELAY, pin: 17 })]);
+
   heal();
   await office.run(60 * SECOND_MS);
   assert.deepEqual(
     served().map(({ id }) => id),
     ["fan"],
   );
+
   const devices = await hall.call<DeviceDocument[]>("GET /v1/devices");
   const heater = devices.find(({ id }) => id === "heater");
   assert.equal(heater?.state, "failing");
@@ -144,6 +153,7 @@ test("of two devices that got one pin during a partition, the Pi opens one", asy
     served().map(({ id }) => id),
     ["heater"],
   );
+
   const pins = await hall.call<PinDocument[]>(`GET /v1/pins/${lab.host.id}`);
   assert.deepEqual(
     pins.flatMap(({ position, used_by }) => (used_by === null ? [] : [position, used_by.id])),

@@ -41,16 +41,16 @@ test("a device is added, changed, replaced and removed", async (context) => {
 
 test("a generated ID is readable, and is never that of a deleted device", async (context) => {
   const { pi, send } = await labPi(context);
-  const addWithSameLuck = () => {
+  const addWithSameSeed = () => {
     const random = new SeededRandom(1);
     pi.context.random.next = () => random.next();
     return send("POST /v1/devices", { ...DESK, name: "Desk (Küche)" });
   };
 
-  const first = await addWithSameLuck();
+  const first = await addWithSameSeed();
   assert.match(first.id, /^desk-kuche-\w{4}$/);
   await send(`DELETE /v1/devices/${first.id}`);
-  assert.notEqual((await addWithSameLuck()).id, first.id);
+  assert.notEqual((await addWithSameSeed()).id, first.id);
 
   for (const name of ["v1.2", "Prototype", "温度", `${"a".repeat(31)} b`]) {
     assert.equal((await send("POST /v1/devices", { ...DESK, name })).name, name);
@@ -67,7 +67,7 @@ test("a script can use a sensor's name, unless two sensors share it", async (con
   await assert.rejects(send("POST /v1/readings", reading), /desk-\w{4}, desk-\w{4}/);
 });
 
-test("a device names its Pi and its room, and keeps its Pi when it is replaced", async (context) => {
+test("a device's Pi and room can be given by name, and replacing the device keeps its Pi", async (context) => {
   const { office, pi, send } = await labPi(context);
   const hall = await office.add("hall-pi", "hall");
   await office.run(10 * SECOND_MS);

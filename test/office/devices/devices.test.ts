@@ -12,6 +12,7 @@ async function twoPis(context: TestContext) {
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
   await office.run(5 * SECOND_MS);
+
   const settle = () => office.run(3 * SECOND_MS);
   const devices = () => hall.call<DeviceDocument[]>("GET /v1/devices");
   const readings = async () =>
@@ -28,6 +29,7 @@ test("a sensor is added, moved, calibrated and removed through another Pi", asyn
     await lab.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value });
     await settle();
   };
+
   await hall.change([deviceTable.change("air", desk)]);
   await settle();
   await push(21);
@@ -55,22 +57,25 @@ test("a Pi that replaces another one serves its devices", async (context) => {
   await hall.change([
     deviceTable.change("air", { platform: "push", name: "Desk", pi: lab.host.id }),
   ]);
+
   lab.kill();
   await office.run(30 * SECOND_MS);
   assert.equal((await devices())[0]?.state, "offline");
+
   await hall.change([successorTable.change(lab.host.id, hall.host.id)]);
   await settle();
   assert.equal((await devices())[0]?.served_by, hall.host.id);
   await hall.call("POST /v1/readings", { sensor: "air", kind: "temperature", value: 21 });
 });
 
-test("one wild temperature from a script is ignored only if it could start a device", async (context) => {
+test("a temperature outlier from a script is ignored only if it could start a device", async (context) => {
   const { lab, settle } = await twoPis(context);
   const afterPush = async (value: number) => {
     await lab.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value });
     await settle();
     return (await lab.call<ReadingDocument[]>("GET /v1/readings?kind=temperature"))[0]?.value;
   };
+
   await lab.addDevices({ sensors: [{ platform: "push", name: "desk" }] });
   await settle();
   assert.deepEqual([await afterPush(22), await afterPush(0), await afterPush(22.4)], [22, 0, 22.4]);

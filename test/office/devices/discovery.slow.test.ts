@@ -21,7 +21,9 @@ function plugInProbe({ files }: MemoryPi, id = PROBE): void {
   files.put(folderOf(id), { w1_slave: "58 01 : crc=2d YES\n58 01 t=21500" });
 }
 
-/** Plugs in a chip that says it is a BME280. Returns the writes that it gets. */
+/**
+ * Plugs in a chip that identifies itself as a BME280. Returns the list of writes that it receives.
+ */
 function plugInChip({ files, bus }: MemoryPi, address = 0x76): readonly Uint8Array[] {
   const chip = new RegisterChip();
   const writes = [] as Uint8Array[];
@@ -42,6 +44,7 @@ async function twoPis(context: TestContext) {
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
   await office.run(3 * SECOND_MS);
+
   const devices = async () =>
     (await hall.call<DeviceDocument[]>("GET /v1/devices")).map(
       ({ id, room, state }) => `${id} ${room} ${state}`,
@@ -55,11 +58,12 @@ async function twoPis(context: TestContext) {
   return { office, lab, hall, devices, found, settings };
 }
 
-test("a thermometer that is plugged in later is used, and stays while it is missing", async (t) => {
+test("a thermometer that is plugged in later is added, and stays listed when it is unplugged", async (t) => {
   const { office, lab, devices } = await twoPis(t);
   plugInProbe(lab);
   await office.run(NEXT_SCAN_MS);
   assert.deepEqual(await devices(), [`w1-${PROBE} lab ok`]);
+
   lab.files.remove(folderOf(PROBE));
   await office.run(NEXT_SCAN_MS);
   lab.kill();
@@ -68,10 +72,11 @@ test("a thermometer that is plugged in later is used, and stays while it is miss
   assert.deepEqual(await devices(), [`w1-${PROBE} lab failing`]);
 });
 
-test("a removed sensor is new again, with a value only while somebody looks", async (t) => {
+test("a removed sensor is discovered again, and shows a value only during a scan", async (t) => {
   const { office, lab, hall, found } = await twoPis(t);
   plugInProbe(lab);
   assert.deepEqual(await found(), []);
+
   await hall.change([deviceTable.change(`w1-${PROBE}`)]);
   const [probe] = await found();
   assert.deepEqual([probe?.id, probe?.pi], [`w1-${PROBE}`, lab.host.id]);
@@ -88,44 +93,48 @@ test("a removed sensor is new again, with a value only while somebody looks", as
   );
 });
 
-test("a thermometer keeps its id on another Pi, and an adopted one its settings", async (t) => {
+test("a thermometer that is moved to another Pi keeps its ID and its custom settings", async (t) => {
   const { office, lab, hall, devices, found, settings } = await twoPis(t);
   const id = `w1-${PROBE}`;
   const move = async (from: MemoryPi, to: MemoryPi) => {
     from.files.remove(folderOf(PROBE));
     plugInProbe(to);
-    // Its former Pi has to miss it first.
+    // The previous Pi first has to notice that the thermometer is gone.
     await office.run(30 * SECOND_MS);
     await found();
     return found();
   };
+
   await move(hall, lab);
   await move(lab, hall);
   assert.deepEqual(await devices(), [`${id} hall ok`]);
-  const own = { ...((await settings())[id] ?? assert.fail()), offsets: { temperature: -1 } };
-  await hall.change([deviceTable.change(id, own)]);
+
+  const customised = { ...((await settings())[id] ?? assert.fail()), offsets: { temperature: -1 } };
+  await hall.change([deviceTable.change(id, customised)]);
   const [moved] = await move(hall, lab);
-  assert.deepEqual([moved?.id, moved?.settings], [id, { ...own, pi: lab.host.id }]);
+  assert.deepEqual([moved?.id, moved?.settings], [id, { ...customised, pi: lab.host.id }]);
 });
 
-test("a Pi that replaces another one opens each chip once, under its old id", async (t) => {
+test("a replacement Pi opens each chip only once, under the chip's old ID", async (t) => {
   const { lab, hall, found, settings } = await twoPis(t);
   for (const pi of [lab, hall]) plugInChip(pi);
   await found();
   const id = idOfDiscovered(lab.host.id, "i2c-1 0x76");
   const unadopted = (await settings())[id] ?? assert.fail();
+
   lab.kill();
   await hall.change([
     deviceTable.change(id, unadopted),
     successorTable.change(lab.host.id, hall.host.id),
   ]);
   assert.deepEqual(await settings(), { [id]: { ...unadopted, pi: hall.host.id } });
+
   await hall.change([deviceTable.change(id)]);
   const fresh = (await found()).filter(({ pi }) => pi === hall.host.id);
   assert.deepEqual([await settings(), fresh.map(({ what }) => what)], [{}, ["BME280"]]);
 });
 
-test("a scan writes to no chip that it is not sure of, and asks none in use", async (t) => {
+test("a scan neither writes to an unidentified chip nor probes a chip that is in use", async (t) => {
   const { lab, found } = await twoPis(t);
   await lab.addDevices({ sensors: [{ platform: "bme280", name: "air", update_interval: "1d" }] });
   const relays = plugInChip(lab, 0x23);
@@ -133,6 +142,7 @@ test("a scan writes to no chip that it is not sure of, and asks none in use", as
   const probe = lab.bus.probe.bind(lab.bus);
   const probed = new Set<number>();
   lab.bus.probe = (address) => probe(address).finally(() => probed.add(address));
+
   assert.deepEqual(
     (await found()).map(({ where }) => where),
     ["i2c-1 0x23"],
@@ -144,22 +154,26 @@ test("a scan writes to no chip that it is not sure of, and asks none in use", as
   );
 });
 
-test("a bus that can't be scanned says why, until it works", async (t) => {
+test("a scan explains why a bus can't be scanned, until the bus works again", async (t) => {
   const { office, lab, found } = await twoPis(t);
-  const said = async () =>
+  const scanResult = async () =>
     (await found()).map(({ what, settings }) => `${what} ${settings}`).join();
+
   lab.files.put("/boot/firmware", { "config.txt": "" });
-  assert.match(await said(), /^I2C is turned off.* Run .* null$/);
+  assert.match(await scanResult(), /^I2C is turned off.* Run .* null$/);
+
   lab.files.put("/dev", { "i2c-1": "" });
   const { probe } = lab.bus;
   lab.bus.probe = () => Promise.reject(new I2cError("permission", "no permission"));
-  assert.equal(await said(), "no permission null");
+  assert.equal(await scanResult(), "no permission null");
+
   lab.bus.probe = () => new Promise(() => {});
   await office.run(35 * SECOND_MS);
-  assert.match(await said(), /a bus is stuck\. .* null$/);
+  assert.match(await scanResult(), /a bus is stuck\. .* null$/);
+
   lab.bus.probe = probe;
   await office.run(35 * SECOND_MS);
-  assert.equal(await said(), "");
+  assert.equal(await scanResult(), "");
 });
 
 test("a Pi lists at most 64 discovered devices, and says so", async (t) => {
@@ -171,17 +185,18 @@ test("a Pi lists at most 64 discovered devices, and says so", async (t) => {
   });
 });
 
-test("a discovered device can name only hardware, and takes no thermometer from another Pi", async (t) => {
+test("a Pi can't use discovery to offer arbitrary settings or take another Pi's thermometer", async (t) => {
   const { office, lab, hall, devices, found } = await twoPis(t);
   plugInProbe(hall);
   await found();
   await office.run(40 * SECOND_MS);
+
   const publish = (
-    own: Record<string, unknown>,
-    id = idOfDiscovered(lab.host.id, JSON.stringify(own), own),
+    fields: Record<string, unknown>,
+    id = idOfDiscovered(lab.host.id, JSON.stringify(fields), fields),
   ) => {
-    const settings = JSON.stringify({ name: "a", pi: lab.host.id, ...own });
-    const where = JSON.stringify(own);
+    const settings = JSON.stringify({ name: "a", pi: lab.host.id, ...fields });
+    const where = JSON.stringify(fields);
     const row = { what: "", where, settings, isAutomatic: 1, names: [], values: [] };
     assert.ok(discoveredTable.set(lab.context, id, row).ok);
   };
@@ -191,6 +206,7 @@ test("a discovered device can name only hardware, and takes no thermometer from 
     mac: "a8:03:2a:be:54:dc",
     address: "10.0.0.9",
   };
+
   publish(plug);
   for (const [channel, address] of ["127.0.0.1", "8.8.8.8", "10.0.0.9.example.com"].entries()) {
     publish({ ...plug, channel: channel + 1, address });
@@ -204,16 +220,17 @@ test("a discovered device can name only hardware, and takes no thermometer from 
   publish({ platform: "scd4x" }, "heater");
   publish({ platform: "w1", id: PROBE });
   await office.run(2 * SECOND_MS);
+
   const offered = await hall.call<DiscoveredDeviceDocument[]>("GET /v1/discovered-devices");
   assert.deepEqual(
     offered.map(({ id }) => id),
     ["shelly-a8032abe54dc"],
   );
-  const rooms = (await devices()).map((one) => one.split(" ")[1]);
+  const rooms = (await devices()).map((line) => line.split(" ")[1]);
   assert.deepEqual(rooms.sort(), ["hall", "lab"]);
 });
 
-test("one Pi of a network asks for plugs, and another one when it has died", async (t) => {
+test("only one Pi in a network searches for plugs, and another takes over if it goes offline", async (t) => {
   const { office } = await twoPis(t);
   await office.add("attic-pi", "attic");
   const asking = new Set<MemoryPi>();
@@ -224,18 +241,20 @@ test("one Pi of a network asks for plugs, and another one when it has died", asy
       return [];
     };
   }
-  const look = async () => {
+
+  const scan = async () => {
     await office.pis.find((pi) => !asking.has(pi))?.call("POST /v1/device-scan");
     await office.run(25 * SECOND_MS);
     return asking.size;
   };
-  assert.equal(await look(), 1);
+
+  assert.equal(await scan(), 1);
   for (const pi of asking) pi.kill();
   await office.run(25 * SECOND_MS);
-  assert.equal(await look(), 2);
+  assert.equal(await scan(), 2);
 });
 
-test("no two devices can name one thermometer", async (t) => {
+test("two devices can't use the same 1-Wire thermometer", async (t) => {
   const { lab, hall, found } = await twoPis(t);
   plugInProbe(lab);
   await found();

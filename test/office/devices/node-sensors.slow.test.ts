@@ -10,7 +10,9 @@ import { until } from "../../support/until.ts";
 
 const NATIVE = /(i2c|epoll)\.node$/m;
 
-/** The packages in the parts of the bundle that Node.js has loaded, by its debug output. */
+/**
+ * Returns the packages in the bundle's chunks that Node.js has loaded, according to its debug log.
+ */
 function loadedPackages(log: string): ReadonlySet<string> {
   const sources = [...new Set(log.match(/(?<=Storing )file:\S+\/dist\/app\/\S+\.js/g))].flatMap(
     (url): string[] => JSON.parse(readFileSync(new URL(`${url}.map`), "utf8")).sources,
@@ -20,7 +22,7 @@ function loadedPackages(log: string): ReadonlySet<string> {
   );
 }
 
-test("a sensor without its bus says what to do, on every Pi, until it is removed", async (context) => {
+test("every Pi explains how to fix a sensor's missing bus, until the sensor is removed", async (context) => {
   const office = RealOffice.empty(context);
   const prefix = ["env", "NODE_DEBUG=module,esm"];
   const [lab, desk] = await office.add({ name: "lab", prefix }, { name: "desk" });

@@ -16,28 +16,30 @@ test("plugs that avahi announces are found, and followed to a new address", { sk
   t.after(() => lan.remove());
   const [pi = assert.fail()] = lan.hosts;
   for (const host of lan.hosts) host.start();
+
   const heater = new FakePlug("shelly-plus", { mac: "A8032ABE54DC" });
   const old = new FakePlug("shelly1", { mac: "C82B96112C8F" });
   const locked = new FakePlug("shelly-plus", { mac: "A8032A000001", password: "secret" });
   old.press();
   const [onLan] = await Promise.all(
-    [heater, old, locked].map(async (plug, at) => {
-      const started = await LanPlug.start(lan, plug, `10.77.0.${60 + at}`);
+    [heater, old, locked].map(async (plug, index) => {
+      const started = await LanPlug.start(lan, plug, `10.77.0.${60 + index}`);
       t.after(() => started.stop());
       return started;
     }),
   );
+
   await until("both Pis know each other", () =>
     lan.hosts.every((host) => host.get<NodeDocument[]>("/v1/nodes")?.length === 2),
   );
 
   let found: readonly DiscoveredDeviceDocument[] = [];
-  const lists = (count: number) => () => {
+  const scanFinds = (count: number) => () => {
     pi.send("POST", "/v1/device-scan");
     found = pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices") ?? [];
     return found.length === count;
   };
-  await until("three plugs are new", lists(3));
+  await until("three plugs are new", scanFinds(3));
   assert.deepEqual(
     found.map(({ id, where, needs_password, values }) => [
       `${id} ${where} ${needs_password}`,
@@ -50,14 +52,14 @@ test("plugs that avahi announces are found, and followed to a new address", { sk
     ],
   );
   assert.ok(
-    locked.requests.every((one) => one === "/shelly"),
+    locked.requests.every((path) => path === "/shelly"),
     "no login is tried",
   );
 
   const { id, settings } = found[1] ?? assert.fail();
   onLan?.moveTo("10.77.0.70");
   await pi.change([deviceTable.change(id, settings ?? assert.fail())]);
-  await until("it is not new any more", lists(2));
+  await until("it is not new any more", scanFinds(2));
   await until("its Pi reads it at the new address", () =>
     (pi.get<{ state: string | null }[]>("/v1/actuators") ?? []).some(
       ({ state }) => state === "off",

@@ -6,7 +6,7 @@ import { deviceTable, pushedTable } from "#office/devices/tables";
 import type { ReadingDocument, RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
-/** The push sensor belongs to the lab's Pi. */
+/** Creates three Pis, and a push sensor that belongs to the lab's Pi. */
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab");
@@ -23,9 +23,9 @@ async function threePis(context: TestContext) {
     await office.run(2 * SECOND_MS);
   };
   const readings = async () => {
-    const all = await attic.call<ReadingDocument[]>("GET /v1/readings");
-    const lines = all.map(
-      (one) => `${one.room} ${one.kind} ${one.value}${one.stale ? " old" : ""}`,
+    const documents = await attic.call<ReadingDocument[]>("GET /v1/readings");
+    const lines = documents.map(
+      (reading) => `${reading.room} ${reading.kind} ${reading.value}${reading.stale ? " old" : ""}`,
     );
     return lines.sort();
   };
@@ -33,13 +33,14 @@ async function threePis(context: TestContext) {
   return { office, lab, hall, attic, push, readings, device };
 }
 
-test("any Pi takes a pushed reading, and the newest of each kind counts", async (context) => {
+test("any Pi accepts a pushed reading, and the newest reading of each kind wins", async (context) => {
   const { lab, hall, attic, push, readings } = await threePis(context);
   await push(hall, "temperature", 21);
   await push(attic, "humidity", 40);
   assert.deepEqual(await readings(), ["lab humidity 40", "lab temperature 21"]);
 
-  // The value 21 is no news for the hall's filter, but it is for the office.
+  // To the filter on the hall's Pi, the second 21 looks unchanged. It must still be published,
+  // because the office's value has changed in between.
   for (const [pi, value] of [
     [lab, 22],
     [hall, 21],
@@ -51,7 +52,7 @@ test("any Pi takes a pushed reading, and the newest of each kind counts", async 
   }
 });
 
-test("a script goes on when its sensor's Pi is dead, and when that returns", async (context) => {
+test("a script can push while its sensor's Pi is offline, and the value survives that Pi's return", async (context) => {
   const { office, lab, hall, push, readings, device } = await threePis(context);
   await push(lab, "temperature", 21);
   await office.run(20 * MINUTE_MS);
@@ -75,7 +76,7 @@ test("an outdated value does not return when the Pi with the newer one dies", as
   assert.deepEqual(await readings(), ["lab contact false old"]);
 });
 
-test("only a silent script is a problem, not one that uses another Pi", async (context) => {
+test("a push sensor fails if its script goes silent, but not if it pushes to another Pi", async (context) => {
   const { office, lab, hall, push, device } = await threePis(context);
   await push(lab, "temperature", 21);
   for (let minute = 0; minute < 6; minute++) {
@@ -88,7 +89,7 @@ test("only a silent script is a problem, not one that uses another Pi", async (c
   assert.equal((await device())?.state, "failing");
 });
 
-test("people at a door are counted once, whichever Pi is told", async (context) => {
+test("people at a door are counted once, whichever Pi receives the reading", async (context) => {
   const { lab, hall, attic, push } = await threePis(context);
   await push(lab, "count", 2, { passage: "in" });
   await push(hall, "count", 3, { passage: "in" });
@@ -111,16 +112,16 @@ for (const [name, stepMs] of [
   ["30 s ahead", 30 * SECOND_MS],
   ["a day behind", -DAY_MS],
 ] as const) {
-  test(`the last push counts when a Pi's clock is ${name}`, async (context) => {
+  test(`the latest push wins even if a Pi's clock is ${name}`, async (context) => {
     const { lab, hall, attic, push, readings } = await threePis(context);
     hall.host.parts.clock.step(stepMs);
-    for (const [at, pi] of [hall, lab, hall, attic, lab, hall, lab].entries()) {
-      await push(pi, "temperature", 20 + at / 2);
-      assert.deepEqual(await readings(), [`lab temperature ${20 + at / 2}`]);
+    for (const [index, pi] of [hall, lab, hall, attic, lab, hall, lab].entries()) {
+      await push(pi, "temperature", 20 + index / 2);
+      assert.deepEqual(await readings(), [`lab temperature ${20 + index / 2}`]);
     }
   });
 
-  test(`the first push after a partition counts when a Pi's clock is ${name}`, async (context) => {
+  test(`the first push after a partition wins even if a Pi's clock is ${name}`, async (context) => {
     const { office, lab, hall, attic, push, readings } = await threePis(context);
     hall.host.parts.clock.step(stepMs);
     const heal = office.partition([hall], [lab, attic]);
@@ -128,7 +129,7 @@ for (const [name, stepMs] of [
     await push(lab, "temperature", 21);
     heal();
     await office.run(MINUTE_MS);
-    // Only the clocks could say which of the two was later.
+    // Either value may win, because only the clocks could tell which push was later.
     assert.equal((await readings()).length, 1);
 
     for (const [pi, value] of [
@@ -142,7 +143,7 @@ for (const [name, stepMs] of [
   });
 }
 
-test("a dead Pi whose clock was ahead does not silence a script", async (context) => {
+test("a value from an offline Pi whose clock was ahead doesn't hide later pushes", async (context) => {
   const { office, lab, hall, push, readings } = await threePis(context);
   hall.host.parts.clock.step(DAY_MS);
   await push(hall, "temperature", 21);

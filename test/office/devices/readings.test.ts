@@ -19,8 +19,9 @@ async function lab(context: TestContext, first: object = {}) {
     await office.run(SECOND_MS);
   };
   await set(first);
+
   const push = async (...values: object[]) => {
-    const body = values.map((one) => ({ sensor: "box", kind: "temperature", ...one }));
+    const body = values.map((fields) => ({ sensor: "box", kind: "temperature", ...fields }));
     await pi.call("POST /v1/readings", body).finally(() => office.run(SECOND_MS));
   };
   const readings = () => pi.call<ReadingDocument[]>("GET /v1/readings");
@@ -28,40 +29,48 @@ async function lab(context: TestContext, first: object = {}) {
   return { office, pi, set, push, readings, problem };
 }
 
-test("one sensor and kind in two rooms are both kept, also when the Pi moves", async (context) => {
+test("a sensor's readings for two rooms are kept apart, even when its Pi moves", async (context) => {
   const { office, pi, push, readings } = await lab(context);
   await push({ value: 21, room: "hall" }, { value: 21, room: "lab" });
   await pi.change([{ key: `pi/${pi.host.id}`, value: { room: "hall" } }]);
   await office.run(2 * SECOND_MS);
-  const shown = (await readings()).map((one) => [one.room, one.value, one.sensor, one.channel]);
+
+  const shown = (await readings()).map((reading) => [
+    reading.room,
+    reading.value,
+    reading.sensor,
+    reading.channel,
+  ]);
   assert.deepEqual(shown.sort(), [
     ["hall", 21, "lab-pi/Box", "hall.temperature"],
     ["lab", 21, "lab-pi/Box", "lab.temperature"],
   ]);
 });
 
-test("a device with a room of its own refuses other rooms", async (context) => {
+test("a device that is assigned to a room refuses readings for other rooms", async (context) => {
   const { push, readings } = await lab(context, { room: "hall" });
   await assert.rejects(
     push({ value: 20 }, { value: 21, room: "lab" }),
     /belongs to the room "hall"/,
   );
   assert.deepEqual(await readings(), []);
+
   await push({ value: 22, room: "hall" });
   assert.equal((await readings())[0]?.channel, "temperature");
 });
 
-test("a request that would pass a limit is refused as a whole, and the device says so", async (context) => {
+test("a request that would exceed a limit is refused entirely, and the device reports that", async (context) => {
   const { push, readings, problem } = await lab(context);
-  const rooms = Array.from({ length: 65 }, (_, at) => ({ value: 20, room: `room-${at}` }));
+  const rooms = Array.from({ length: 65 }, (_, index) => ({ value: 20, room: `room-${index}` }));
   await assert.rejects(push(...rooms), /can have at most 64 sensors or rooms/);
   assert.deepEqual(await readings(), []);
   assert.match((await problem()) ?? "", /can have at most 64 sensors or rooms/);
+
   await push(...rooms.slice(1));
   assert.equal((await readings()).length, 64);
 });
 
-test("the same value twice, then nothing: the value gets old without a problem", async (context) => {
+test("a value that is pushed twice and then never again becomes stale without a problem", async (context) => {
   const { office, push, readings, problem } = await lab(context);
   await push({ value: 18 });
   await push({ value: 18 });
@@ -71,44 +80,48 @@ test("the same value twice, then nothing: the value gets old without a problem",
   assert.equal(await problem(), undefined);
 });
 
-test("after impossible values the last good one is old at once, also for rules", async (context) => {
+test("impossible values make the last valid reading of their kind stale immediately", async (context) => {
   const { pi, push, problem } = await lab(context);
   await push({ value: 18 }, { kind: "co2", value: 600 });
   for (const value of [0, 150]) await assert.rejects(push({ kind: "co2", value }), /possible/);
+
   const shown = pi.use(roomsFeature).list()[0]?.readings ?? [];
-  assert.deepEqual(shown.map((one) => [one.kind, one.value, one.stale]).sort(), [
+  assert.deepEqual(shown.map((reading) => [reading.kind, reading.value, reading.stale]).sort(), [
     ["co2", 600, true],
     ["temperature", 18, false],
   ]);
   assert.match((await problem()) ?? "", /^The CO. reading of 150 ppm is outside/);
 });
 
-test("an offset and a move show at once, and make no value younger", async (context) => {
+test("a new offset or room applies immediately, without resetting the reading's age", async (context) => {
   const { office, set, push, readings } = await lab(context);
   await push({ value: 24 });
   await office.run(MINUTE_MS);
+
   await set({ offsets: { temperature: -2.5 }, room: "hall" });
   const [reading] = await readings();
   assert.deepEqual([reading?.value, reading?.room], [21.5, "hall"]);
   assert.ok((reading?.age_s ?? 0) >= 61);
 });
 
-test("a value that a filter held back has its age, and is new for charts once", async (context) => {
+test("a value that a filter has delayed keeps its age, and is added to the charts only once", async (context) => {
   const filters = { temperature: { filters: [{ delayed_on: "30s" }] } };
   const { office, pi, push, readings } = await lab(context, filters);
   const charted = () => {
     const { entry } = sampleTable.row(pi.context.replica, pi.host.id, "box") ?? assert.fail();
     return newReadings(entry).map(({ name }) => name.kind);
   };
+
   await push({ value: 24 });
   await office.run(30 * SECOND_MS);
   assert.ok(((await readings())[0]?.age_s ?? 0) >= 30);
   assert.deepEqual(charted(), ["temperature"]);
+
   await push({ kind: "co2", value: 600 });
   assert.deepEqual(charted(), ["co2"]);
 });
 
-test("the name of a radar or an MH-Z19 as a platform says how to connect it", () => {
+test("choosing a radar or an MH-Z19 as the platform gives advice on how to connect it", () => {
   assert.throws(() => sensorConfig({ platform: "ld2410", name: "a" }), /Connect its OUT pin/);
   assert.throws(() => sensorConfig({ platform: "mhz19", name: "a" }), /Connect it to a board/);
 });

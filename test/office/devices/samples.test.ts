@@ -20,7 +20,7 @@ const CLIMATE: readonly (readonly [Kind, number])[] = [
   ["co2", 600],
 ];
 
-/** A node with a sensor or two. */
+/** A minimal node that only runs a `ReadingPublisher`, and records the entries that it writes. */
 class Pi {
   readonly site: Site;
   readonly written: Entry[] = [];
@@ -29,8 +29,8 @@ class Pi {
   private readonly ticks: (() => void)[] = [];
   private emit: (reading: Reading) => void = () => {};
 
-  constructor(at: number, name: string, platform = "push") {
-    this.site = new Site(at, name);
+  constructor(index: number, name: string, platform = "push") {
+    this.site = new Site(index, name);
     const mesh = {
       onEntries: () => () => {},
       write: (key: string, value: Uint8Array | undefined) => {
@@ -40,11 +40,13 @@ class Pi {
       mergeFormerIncarnation: () => {},
       every: (_: number, tick: () => void) => void this.ticks.push(tick),
     };
+
     const { self, replica } = this.site;
     let listener: SensorListener | undefined;
     const subscribe = (given: SensorListener) => {
       listener = given;
     };
+
     const { every } = mesh;
     const devices = { every, served: () => [], onChange: () => {} } as unknown as Devices;
     const context = contextWith({ self, replica, clock: this.clock, timers: this.timers, mesh });
@@ -55,7 +57,7 @@ class Pi {
     this.emit = (reading) => listener?.reading({ room: "lab", ...reading }, { platform } as Sensor);
   }
 
-  /** Waits like the sensors do, so that all kinds are reported. */
+  /** Emits the readings, and then yields as real sensors do, so that all kinds get published. */
   async measure(
     nowMs: number,
     readings: readonly (readonly [Kind, number])[],
@@ -87,6 +89,7 @@ test("all kinds of a sensor travel in one entry, each with its own age", async (
     pi.written.map(({ key }) => key),
     ["sample/climate"],
   );
+
   const measuredAt = () =>
     readingViews(pi.site.replica, { self: pi.site.self, nowMs: 20_000 })
       .filter(({ kind }) => kind !== "temperature")
@@ -95,39 +98,45 @@ test("all kinds of a sensor travel in one entry, each with its own age", async (
   for (const nowMs of [3_000.4, 5_000.8, 11_000]) await pi.measure(nowMs, [["temperature", 22]]);
   assert.equal(pi.written.length, 4);
   assert.deepEqual(measuredAt(), before, "others don't look like new ones");
+
   other.hear(pi.site, 11_000);
   assert.deepEqual(shown(other, 12_000), [
     ["co2", 600, 10_999],
     ["humidity", 40, 10_999],
     ["temperature", 22, 1_000],
   ]);
+
   const charted = pi.written.flatMap(newReadings).map(({ name, steps }) => [name.kind, steps]);
   assert.equal(charted.length, 6, "charts have each reading once");
 });
 
-test("in a large office, slow values are sent at the next full second", async () => {
+test("in a large office, slowly changing values are sent at the next full second", async () => {
   const pi = new Pi(1, "lab-pi", "scd4x");
-  for (let at = 2; at <= 50; at++) {
-    const other = new Site(at, `pi-${at}`);
+  for (let index = 2; index <= 50; index++) {
+    const other = new Site(index, `pi-${index}`);
     pi.site.hear(other, 0);
   }
+
   await pi.measure(1_300, CLIMATE);
   pi.timers.advance(699);
   assert.equal(pi.written.length, 0);
+
   pi.timers.advance(1);
   assert.equal(pi.written.length, 1);
 });
 
-test("what changes slowly is sent once for all sensors, motion and open windows at once", async () => {
+test("slowly changing values are batched across sensors, but an open window is sent at once", async () => {
   const pi = new Pi(1, "lab-pi", "scd4x");
   await pi.measure(1_000, CLIMATE);
   await pi.measure(1_040, [["light", 300]], "window");
   assert.equal(pi.written.length, 0);
+
   pi.timers.advance(210);
   assert.deepEqual(
     pi.written.map(({ key }) => key),
     ["sample/climate", "sample/window"],
   );
+
   await pi.measure(11_000, CLIMATE);
   await pi.measure(11_010, [["contact", 0]], "window");
   assert.equal(pi.written.length, 4, "with what was waiting");
@@ -135,7 +144,7 @@ test("what changes slowly is sent once for all sensors, motion and open windows 
   assert.equal(pi.written.length, 4);
 });
 
-test("two values of one kind at once are both in the charts", async () => {
+test("two simultaneous values of the same kind both appear in the charts", async () => {
   const pi = new Pi(1, "lab-pi");
   await pi.measure(1_000, [
     ["sound", 40],

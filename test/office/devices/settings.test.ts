@@ -11,7 +11,7 @@ async function sensorsOf(text: string): Promise<readonly SensorConfig[]> {
   return (parse(text) as object[]).map(sensorConfig);
 }
 
-/** The reason why a Pi refuses these devices, or "none". */
+/** Returns why a Pi would refuse these devices, or "none". */
 async function problem(text: string): Promise<string> {
   const changes = devicesOf({ id: EXAMPLE_KEY, name: "pi" }, { sensors: parse(text) });
   for (const { key, value } of changes) {
@@ -24,7 +24,7 @@ async function problem(text: string): Promise<string> {
 const INFRARED = "platform: ir, name: a, kind: cooling, on_code: nec:0x1";
 const common = { name: "a", updateIntervalMs: 10_000, filters: {} };
 
-test("each platform has the defaults of common boards", async () => {
+test("each platform's defaults match common boards", async () => {
   const i2c = (platform: string, address: number) => ({ ...common, platform, i2cBus: 1, address });
   const cases: readonly (readonly [text: string, expected: object])[] = [
     ["{ platform: bme280, name: a }", i2c("bme280", 0x76)],
@@ -57,12 +57,13 @@ test("each platform has the defaults of common boards", async () => {
     ],
     ["{ platform: w1, name: a }", { ...common, platform: "w1" }],
   ];
+
   for (const [text, expected] of cases) {
     assert.deepEqual(await sensorsOf(`  - ${text}`), [expected], text);
   }
 });
 
-test("accepts the filters of ESPHome", async () => {
+test("filters are accepted in ESPHome's format", async () => {
   const [sensor] = await sensorsOf(`  - platform: bme280
     name: a
     temperature:
@@ -84,7 +85,7 @@ test("accepts the filters of ESPHome", async () => {
   });
 });
 
-test("one kind of a chip can be left out", async () => {
+test("individual kinds of reading can be turned off for a chip", async () => {
   const chip = "platform: scd4x, name: a";
   const [sensor] = await sensorsOf(`  - { ${chip}, temperature: no, humidity: false, co2: yes }`);
   assert.deepEqual([sensor?.leftOut, sensor?.filters], [["temperature", "humidity"], {}]);
@@ -117,12 +118,14 @@ test("the error of an invalid value says what is allowed", async () => {
       /at least two points/,
     ],
   ];
-  for (const [text, says] of cases) assert.match(await problem(`  - ${text}`), says, text);
+
+  for (const [text, expected] of cases) assert.match(await problem(`  - ${text}`), expected, text);
 });
 
-test("a device can name a bus, a pin or a serial port, and no other file", async () => {
+test("a device's settings can name a bus, a pin or a serial port, but no other file", async () => {
   const outside = parseDevice("a", { platform: "w1", name: "a", pi: EXAMPLE_KEY, id: "../../tmp" });
   assert.deepEqual(outside.ok ? "none" : outside.error.place, ["id"]);
+
   const serial = (path: string) => problem(`- { platform: serial, name: a, path: "${path}" }`);
   for (const path of ["/dev/ttyACM0", "/dev/serial0", "/dev/serial/by-id/usb-Arduino_1-if00"]) {
     assert.equal(await serial(path), "none");
@@ -130,6 +133,7 @@ test("a device can name a bus, a pin or a serial port, and no other file", async
   for (const path of ["/etc/shadow", "/dev/sda", "/dev/tty1", "/dev/serial/by-id/../../sda"]) {
     assert.match(await serial(path), /^path: /);
   }
+
   for (const [settings, key] of [
     ["platform: gpio, name: a, kind: motion, pin: 17, chip: /etc/shadow", "chip"],
     ["platform: gpio, name: a, kind: motion, pin: 17, chip: --help", "chip"],
@@ -144,7 +148,7 @@ test("a device can name a bus, a pin or a serial port, and no other file", async
   }
 });
 
-test("infrared codes fit as the guide says, and longer ones lead to ESPHome", async () => {
+test("infrared codes fit up to the documented length, and longer ones get advice to use ESPHome", async () => {
   const withBits = (count: number) => {
     const code = `+3400${" -1300 +450".repeat(count)}`;
     return problem(

@@ -1,4 +1,5 @@
-// A stranger on the LAN attacks with false announcements, false plugs and open routes.
+// Simulates an attacker on the office network, who forges announcements, impersonates plugs and
+// calls the API without credentials.
 
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
@@ -20,7 +21,7 @@ import { faultsOf } from "../../support/problems.ts";
 import { until } from "../../support/until.ts";
 import { heatedByPlug } from "../control/plug-office.ts";
 
-test("the huge status of a false Shelly is not decoded, and is a problem", async (context) => {
+test("an oversized status from a rogue Shelly is reported as a problem without being parsed", async (context) => {
   const status = JSON.stringify({ relays: Array(125_000).fill(0) });
   const server = createServer(({ url }, response) =>
     response.end(url === "/status" ? status : JSON.stringify({ mac: "A8032ABE54DC" })),
@@ -28,6 +29,7 @@ test("the huge status of a false Shelly is not decoded, and is a problem", async
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}` as Address;
+
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab");
   lab.context.discovery.findServers = async () => [
@@ -46,23 +48,24 @@ test("the huge status of a false Shelly is not decoded, and is a problem", async
   assert.ok(parse.mock.calls.every(({ arguments: [text] }) => text.length < status.length));
 });
 
-test("a false plug that switches the protocol does not stop the discovery", async (context) => {
+test("a rogue plug that answers with a protocol upgrade doesn't stall discovery", async (context) => {
   const server = createServer((_, response) =>
     response.writeHead(101, { Connection: "Upgrade", Upgrade: "websocket" }).end(),
   );
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   context.after(() => server.close());
+
   const { port } = server.address() as AddressInfo;
   const deps = { clock: new ManualClock(), timers: systemTimers };
   await assert.rejects(probeShelly(`127.0.0.1:${port}`, deps), /isn't responding/);
 });
 
 for (const model of ["shelly-plus", "tasmota"] as const) {
-  test(`${model}: a false announcement does not get the password`, async (context) => {
+  test(`a forged announcement doesn't reveal the password of a ${model} plug`, async (context) => {
     const { office, plug, lab } = await heatedByPlug(context, model, { password: "secret" });
-    // A Shelly of the first generation gets the password as it is.
-    const asked = model === "tasmota" ? model : "shelly1";
-    const thief = office.addPlug("192.0.2.66", asked, { mac: plug.mac, password: "other" });
+    // The attacker poses as a first-generation Shelly, which would get the password unencrypted.
+    const posingAs = model === "tasmota" ? model : "shelly1";
+    const thief = office.addPlug("192.0.2.66", posingAs, { mac: plug.mac, password: "other" });
     office.lan.isMapped = false;
     lab.context.discovery.findServers = async () => [
       {
@@ -71,15 +74,17 @@ for (const model of ["shelly-plus", "tasmota"] as const) {
         address: "192.0.2.66" as Address,
       },
     ];
+
     await office.run(MINUTE_MS);
     assert.deepEqual(thief.requests, [], "while the plug answers");
+
     plug.cutPower(MINUTE_MS);
     await office.run(MINUTE_MS);
     assert.deepEqual(thief.requests, []);
   });
 }
 
-test("a false plug's answers crash no Pi, and its texts are cut", async (context) => {
+test("a rogue plug's answers don't crash a Pi, and its error messages are truncated", async (context) => {
   const { office, plug, lab, shown } = await heatedByPlug(context, "shelly-plus");
   const answer = plug.answer.bind(plug);
   for (const number of ["1e999", "-1e999", "-1", "0", "1e300", "0.0001"]) {
@@ -93,6 +98,7 @@ test("a false plug's answers crash no Pi, and its texts are cut", async (context
       await shown(lab);
     }
   }
+
   const body = JSON.stringify({ mac: plug.mac, gen: 2, error: { message: "a".repeat(10_000) } });
   plug.answer = () => ({ status: 200, headers: {}, body });
   await office.run(10 * SECOND_MS);
@@ -101,7 +107,7 @@ test("a false plug's answers crash no Pi, and its texts are cut", async (context
   assert.ok(lengths.length > 0 && Math.max(...lengths) < 500, String(lengths));
 });
 
-test("no read shows a device's password, and only administrators see its URLs", async (context) => {
+test("no API response shows a device's password, and only administrators see its URLs", async (context) => {
   const office = new MemoryOffice(context, { protocol: "checked" });
   const urls = { on_url: "http://a:TOKEN@127.0.0.1:1/TOKEN?TOKEN", off_url: "http://b/TOKEN" };
   const actuators = [
@@ -111,26 +117,28 @@ test("no read shows a device's password, and only administrators see its URLs", 
   office.addPlug("192.0.2.50", "tasmota", { password: "other" });
   const lab = await office.add("lab-pi", "lab", JSON.stringify({ actuators }));
   await office.run(MINUTE_MS);
+
   const reads = routesOf(lab.context.features).flatMap(({ operation: { method, path } }) =>
     method === "GET" ? readsOf(path) : [],
   );
-  const shown = [];
+  const leaking = [];
   for (const path of reads) {
     for (const sender of [undefined, { ip: "10.0.0.9" }]) {
       const text = JSON.stringify(
         await office.wait(lab.call(`GET ${path}`, undefined, sender).catch(String)),
       );
-      if ((sender ? /SECRET|TOKEN/ : /SECRET/).test(text)) shown.push(path);
+      if ((sender ? /SECRET|TOKEN/ : /SECRET/).test(text)) leaking.push(path);
     }
   }
-  assert.deepEqual(shown, []);
+
+  assert.deepEqual(leaking, []);
   assert.doesNotMatch(
     await metricsText(lab.context.metrics("mesh", "administrators")),
     /SECRET|TOKEN/,
   );
 });
 
-test("who may not see the network can't list its plugs, or make the Pis scan", async (context) => {
+test("someone without access to the network's data can't list its plugs or trigger a scan", async (context) => {
   const lab = await new MemoryOffice(context, { protocol: "checked" }).add("lab-pi", "lab");
   await assert.rejects(lab.call("GET /v1/discovered-devices", undefined, { from: "elsewhere" }));
   assert.deepEqual(lookingTable.rows(lab.context.replica), []);

@@ -1,4 +1,5 @@
-// Three of four Pis listen to a scripted device. The tests choose which of them hear a message.
+// In these tests, three of four Pis listen to a fake wireless device, and each test chooses which
+// of them receive a message. The fourth Pi, `reader`, shows what the office gets to see.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
@@ -33,6 +34,7 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
   Object.assign(SENSOR_PLATFORMS, { simulated: { ...original, reach: "broker", create } });
   const office = new MemoryOffice(t);
   t.after(() => Object.assign(SENSOR_PLATFORMS, { simulated: original }));
+
   for (const name of ["a", "b", "c", "d"]) await office.add(name, name);
   await office.run(5 * SECOND_MS);
   const [home = assert.fail()] = office.pis;
@@ -40,16 +42,19 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
   await home.change(ids.map((id) => deviceTable.change(id, settings)));
   await office.run(2 * SECOND_MS);
   for (const pi of office.pis) await pi.use(sensorsFeature).sensors.settled();
+
   const device = officeDevices(home.context.replica).get("box") ?? assert.fail();
   const listed = home.use(devicesFeature).pisOf(device);
   const [first, second, third] = listed.map((id) => office.pis.find(({ host }) => host.id === id));
   const reader = office.pis.find(({ host }) => !listed.includes(host.id));
   assert.ok(first && second && third && reader);
+
   const written: number[] = [];
   reader.context.mesh.onEntries((entries) => {
     const values = entries.flatMap(newReadings).filter(({ name }) => name.kind !== "failure");
     written.push(...values.map(({ steps }) => steps));
   });
+
   const send = (kind: Kind, value?: number, pis: readonly MemoryPi[] = office.pis, id = "box") => {
     const values = value === undefined ? [] : [{ kind, value }];
     for (const pi of pis.filter(({ host }) => host.process)) {
@@ -58,7 +63,9 @@ async function listeningOffice(t: TestContext, ids = ["box"]) {
   };
   const shown = (kind: Kind) => {
     const rooms = reader.use(roomsFeature).list();
-    const found = rooms.find(({ room }) => room === "lab")?.readings.find((r) => r.kind === kind);
+    const found = rooms
+      .find(({ room }) => room === "lab")
+      ?.readings.find((reading) => reading.kind === kind);
     return found?.stale ? "stale" : found?.value;
   };
   const problem = async () => (await reader.call<DeviceDocument[]>("GET /v1/devices"))[0]?.problem;
@@ -81,7 +88,7 @@ test("one broken value leaves the other values of its device valid", async (t) =
   assert.match((await problem()) ?? "", /CO. sensor has failed/);
 });
 
-test("three Pis hear a sensor, and the office gets each value once", async (t) => {
+test("each value is published only once, although three Pis hear the sensor", async (t) => {
   const { office, send, shown, written } = await listeningOffice(t);
   for (let step = 0; step < 12; step++) {
     send("temperature", 20 + step);
@@ -92,7 +99,7 @@ test("three Pis hear a sensor, and the office gets each value once", async (t) =
   assert.equal(written.length, 24);
 });
 
-test("a short event arrives although the first Pi has just died", async (t) => {
+test("a brief event is published even if the first listener has just lost power", async (t) => {
   const { office, first, send, shown, written } = await listeningOffice(t);
   send("contact", 1);
   await office.run(SECOND_MS);
@@ -115,6 +122,7 @@ test("a Pi that has missed a change does not bring the old value back", async (t
   send("contact", 0);
   send("temperature", 20);
   await office.run(15 * SECOND_MS);
+
   send("contact", 1, [third]);
   send("temperature", 25, [third]);
   await office.run(40 * SECOND_MS);
@@ -122,16 +130,18 @@ test("a Pi that has missed a change does not bring the old value back", async (t
     assert.deepEqual([shown("contact"), shown("temperature")], [true, 25]);
     await office.run(10 * SECOND_MS);
   }
+
   send("contact", 0);
   await office.run(100);
   assert.equal(shown("contact"), false);
 });
 
-test("a sensor that reports only changes keeps its values while it lives", async (t) => {
+test("a sensor that only reports changes keeps its values until it has been silent too long", async (t) => {
   const { office, first, second, send, shown, problem } = await listeningOffice(t);
   send("motion", 1);
   send("temperature", 20);
   await office.run(15 * SECOND_MS);
+
   for (let step = 0; step < 120; step++) {
     if (step === 10) first.kill("powerCut");
     if (step === 30) second.kill();
@@ -139,25 +149,28 @@ test("a sensor that reports only changes keeps its values while it lives", async
     assert.deepEqual([step, shown("motion"), shown("temperature")], [step, true, 20]);
     await office.run(5 * SECOND_MS);
   }
+
   await office.run(SILENCE_MS);
   assert.deepEqual([shown("motion"), shown("temperature")], ["stale", "stale"]);
   assert.equal(await problem(), sentenceOf("sensor-silent", { silent_s: 900 }));
 });
 
-test("an error code ends a value at once, and the others go on", async (t) => {
+test("an error code makes its value stale at once, without affecting the other values", async (t) => {
   const { office, send, shown, problem } = await listeningOffice(t);
   send("temperature", 20);
   send("humidity", 40);
   await office.run(2 * SECOND_MS);
+
   send("temperature", Number.NaN);
   await office.run(11 * SECOND_MS);
   assert.equal(shown("temperature"), "stale");
   assert.match((await problem()) ?? "", /its temperature sensor has failed/);
+
   await office.run(4 * MINUTE_MS);
   assert.deepEqual([shown("temperature"), shown("humidity")], ["stale", 40]);
 });
 
-test("a chatty device is slowed down and named, and its last value arrives", async (t) => {
+test("a device that sends too often is throttled and reported, and its last value still arrives", async (t) => {
   const { office, send, shown, problem, written } = await listeningOffice(t);
   for (let step = 0; step < 200; step++) {
     send("contact", step % 2);
@@ -169,7 +182,7 @@ test("a chatty device is slowed down and named, and its last value arrives", asy
   assert.equal(await problem(), sentenceOf("sensor-flooding"));
 });
 
-test("a chatty device's values stay fresh, also if only some Pis hear it", async (t) => {
+test("a throttled device's values stay fresh, even if only some Pis hear it", async (t) => {
   const { office, first, second, reader, send, shown, problem } = await listeningOffice(t);
   await office.run(SILENCE_MS + 5 * SECOND_MS);
   send("temperature", 21, [second]);
@@ -183,14 +196,16 @@ test("a chatty device's values stay fresh, also if only some Pis hear it", async
   assert.deepEqual(device?.heard_by, [second.host.id]);
 });
 
-test("slow values of many sensors share entries, which follow a move and a removal", async (t) => {
-  const ids = ["box", ...Array.from({ length: 49 }, (_, at) => `box-${at}`)];
+test("many sensors share a few entries, which are updated when sensors are moved or removed", async (t) => {
+  const ids = ["box", ...Array.from({ length: 49 }, (_, index) => `box-${index}`)];
   const { office, reader, send, shown, settings } = await listeningOffice(t, ids);
   for (const id of ids) send("temperature", 20, office.pis, id);
   await office.run(2 * SECOND_MS);
+
   const rows = () => [...reader.context.replica.origins()].flatMap(sampleRows);
   assert.equal(rows().flatMap(({ entry }) => readingsIn(entry)).length, 50);
   assert.ok(rows().length <= 7, `${rows().length} entries`);
+
   await reader.change(ids.slice(1).map((id) => deviceTable.change(id)));
   await reader.change([deviceTable.change("box", { ...settings, room: "hall" })]);
   assert.equal(shown("temperature"), undefined);
@@ -198,10 +213,11 @@ test("slow values of many sensors share entries, which follow a move and a remov
   assert.equal(rows().flatMap(({ entry }) => readingsIn(entry)).length, 1);
 });
 
-test("a Pi that is not in a sensor's list can't report it", async (t) => {
+test("readings from a Pi that isn't one of the sensor's listeners are ignored", async (t) => {
   const { office, reader, send, shown } = await listeningOffice(t);
   send("temperature", 20);
   await office.run(2 * SECOND_MS);
+
   const readings = [{ kind: "temperature", value: 3 }];
   const samples = [{ sensor: "box", room: "lab", everyMs: MINUTE_MS, readings }];
   sharedSamplesTable.set(reader.context, "0", { samples });
@@ -211,20 +227,22 @@ test("a Pi that is not in a sensor's list can't report it", async (t) => {
   assert.equal(shown("temperature"), 20);
 });
 
-test("an impossible time does not spoil the entries of the Pis that repeat its value", async (t) => {
+test("an impossible duration doesn't corrupt the entries of the Pis that republish its value", async (t) => {
   const { office, first, send, shown } = await listeningOffice(t);
   send("motion", 0);
   await office.run(SECOND_MS);
+
   const readings = [{ kind: "motion", value: 0, stillMs: Number.MAX_SAFE_INTEGER }];
   sampleTable.set(first.context, "box", { room: "lab", everyMs: 20 * SECOND_MS, readings });
   await office.run(SECOND_MS);
+
   first.kill("powerCut");
   await office.run(MINUTE_MS);
   assert.equal(shown("motion"), false);
 });
 
-test("a Pi moves its sensors together when others have left gaps in its entries", async (t) => {
-  const ids = ["box", ...Array.from({ length: 59 }, (_, at) => `box-${at}`)];
+test("a Pi compacts its shared entries after sensors have been removed", async (t) => {
+  const ids = ["box", ...Array.from({ length: 59 }, (_, index) => `box-${index}`)];
   const { office, first, reader, send } = await listeningOffice(t, ids);
   const measure = async (value: number) => {
     for (const id of ids) send("temperature", value, office.pis, id);
@@ -235,7 +253,9 @@ test("a Pi moves its sensors together when others have left gaps in its entries"
   const [full, ...others] = entries();
   assert.ok(full && others.length > 0);
 
-  const leaving = entries().flatMap(({ value }) => value.samples.slice(3).map((one) => one.sensor));
+  const leaving = entries().flatMap(({ value }) =>
+    value.samples.slice(3).map((sample) => sample.sensor),
+  );
   const staying = entries().flatMap(({ value }) => value.samples.slice(0, 3));
   await first.change(leaving.flatMap((id) => [deviceTable.change(id)]));
   for (const value of [21, 22, 23]) await measure(value);

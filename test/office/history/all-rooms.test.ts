@@ -21,10 +21,11 @@ async function twoRooms(t: TestContext) {
   const history = pi.use(historyFeature);
   const ask = (query = "") =>
     pi.call<OfficeHistoryDocument>(`GET /v1/history?kind=temperature${query}`);
+  /** Exports the last minute as CSV, and returns the rows that the demo reads from it. */
   const played = async (kind: "temperature" | "motion", names: Record<string, string>) => {
     const toMs = pi.context.clock.wallMs();
     const query = { kind, fromMs: toMs - MINUTE_MS, toMs, stepMs: MINUTE_MS };
-    // The demo reads the same values from the file of an office that is not on °C and UTC.
+    // The demo must get the same values even if the office uses neither °C nor UTC.
     const format = { zone: "America/Chicago", degrees: "F" } as const;
     const file = allRoomsCsv(history, query, new Map(Object.entries(names)), format);
     const { body } = await office.wait(file);
@@ -35,7 +36,7 @@ async function twoRooms(t: TestContext) {
   return { office, pi, history, ask, played };
 }
 
-test("one request has all rooms, and the demo reads its CSV", async (t) => {
+test("one request returns the history of all rooms, and the demo can read its CSV", async (t) => {
   const { office, ask, played } = await twoRooms(t);
   const { rooms, complete } = await office.wait(ask());
   const rows = rooms.map(({ name, points }) => `${name} ${points[0]?.slice(1)}`);
@@ -49,9 +50,9 @@ test("one request has all rooms, and the demo reads its CSV", async (t) => {
   assert.deepEqual(await played("motion", { lab: "Lab" }), ["Lab 1"]);
 });
 
-test("a request that is too large is told a step that works", async (t) => {
+test("a request that is too large is refused, with a suggested step that works", async (t) => {
   const { office, history, ask } = await twoRooms(t);
-  t.mock.method(history, "roomsWith", () => Array.from({ length: 400 }, (_, at) => `r${at}`));
+  t.mock.method(history, "roomsWith", () => Array.from({ length: 400 }, (_, index) => `r${index}`));
   await assert.rejects(office.wait(ask("&from=-7d&step=1h")), /400 rooms\. Use a step of 2h/);
   assert.equal((await office.wait(ask("&from=-7d"))).step_s, 7_200);
 });

@@ -7,7 +7,7 @@ import { WALL_MS } from "../../support/example-views.ts";
 
 const HOUR_MS = 3_600_000;
 
-/** Two steps of history in the kitchen, and none in other rooms. */
+/** A fake chart with two points for the kitchen, and none for other rooms. */
 async function kitchenChart(wanted: HistoryQuery) {
   if (wanted.room !== "kitchen") return { ...wanted, points: [] };
 
@@ -50,7 +50,7 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
       "2026-11-21T08:30:00.000Z,20.1235,19.5,21\r\n2026-11-21T09:30:00.000Z,22,22,22\r\n",
   );
 
-  // The default is a day. Steps begin at multiples of their length.
+  // The default range is a day. Its start is aligned to a multiple of the step.
   await get(kitchen);
   const day = lastQuery();
   assert.equal(day?.stepMs, 300_000);
@@ -76,9 +76,11 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
     assert.equal(refused.status, 400, query);
     assert.match(String(refused.json().detail), expected);
   }
+
   const unknown = await get("room=attic&kind=temperature");
   assert.equal(unknown.status, 404);
   assert.match(String(unknown.json().detail), /has these rooms: kitchen/);
+
   // A room without readings of this kind has an empty chart. This is not an error.
   pi.measure(18, { room: "attic", sensor: "attic" });
   assert.deepEqual((await get("room=attic&kind=co2")).json().points, []);

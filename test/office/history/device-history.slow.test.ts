@@ -29,20 +29,21 @@ async function threePis(context: TestContext) {
   return { office, lab, hall, attic, place };
 }
 
-/** The values of a chart, without repeats. */
+/** Returns the values of a chart, without consecutive duplicates. */
 async function values(pi: MemoryPi, query: string): Promise<readonly number[]> {
   const { points } = await pi.office.wait(
     pi.call<HistoryDocument>(`GET /v1/history?${query}&from=-2h&step=30`),
   );
-  return points.map(([, mean]) => mean).filter((mean, at, all) => mean !== all[at - 1]);
+  return points.map(([, mean]) => mean).filter((mean, index, means) => mean !== means[index - 1]);
 }
 
-test("a device has one series over rooms and Pis, also after its first Pi was removed", async (context) => {
+test("a device keeps one history across rooms and Pis, even after its first Pi is removed", async (context) => {
   const { office, lab, hall, attic, place } = await threePis(context);
   const measure = async (pi: MemoryPi, value: number, room: string) => {
     pi.measure(value, { sensor: "desk", room });
     await office.run(MINUTE_MS);
   };
+
   await place("desk", lab);
   await measure(lab, 20, "lab");
   await place("desk", lab, { room: "cellar" });
@@ -51,8 +52,10 @@ test("a device has one series over rooms and Pis, also after its first Pi was re
   await place("desk", hall);
   await measure(hall, 24, "hall");
   await measure(attic, 45, "hall");
+
   const query = "device=desk&kind=temperature";
   assert.deepEqual(await values(attic, query), [20, 15, 24], "another Pi's lie does not count");
+
   hall.host.process?.node.write(...simRemoval(lab.host.id), "durable");
   await attic.change([deviceTable.change("desk")]);
   await office.run(5_000);
@@ -64,7 +67,7 @@ test("a device has one series over rooms and Pis, also after its first Pi was re
   );
 });
 
-test("the chart of a room combines its sensors as its value does, and a channel has its own", async (context) => {
+test("a room's chart combines sensors like its current value, and each channel has a chart too", async (context) => {
   const { office, lab, hall, attic, place } = await threePis(context);
   for (const id of ["desk", "board"]) await place(id, lab);
   await place("wall", hall, { room: "lab" });
@@ -72,6 +75,7 @@ test("the chart of a room combines its sensors as its value does, and a channel 
   for (const [sensor, value] of ofLab) lab.measure(value, { sensor });
   hall.measure(21, { sensor: "wall", room: "lab" });
   await office.run(MINUTE_MS);
+
   assert.deepEqual(await values(attic, "room=lab&kind=temperature"), [21]);
   const board = "device=board&kind=temperature";
   assert.deepEqual(await values(attic, board), [25]);
@@ -93,8 +97,10 @@ test("a plug that another Pi takes over has one reading and one series", async (
       .use(roomsFeature)
       .readings()
       .filter(({ kind }) => kind === "power");
+
   lab.measure(60, power);
   await office.run(MINUTE_MS);
+
   lab.kill();
   await office.run(3 * MINUTE_MS);
   const isServing = (pi: MemoryPi) => pi.use(devicesFeature).served().length > 0;
@@ -107,48 +113,55 @@ test("a plug that another Pi takes over has one reading and one series", async (
   assert.deepEqual(await values(attic, "device=lamp&kind=power"), [60, 40]);
 });
 
-test("a reached limit needs attention on every Pi, until its cause has ended", async (context) => {
+test("other Pis report that a Pi has too many series, until the cause is gone", async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
   const problems = () => hall.use(alertsFeature).list();
   await office.run(5_000);
-  for (let at = 0; at < SERIES_PER_ORIGIN_MAX; at++) lab.measure(21, { sensor: `s${at}` });
+
+  for (let index = 0; index < SERIES_PER_ORIGIN_MAX; index++)
+    lab.measure(21, { sensor: `s${index}` });
   lab.measure(21, { sensor: "new" });
   await office.run(20_000);
   assert.deepEqual(faultsOf(problems(), "too-many-series")[0]?.figures, { device: "new" });
+
   await office.run(6 * MINUTE_MS);
   assert.deepEqual(faultsOf(problems(), "too-many-series"), []);
 });
 
-test("too many doors and names of rooms are faults", async (context) => {
+test("a Pi reports a fault if it has too many doors or too many room names", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   const failed = () =>
     pi.context.faults().flatMap(({ type }) => (type.startsWith("too-many") ? type : []));
-  const add = (at: number) => {
-    const door = { room: `room-${at}`, sensor: "door" };
-    pi.use(roomsFeature).directory.name(door.room, { name: `Room ${at}` });
+  const add = (index: number) => {
+    const door = { room: `room-${index}`, sensor: "door" };
+    pi.use(roomsFeature).directory.name(door.room, { name: `Room ${index}` });
     if (!hasCapacityForDoors(pi.context, [door])) return;
     passagesTable.set(pi.context, door, { ins: 1, outs: 0, run: "run" });
   };
-  for (let at = 0; at < 32; at++) add(at);
+
+  for (let index = 0; index < 32; index++) add(index);
   assert.deepEqual(failed(), []);
-  for (let at = 32; at <= 64; at++) add(at);
+
+  for (let index = 32; index <= 64; index++) add(index);
   assert.deepEqual(failed(), ["too-many-rooms", "too-many-doors"]);
 });
 
 const WIRELESS = { platform: "bluetooth", mac: "a4:c1:38:00:00:01", room: "cellar" };
 
-test("the readings of a wireless sensor count alike, whichever Pi has reported them", async (context) => {
+test("a wireless sensor's readings have equal weight, whichever Pi reported them", async (context) => {
   const { office, lab, hall, attic, place } = await threePis(context);
   await place("desk", lab, WIRELESS);
   for (const { host } of office.pis) {
     host.parts.clock.step(HOUR_MS - (host.parts.clock.wallMs() % HOUR_MS) + MINUTE_MS);
   }
-  for (const [at, value] of [20, 21, 28, 23].entries()) {
-    (at === 2 ? hall : lab).measure(value, { sensor: "desk", room: "cellar" });
+
+  for (const [index, value] of [20, 21, 28, 23].entries()) {
+    (index === 2 ? hall : lab).measure(value, { sensor: "desk", room: "cellar" });
     await office.run(10_000);
   }
+
   for (const subject of ["device=desk", "room=cellar"]) {
     const path = `/v1/history?${subject}&kind=temperature&from=-2h&step=1h`;
     const { points } = await office.wait(attic.call<HistoryDocument>(`GET ${path}`));
@@ -156,7 +169,7 @@ test("the readings of a wireless sensor count alike, whichever Pi has reported t
   }
 });
 
-test("a month of a wireless sensor is whole on all Pis, also after its Pi has changed", async (context) => {
+test("all Pis show a wireless sensor's whole month, even if its listener changed halfway", async (context) => {
   const { office, lab, hall, attic, place } = await threePis(context);
   await place("desk", lab, WIRELESS);
   await lab.setOffice({ history: { raw: "1h" } });
@@ -164,6 +177,7 @@ test("a month of a wireless sensor is whole on all Pis, also after its Pi has ch
     for (const { host } of office.pis) host.parts.clock.step(hours * HOUR_MS);
     await office.run(6_000);
   };
+
   await skip(24.5 - ((lab.context.clock.wallMs() / HOUR_MS) % 24));
   const days = Array.from({ length: 28 }, (_, day) => day);
   for (const day of days) {
@@ -172,6 +186,7 @@ test("a month of a wireless sensor is whole on all Pis, also after its Pi has ch
     await skip(2);
     await skip(22);
   }
+
   const shown = [];
   for (const pi of [attic, attic, attic, attic, lab]) {
     await office.run(14_500);

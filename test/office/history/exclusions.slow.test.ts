@@ -19,7 +19,7 @@ async function undo(pi: MemoryPi, id: string): Promise<void> {
   await pi.office.run(SECOND_MS);
 }
 
-test("every reader on every Pi leaves out excluded readings until that is undone", async (t) => {
+test("every view on every Pi leaves out excluded readings, until the exclusion is deleted", async (t) => {
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
@@ -40,7 +40,7 @@ test("every reader on every Pi leaves out excluded readings until that is undone
   const id = await exclude(hall, { device: "climate", kind: "temperature", from, to });
   for (const pi of office.pis) assert.deepEqual(await findReadersOfPeak(pi), []);
 
-  // The value from before the period does not fill it.
+  // The last value before the excluded period isn't carried into it.
   const gap = [startMs + 16 * MINUTE_MS, startMs + 38 * MINUTE_MS] as const;
   assert.deepEqual(await chart(hall, ...gap, "1m"), []);
 
@@ -52,13 +52,13 @@ test("every reader on every Pi leaves out excluded readings until that is undone
   assert.equal(events.filter(({ key }) => key === `exclusion/${id}`).length, 2);
 });
 
-test("other sensors and kinds still count, and a meter's jump does not", async (t) => {
+test("an exclusion spares other sensors and kinds, and removes a meter's increase in its period", async (t) => {
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
   await lab.setOffice({ week: ALL_HOURS });
   const startMs = nowOf(lab);
-  for (const [at, energy] of [10, 11, 15, 19, 20, 21].entries()) {
-    lab.measureAll({ temperature: at === 2 || at === 3 ? 38 : 20, co2: 1_500 });
+  for (const [index, energy] of [10, 11, 15, 19, 20, 21].entries()) {
+    lab.measureAll({ temperature: index === 2 || index === 3 ? 38 : 20, co2: 1_500 });
     lab.measure(22, { sensor: "spare" });
     lab.measure(energy, { sensor: "meter", kind: "energy" });
     await pass(office, 10 * MINUTE_MS);
@@ -76,12 +76,13 @@ test("other sensors and kinds still count, and a meter's jump does not", async (
   assert.equal(after.bad_air_h, before.bad_air_h);
 });
 
-test("hourly means and saved days lose the wrong value, and little else", async (t) => {
+test("an exclusion removes a wrong value from hourly means and saved days, but little else", async (t) => {
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall", "history: { keep: own }");
   await lab.setOffice({ week: ALL_HOURS, history: { raw: "2h" } });
   await office.run(5 * SECOND_MS);
+
   const hourMs = Math.ceil(nowOf(lab) / HOUR_MS) * HOUR_MS;
   await pass(office, hourMs - nowOf(lab) + SECOND_MS);
   for (const value of [20, 38, 22, 21, 21, 21]) {
@@ -89,6 +90,7 @@ test("hourly means and saved days lose the wrong value, and little else", async 
     lab.measure(1, { kind: "motion", sensor: "pir" });
     await pass(office, 20 * MINUTE_MS);
   }
+
   const passDays = async (days: number) => {
     for (let day = 0; day < days; day++) {
       lab.measure(21);
@@ -107,6 +109,7 @@ test("hourly means and saved days lose the wrong value, and little else", async 
   const original = await rowOf(lab);
   assert.deepEqual(await rowOf(hall), original);
   assert.match(JSON.stringify(original), /:38\b/);
+
   const first = await exclude(lab, { device: "climate", from, to });
   for (const pi of office.pis) {
     assert.deepEqual(await hours(pi), [
@@ -115,10 +118,12 @@ test("hourly means and saved days lose the wrong value, and little else", async 
     ]);
     assert.doesNotMatch(JSON.stringify(await rowOf(pi)), /:38\b/);
   }
+
   await undo(lab, first);
   for (const pi of office.pis) assert.deepEqual(await rowOf(pi), original);
 
-  // Now only hours are left. A new Pi takes the saved day, with the wrong value, from the others.
+  // Now only hourly data is left. A new Pi copies the saved day, with the wrong value, from the
+  // other Pis.
   await passDays(24);
   const second = await exclude(lab, { device: "climate", from, to });
   const den = await office.add("den-pi", "den");
@@ -130,11 +135,12 @@ test("hourly means and saved days lose the wrong value, and little else", async 
     assert.equal(row?.used_h, original?.used_h);
     assert.deepEqual(await hours(pi), [[21, 21, 21]]);
   }
+
   await undo(den, second);
   for (const pi of office.pis) assert.deepEqual(await rowOf(pi), original);
 });
 
-test("times are those of the office, and mistakes are refused", async (t) => {
+test("an exclusion's times are in the office's time zone, and invalid requests are refused", async (t) => {
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
   await lab.setOffice({ office: { time_zone: "America/New_York" } });

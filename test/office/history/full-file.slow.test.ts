@@ -25,12 +25,12 @@ test("a file that fills in a week keeps every hour of the last four days", async
   await fixture.runChecking(6);
 });
 
-test("a full card keeps every hour of the last four days", { skip: mountsMissing() }, (t) => {
+test("a full SD card keeps every hour of the last four days", { skip: mountsMissing() }, (t) => {
   const printed = inOwnMounts("test/office/history/fill-card.ts", tempFolder(t));
   assert.deepEqual(JSON.parse(printed), { outlook: "full", failure: null });
 });
 
-test("clocks that jump cost no hour of the last four days", async (t) => {
+test("every hour of the last four days is kept when clocks jump", async (t) => {
   const fixture = fixtureOf(t, 160);
   fixture.aheadMs.set(idOf(2), -20_000 * DAY_MS).set(idOf(3), 4_000 * DAY_MS);
   fixture.runDays(12);
@@ -56,7 +56,7 @@ test("a late reading does not replace a roll-up whose readings were deleted", as
   await fixture.assertLastFourDays();
 });
 
-test("what was deleted is still known after a restart", (t) => {
+test("the recorder remembers after a restart which periods it has deleted", (t) => {
   const path = join(tempFolder(t), "history.db");
   const fixture = fixtureOf(t, 110, path);
   fixture.runDays(3);
@@ -68,7 +68,7 @@ test("what was deleted is still known after a restart", (t) => {
   assert.deepEqual([START_MS, START_MS + 3 * DAY_MS - HOUR_MS].map(isDeleted), [true, false]);
 });
 
-test("the outlook is unknown at first, and then near the day on which the file fills", (t) => {
+test("the storage outlook is unknown at first, and then predicts roughly when the file fills", (t) => {
   const fixture = fixtureOf(t, 440);
   const { space } = fixture.recorder;
   assert.deepEqual([space.document().since, space.document().outlook], [null, "unknown"]);
@@ -87,16 +87,21 @@ test("the outlook is unknown at first, and then near the day on which the file f
   assert.equal(large.recorder.space.document().outlook, "enough");
 });
 
-test("a flood of readings from one Pi deletes no old hours of the others", async (t) => {
+test("a flood of readings from one Pi doesn't push out the old hourly data of other Pis", async (t) => {
   const fixture = fixtureOf(t, 160);
   fixture.origins = [fixture.self];
   fixture.readingsPerHour = 2;
   fixture.runDays(45);
 
   for (let hour = 0; hour < 30; hour++) {
-    for (let at = 0; at < 1_200; at++) {
+    for (let second = 0; second < 1_200; second++) {
       const junk = (sensor: string) =>
-        readingEntry(idOf(9), fixture.clock.wallMs() + at * 1_000, (at * 7_919) % 101, sensor);
+        readingEntry(
+          idOf(9),
+          fixture.clock.wallMs() + second * 1_000,
+          (second * 7_919) % 101,
+          sensor,
+        );
       fixture.recorder.record(["a", "b"].map(junk));
     }
     fixture.runDays(1 / 24);
@@ -105,7 +110,7 @@ test("a flood of readings from one Pi deletes no old hours of the others", async
   assert.equal(fixture.wholeHours(70)[0], 45 * 24 + 30);
 });
 
-test("a Pi with most of the sensors keeps its hours as long as the others", (t) => {
+test("a Pi with most of the sensors keeps its hourly data for as long as the other Pis", (t) => {
   const fixture = fixtureOf(t, 240);
   const { index } = fixture.recorder;
   const nowMs = fixture.clock.wallMs();
@@ -117,7 +122,9 @@ test("a Pi with most of the sensors keeps its hours as long as the others", (t) 
   const spans = 30;
   for (let back = spans; back > 0; back--) {
     const startMs = spanStart("hour", nowMs) - back * PLANS.hour.spanMs;
-    const buckets = Array.from({ length: 240 }, (_, at) => bucketOf(startMs + at * HOUR_MS, 20));
+    const buckets = Array.from({ length: 240 }, (_, hour) =>
+      bucketOf(startMs + hour * HOUR_MS, 20),
+    );
     const put = [...index.all()].map((state) => {
       const segment = { series: state.name, tier: "hour", startMs, holdMs: 1, buckets } as const;
       return fixture.segments.row(state, segment, "sealed");
@@ -137,7 +144,7 @@ test("a Pi with most of the sensors keeps its hours as long as the others", (t) 
   );
 });
 
-test("deleting readings from the future costs no day when their time comes", async (t) => {
+test("deleting future-dated readings doesn't lose the real data when those days arrive", async (t) => {
   const fixture = fixtureOf(t, 90);
   const summary = { startMs: START_MS, hash: new Uint8Array(32), body: new Uint8Array(9) };
   fixture.file.commit({ day: summary });
@@ -173,7 +180,7 @@ test("a file that fills in a year keeps the last days and their summaries", asyn
   }
   assert.ok(fullOn > 300 && fullOn < 400, `full on day ${fullOn}`);
 
-  // Only the oldest days are gone, and the document says where the rest begins.
+  // Only the oldest days are gone, and `since` says where the remaining history begins.
   const sinceMs = Date.parse(fixture.recorder.space.document().since ?? "");
   const days = (fixture.clock.wallMs() - sinceMs) / DAY_MS;
   assert.ok(days > 300 && days < 480, `${days} days`);

@@ -9,13 +9,14 @@ import type { HealthDocument } from "#office/status/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "../report/ask-report.ts";
 
-test("full Pis keep four days and their report, and fetch nothing deleted back", async (t) => {
+test("Pis with a full history keep four days and their report, and don't refetch deleted data", async (t) => {
   const { commit, capacity } = SqliteHistory.prototype;
   const dropped = new Map<SqliteHistory, Set<string>>();
   let fetchedBack = 0;
   const isRoomy = (file: SqliteHistory) =>
     JSON.stringify(file, ["parts", "path"]).includes("roomy");
-  // `t.mock` would remember every call.
+
+  // Patch the methods by hand, because `t.mock` would keep every call in memory.
   SqliteHistory.prototype.capacity = function () {
     return isRoomy(this) ? capacity.call(this) : 40 * 1024;
   };
@@ -34,16 +35,18 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
   const office = new MemoryOffice(t);
   const lab = await office.add("lab-pi", "lab");
   const den = await office.add("den-pi", "den");
-  // It holds no old data of the others, so its charts have to fetch what it has deleted.
+  // This Pi doesn't keep the other Pis' old data, so its charts do have to refetch deleted data.
   const attic = await office.add("attic-pi", "attic", "history: { keep: own }");
   const roomy = await office.add("roomy-pi", "hall");
   await office.run(5 * SECOND_MS);
+
   for (let hour = 0; hour < 5 * 24; hour++) {
     for (const pi of office.pis) pi.measure(16 + (hour % 9));
     await office.run(6 * SECOND_MS);
     for (const { host } of office.pis) host.parts.clock.step(HOUR_MS - 6 * SECOND_MS);
   }
   await office.run(MINUTE_MS);
+
   const { mock } = t.mock.method(HistoryRequests.prototype, "send");
   // Each Pi examines all published spans again, as after a restart.
   for (const pi of office.pis) {
@@ -63,6 +66,7 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
       const { points } = await office.wait(pi.use(historyFeature).chart({ ...span, room }));
       assert.equal(points.length, 96, `${room} on ${pi.host.name}`);
     }
+
     const { history } = await pi.call<HealthDocument>("GET /v1/health");
     assert.equal(history?.outlook, "full");
     assert.deepEqual(history, await pi.call("GET /v1/history/space"));
@@ -73,6 +77,7 @@ test("full Pis keep four days and their report, and fetch nothing deleted back",
         .some(({ type }) => type === "history-full"),
     );
   }
+
   assert.deepEqual(roomy.use(historyFeature).faults(), []);
   const { rooms } = await reportOf(roomy, "2026-W02");
   for (const pi of [lab, attic]) assert.deepEqual((await reportOf(pi, "2026-W02")).rooms, rooms);

@@ -13,14 +13,16 @@ const CHATTY = recordOfFault(fault("sensor-flooding"));
 type Event = "measures" | "fails" | "chatters" | "recovers";
 
 /**
- * Plays events at their second. Returns which of the first ten minutes have a point, after checking
- * that single readings and the minutes of a finished day agree.
+ * Plays the events, whose keys are their times in seconds. Returns the minutes from 0 to 9 that
+ * have a point in the chart, such as "01289". Also asserts that the raw readings and the finished
+ * day's roll-up give the same result.
  */
-async function minutesOf(context: TestContext, events: Readonly<Record<number, Event>>) {
+async function chartedMinutes(context: TestContext, events: Readonly<Record<number, Event>>) {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   const { clock } = pi.host.parts;
   const fromMs = Math.ceil(clock.wallMs() / MINUTE_MS) * MINUTE_MS;
+
   for (const [second, event] of Object.entries(events)) {
     clock.step(fromMs + Number(second) * SECOND_MS - clock.wallMs());
     if (event === "measures") pi.measure(21 + Number(second) / 100);
@@ -36,6 +38,7 @@ async function minutesOf(context: TestContext, events: Readonly<Record<number, E
     const points = await office.wait(charts.draw({ room: "lab", kind: "temperature", ...span }));
     return points.map(({ atMs }) => (atMs - fromMs) / MINUTE_MS).join("");
   };
+
   const live = await draw("raw");
   clock.step(2 * DAY_MS);
   await office.run(2 * MINUTE_MS);
@@ -45,21 +48,27 @@ async function minutesOf(context: TestContext, events: Readonly<Record<number, E
 
 test("a chart has a gap from the failure of a sensor to its next value", async (t) => {
   const events = { 5: "measures", 180: "fails", 480: "recovers", 485: "measures" } as const;
-  assert.equal(await minutesOf(t, events), "01289");
+  assert.equal(await chartedMinutes(t, events), "01289");
 });
 
-test("a failure in the minute of the last value begins a gap too", async (t) => {
-  assert.equal(await minutesOf(t, { 5: "measures", 30: "fails" }), "0");
+test("a failure in the same minute as the last value also starts a gap", async (t) => {
+  assert.equal(await chartedMinutes(t, { 5: "measures", 30: "fails" }), "0");
 });
 
 test("a failure that is over within a minute leaves no gap", async (t) => {
-  assert.equal(await minutesOf(t, { 5: "fails", 20: "recovers", 30: "measures" }), "0123456789");
+  assert.equal(
+    await chartedMinutes(t, { 5: "fails", 20: "recovers", 30: "measures" }),
+    "0123456789",
+  );
 });
 
-test("the end of a failure that is noted after the next value leaves no gap", async (t) => {
-  assert.equal(await minutesOf(t, { 5: "fails", 110: "measures", 125: "recovers" }), "123456789");
+test("a gap ends with the next value, even if the recovery is recorded later", async (t) => {
+  assert.equal(
+    await chartedMinutes(t, { 5: "fails", 110: "measures", 125: "recovers" }),
+    "123456789",
+  );
 });
 
-test("a problem that spoils no value leaves no gap", async (t) => {
-  assert.equal(await minutesOf(t, { 5: "measures", 180: "chatters" }), "0123456789");
+test("a problem that doesn't invalidate any value leaves no gap", async (t) => {
+  assert.equal(await chartedMinutes(t, { 5: "measures", 180: "chatters" }), "0123456789");
 });

@@ -21,19 +21,23 @@ const SETTLE_MS_MAX = 300_000;
 const sha256 = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
 
 /** Simulates time, with one reading per node and hour. */
-async function live(nodes: readonly TimedNode[], fromMs: number, toMs: number): Promise<void> {
+async function simulateHours(
+  nodes: readonly TimedNode[],
+  fromMs: number,
+  toMs: number,
+): Promise<void> {
   for (let wallMs = fromMs; wallMs < toMs; wallMs += HOUR_MS) {
     await Promise.all(nodes.map((node) => node.setWallClock(wallMs)));
     const hour = wallMs / HOUR_MS;
     await Promise.all(
-      nodes.map(async (node, at) => {
-        assert.equal(await node.push("box", 18 + at + (hour % 5) + (hour % 2) / 2), 202);
+      nodes.map(async (node, index) => {
+        assert.equal(await node.push("box", 18 + index + (hour % 5) + (hour % 2) / 2), 202);
       }),
     );
   }
 }
 
-/** The copies of a room's old minute values: hashes by day and node. */
+/** Returns the hashes of the copies of a room's old minute values, by day and then by node. */
 async function copiesOf(room: string, nodes: readonly TimedNode[]) {
   const path = `/v1/history/segments?room=${room}&kind=temperature`;
   const days = new Map<string, Map<string, string>>();
@@ -48,7 +52,7 @@ async function copiesOf(room: string, nodes: readonly TimedNode[]) {
 }
 
 /** Waits until exactly the origin and its holders have each old day of each room. */
-async function settle(known: ReadonlyMap<string, NodeId>, nodes: readonly TimedNode[]) {
+async function waitForCopies(known: ReadonlyMap<string, NodeId>, nodes: readonly TimedNode[]) {
   const running = nodes.filter(({ isRunning }) => isRunning);
   const expected = (room: string) => {
     const origin = known.get(room);
@@ -56,9 +60,10 @@ async function settle(known: ReadonlyMap<string, NodeId>, nodes: readonly TimedN
     const ids = [origin, ...holdersOf(origin, [...known.values()], sha256)];
     return running.filter(({ name }) => ids.includes(known.get(name) ?? origin));
   };
+
   let seen: readonly string[] = [];
   const isSettled = async () => {
-    const all = await Promise.all(
+    const results = await Promise.all(
       [...known.keys()].map(async (room) => {
         const names = expected(room).map(({ name }) => name);
         const days = [...(await copiesOf(room, running)).values()];
@@ -68,8 +73,9 @@ async function settle(known: ReadonlyMap<string, NodeId>, nodes: readonly TimedN
         return days.length === OLD_DAYS && agree && held;
       }),
     );
-    return all.every(Boolean);
+    return results.every(Boolean);
   };
+
   try {
     const tookMs = await until("the copies", isSettled, SETTLE_MS_MAX);
     console.log(`${known.size * OLD_DAYS} days copied after ${Math.round(tookMs)} ms`);
@@ -86,25 +92,28 @@ test("each day is stored on its origin and three other nodes, also after one is 
     (await node.get<unknown[]>("/v1/nodes"))?.length === NAMES.length;
   const met = async () => (await Promise.all(nodes.map(knows))).every(Boolean);
   await until("all meet", met, MEET_MS_MAX);
+
   const endMs = START_MS + DAYS * DAY_MS + 2 * HOUR_MS;
-  await live(nodes, START_MS, endMs);
+  await simulateHours(nodes, START_MS, endMs);
+
   const known = new Map<string, NodeId>();
   for (const node of nodes) {
     const self = await node.get<SelfDocument>("/v1/node");
     if (self !== undefined) known.set(node.name, self.id as NodeId);
   }
-  await settle(known, nodes);
+  await waitForCopies(known, nodes);
 
   const [attic, den] = nodes;
   assert.ok(attic !== undefined && den !== undefined);
   const days = [...(await copiesOf("den", nodes)).values()];
   const holder = nodes.find((node) => node !== den && node !== attic && days[0]?.has(node.name));
-  const stranger = nodes.find(({ name }) => !days[0]?.has(name));
-  assert.ok(holder !== undefined && stranger !== undefined && days[0]?.size === COPIES + 1);
+  const nonHolder = nodes.find(({ name }) => !days[0]?.has(name));
+  assert.ok(holder !== undefined && nonHolder !== undefined && days[0]?.size === COPIES + 1);
+
   const chart = (node: TimedNode) => node.chart("den", START_MS, START_MS + DAY_MS, "1h");
-  const theirs = await chart(den);
-  assert.equal(JSON.parse(theirs).length, DAY_MS / HOUR_MS);
-  const same = async () => (await chart(stranger)) === theirs;
+  const originChart = await chart(den);
+  assert.equal(JSON.parse(originChart).length, DAY_MS / HOUR_MS);
+  const same = async () => (await chart(nonHolder)) === originChart;
   await until("a node without a copy shows the same day", same, MEET_MS_MAX);
 
   // The origin is offline, so new copies must come from the other holders.
@@ -112,5 +121,5 @@ test("each day is stored on its origin and three other nodes, also after one is 
   const removed = await attic.cli("pi", "remove", holder.name);
   assert.equal(removed.code, 0, removed.stderr);
   known.delete(holder.name);
-  await settle(known, nodes);
+  await waitForCopies(known, nodes);
 });

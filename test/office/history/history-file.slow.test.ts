@@ -21,29 +21,31 @@ import { HistoryFixture, HOUR_MS, MINUTE_MS, readingEntry, START_MS } from "./hi
 const OTHER = idOf(2);
 const DAY_MS = 24 * HOUR_MS;
 
-function path(context: TestContext): string {
+function tempHistoryPath(context: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-history-"));
   context.after(() => rmSync(folder, { recursive: true, force: true }));
   return join(folder, "history.db");
 }
 
 test("readings on the disk survive a kill, in closed hours and in the open one", async (t) => {
-  const at = path(t);
-  const fixture = new HistoryFixture(at);
+  const filePath = tempHistoryPath(t);
+  const fixture = new HistoryFixture(filePath);
   const endMs = START_MS + 3 * HOUR_MS + 30 * MINUTE_MS;
   fixture.run(endMs, fixture.self, OTHER);
   const before = await fixture.chart(START_MS, endMs, MINUTE_MS);
   assert.equal(before.length, 210);
-  // Copy the files as a kill leaves them: not closed, with a log.
-  for (const end of ["", "-wal"]) copyFileSync(at + end, `${at}.killed${end}`);
+
+  // Copy the files as a kill would leave them: still open, and with a write-ahead log.
+  for (const end of ["", "-wal"]) copyFileSync(filePath + end, `${filePath}.killed${end}`);
   fixture.file.close();
-  const again = new HistoryFixture(`${at}.killed`);
+
+  const again = new HistoryFixture(`${filePath}.killed`);
   assert.deepEqual(await again.chart(START_MS, endMs, MINUTE_MS), before);
   again.file.close();
 });
 
-test("the last value of a replaced Pi never hides its replacement, also if that is removed", async (t) => {
-  const fixture = new HistoryFixture(path(t));
+test("a replaced Pi's last value never hides its replacement's, even after both are removed", async (t) => {
+  const fixture = new HistoryFixture(tempHistoryPath(t));
   const second = idOf(3);
   const minutes = [
     [OTHER, 17],
@@ -54,6 +56,7 @@ test("the last value of a replaced Pi never hides its replacement, also if that 
     fixture.recorder.record([readingEntry(origin, fixture.clock.wallMs(), value)]);
     fixture.clock.advance(MINUTE_MS);
   }
+
   for (const node of [OTHER, second]) {
     fixture.removed.add(node);
     const points = await fixture.chart(START_MS, START_MS + 3 * MINUTE_MS, MINUTE_MS / 2);
@@ -66,18 +69,19 @@ test("the last value of a replaced Pi never hides its replacement, also if that 
 });
 
 test("roll-ups remain after readings are deleted, and a wrong clock deletes nothing", async (t) => {
-  const fixture = new HistoryFixture(path(t));
+  const fixture = new HistoryFixture(tempHistoryPath(t));
   fixture.run(START_MS + 3 * DAY_MS + HOUR_MS, fixture.self, OTHER);
   const hours = async () => await fixture.chart(START_MS, START_MS + 3 * DAY_MS, HOUR_MS);
   const drawn = await hours();
   assert.equal(drawn.length, 72);
   assert.deepEqual([drawn[0]?.min, drawn[0]?.max], [20, 26]);
+
   const raw = (series: number) => {
     const range = { series, tier: "raw", fromMs: 0, toMs: Number.MAX_SAFE_INTEGER } as const;
     return fixture.file.heads(range);
   };
   assert.equal(raw(1).length, 48);
-  // Only minutes remain of the first day.
+  // For the first day, the raw readings are gone, but the minute roll-ups remain.
   const first = await fixture.chart(START_MS, START_MS + HOUR_MS, MINUTE_MS);
   assert.equal(first.length, 60);
 
@@ -92,12 +96,13 @@ test("roll-ups remain after readings are deleted, and a wrong clock deletes noth
 });
 
 test("the last day of a series that has ended is rolled up too, for other Pis to fetch", (t) => {
-  const fixture = new HistoryFixture(path(t));
+  const fixture = new HistoryFixture(tempHistoryPath(t));
   fixture.run(START_MS + MINUTE_MS, fixture.self);
   for (const hours of [2, 22, 240]) {
     fixture.clock.advance(hours * HOUR_MS);
     for (let run = 0; run < 3; run++) fixture.runJobs();
   }
+
   const tiers = (["minute", "hour"] as const).map(
     (tier) => fixture.file.heads({ series: 1, tier, fromMs: 0, toMs: START_MS + DAY_MS }).length,
   );
@@ -106,21 +111,25 @@ test("the last day of a series that has ended is rolled up too, for other Pis to
 });
 
 test("readings of Pis whose clocks say 1970 or 2038 appear in today's chart", async (t) => {
-  for (const theirs of [Date.UTC(1970, 0, 1, 0, 5), Date.UTC(2038, 0, 19)]) {
-    const fixture = new HistoryFixture(path(t));
+  for (const wrongWallMs of [Date.UTC(1970, 0, 1, 0, 5), Date.UTC(2038, 0, 19)]) {
+    const fixture = new HistoryFixture(tempHistoryPath(t));
     for (let minute = 0; minute < 90; minute++) {
-      fixture.recorder.record([readingEntry(OTHER, theirs + minute * MINUTE_MS, 20 + minute / 10)]);
+      fixture.recorder.record([
+        readingEntry(OTHER, wrongWallMs + minute * MINUTE_MS, 20 + minute / 10),
+      ]);
       fixture.clock.advance(MINUTE_MS);
       fixture.runJobs();
     }
+
     const drawn = await fixture.chart(START_MS, START_MS + 90 * MINUTE_MS, 10 * MINUTE_MS);
     assert.deepEqual(
       drawn.map(({ min, max }) => [min, max]),
-      Array.from({ length: 9 }, (_, at) => [20 + at, 20 + at + 0.9]),
+      Array.from({ length: 9 }, (_, index) => [20 + index, 20 + index + 0.9]),
     );
+
     // Old readings that arrive all at once keep their time.
     const late = START_MS - 3 * HOUR_MS;
-    const past = [0, 1, 2].map((at) => readingEntry(idOf(3), late + at * MINUTE_MS, 10));
+    const past = [0, 1, 2].map((minute) => readingEntry(idOf(3), late + minute * MINUTE_MS, 10));
     fixture.recorder.record(past);
     const before = await fixture.chart(late, late + 3 * MINUTE_MS, MINUTE_MS);
     assert.equal(before.length, 3);
@@ -129,17 +138,19 @@ test("readings of Pis whose clocks say 1970 or 2038 appear in today's chart", as
 });
 
 test("a damaged file is moved away, and the new one contains the readings in memory", async (t) => {
-  const at = path(t);
-  const fixture = new HistoryFixture(at);
+  const filePath = tempHistoryPath(t);
+  const fixture = new HistoryFixture(filePath);
   const nowMs = START_MS + 2 * HOUR_MS + 20 * MINUTE_MS;
   fixture.run(nowMs, fixture.self);
   fixture.file.close();
-  const bytes = readFileSync(at);
-  writeFileSync(at, bytes.fill(0xa5, 0, 2_048));
-  const again = new HistoryFixture(at);
+
+  const bytes = readFileSync(filePath);
+  writeFileSync(filePath, bytes.fill(0xa5, 0, 2_048));
+  const again = new HistoryFixture(filePath);
   again.clock.advance(nowMs - START_MS);
   again.run(nowMs + 10 * MINUTE_MS, again.self);
-  assert.ok(existsSync(`${at}.corrupt-1`));
+
+  assert.ok(existsSync(`${filePath}.corrupt-1`));
   assert.ok(again.logged.some((line) => /history was damaged/.test(line)));
   assert.equal(again.file.state().failure, undefined);
   const drawn = await again.chart(nowMs, nowMs + 10 * MINUTE_MS, MINUTE_MS);
@@ -147,31 +158,32 @@ test("a damaged file is moved away, and the new one contains the readings in mem
   again.file.close();
 });
 
-test("a flipped bit in the open hour loses its block, and gives no wrong reading", (t) => {
-  const at = path(t);
-  const { file } = new HistoryFixture(at);
+test("a flipped bit in the journal discards its block instead of producing a wrong reading", (t) => {
+  const filePath = tempHistoryPath(t);
+  const { file } = new HistoryFixture(filePath);
   const damaged = Buffer.from("first block");
   const intact = Buffer.from("second block");
   for (const append of [damaged, intact]) file.commit({ append });
   file.close();
-  writeFileSync(at, readFileSync(at, "latin1").replace("first", "girst"), "latin1");
-  const again = new HistoryFixture(at).file;
+
+  writeFileSync(filePath, readFileSync(filePath, "latin1").replace("first", "girst"), "latin1");
+  const again = new HistoryFixture(filePath).file;
   assert.deepEqual(again.journal(), [new Uint8Array(intact)]);
   again.close();
 });
 
 test("a file that can't be read at the start keeps its readings", async (t) => {
-  const at = path(t);
+  const filePath = tempHistoryPath(t);
   const THIRD = idOf(3);
-  const fixture = new HistoryFixture(at);
+  const fixture = new HistoryFixture(filePath);
   const half = START_MS + 30 * MINUTE_MS;
   fixture.run(half, fixture.self, OTHER);
   const before = await fixture.chart(START_MS, half, MINUTE_MS);
   fixture.file.close();
 
-  // A database with a log can't be opened on a read-only card.
+  // A database with a write-ahead log can't be opened on a read-only SD card.
   let disk: "broken" | "working" = "broken";
-  const broken = new HistoryFixture(at, 2 ** 30, (file) => {
+  const broken = new HistoryFixture(filePath, 2 ** 30, (file) => {
     const series = () => (disk === "broken" ? [] : file.series());
     const state = () => ({
       ...file.state(),
@@ -182,12 +194,14 @@ test("a file that can't be read at the start keeps its readings", async (t) => {
       get: (real, name: keyof HistoryFile) => changed[name] ?? real[name].bind(real),
     });
   });
+
   broken.clock.advance(30 * MINUTE_MS);
   broken.run(half + 5 * MINUTE_MS, THIRD);
   disk = "working";
   broken.run(half + 10 * MINUTE_MS, broken.self, OTHER, THIRD);
   broken.file.close();
-  const again = new HistoryFixture(at);
+
+  const again = new HistoryFixture(filePath);
   again.clock.advance(40 * MINUTE_MS);
   assert.deepEqual(await again.chart(START_MS, half, MINUTE_MS), before);
   const origins = [...again.recorder.index.all()].map(({ name }) => name.origin);
@@ -198,7 +212,7 @@ test("a file that can't be read at the start keeps its readings", async (t) => {
 test("a file that can't be created at the start is created later", async (t) => {
   let disk: "broken" | "working" = "broken";
   let failure: "read-only" | undefined = "read-only";
-  const fixture = new HistoryFixture(path(t), 2 ** 30, (file) => {
+  const fixture = new HistoryFixture(tempHistoryPath(t), 2 ** 30, (file) => {
     const changed: Partial<HistoryFile> = {
       series: () => (disk === "broken" ? [] : file.series()),
       state: () => ({ ...file.state(), failure }),
@@ -213,6 +227,7 @@ test("a file that can't be created at the start is created later", async (t) => 
       get: (real, name: keyof HistoryFile) => changed[name] ?? real[name].bind(real),
     });
   });
+
   fixture.run(START_MS + 5 * MINUTE_MS, OTHER);
   disk = "working";
   fixture.run(START_MS + 10 * MINUTE_MS, OTHER);
@@ -223,15 +238,16 @@ test("a file that can't be created at the start is created later", async (t) => 
 });
 
 test("a Pi with a wrong clock can't fill the memory with open hours, or push out real ones", (t) => {
-  const fixture = new HistoryFixture(path(t));
+  const fixture = new HistoryFixture(tempHistoryPath(t));
   const openHours = () => [...fixture.recorder.index.all()].flatMap(({ open }) => [...open]).length;
-  const future = Array.from({ length: 100 }, (_, at) => START_MS + (1_000 - at) * DAY_MS);
+  const future = Array.from({ length: 100 }, (_, index) => START_MS + (1_000 - index) * DAY_MS);
   fixture.recorder.record(future.map((atMs) => readingEntry(idOf(3), atMs, 20)));
   assert.equal(openHours(), 26);
+
   fixture.run(START_MS + 30 * MINUTE_MS, OTHER);
-  for (let at = 0; at < 2_000; at++) {
-    const origin = idOf(2 + (at % 10));
-    const sensor = at === 0 ? "climate" : `invented-${at}`;
+  for (let index = 0; index < 2_000; index++) {
+    const origin = idOf(2 + (index % 10));
+    const sensor = index === 0 ? "climate" : `invented-${index}`;
     const series = { origin, sensor, kind: "temperature", room: "lab" } as const;
     for (const startMs of future.slice(0, 30)) {
       const buckets = [bucketOf(startMs, 1)];
@@ -239,6 +255,7 @@ test("a Pi with a wrong clock can't fill the memory with open hours, or push out
     }
   }
   assert.ok(openHours() < 17_000, `${openHours()} open hours`);
+
   fixture.clock.advance(30 * MINUTE_MS);
   fixture.recorder.record([readingEntry(OTHER, START_MS + HOUR_MS, 20)]);
   const [real] = fixture.recorder.index.ofOrigin(OTHER);
@@ -247,18 +264,21 @@ test("a Pi with a wrong clock can't fill the memory with open hours, or push out
   fixture.file.close();
 });
 
-test("invented readings and series leave space for signed ones", (t) => {
-  const fixture = new HistoryFixture(path(t));
+test("forged readings and series can't use up the space for signed readings", (t) => {
+  const fixture = new HistoryFixture(tempHistoryPath(t));
   const invent = (origin: NodeId, sensor: string, count: number) =>
     fixture.recorder.addFromPeer({
       series: { origin, sensor, kind: "temperature", room: "lab" },
       tier: "raw",
       startMs: START_MS,
       holdMs: 1,
-      buckets: Array.from({ length: count }, (_, at) => bucketOf(START_MS + at + 1, 1)),
+      buckets: Array.from({ length: count }, (_, index) => bucketOf(START_MS + index + 1, 1)),
     });
+
   invent(OTHER, "climate", 3_600);
-  for (let at = 0; at < 40 * 256; at++) invent(idOf(3 + (at % 40)), `invented-${at}`, 1);
+  for (let index = 0; index < 40 * 256; index++)
+    invent(idOf(3 + (index % 40)), `invented-${index}`, 1);
+
   const signed = (origin: NodeId) => {
     const hour = () =>
       fixture.recorder.index
@@ -273,16 +293,23 @@ test("invented readings and series leave space for signed ones", (t) => {
   fixture.file.close();
 });
 
-test("the signed readings of a large office leave space for missed ones", () => {
+test("a large office's signed readings leave space for missed readings from peers", () => {
   const index = new SeriesIndex(() => {});
-  const nameOf = (at: number) =>
-    ({ origin: idOf(at % 200), sensor: `s${at}`, kind: "temperature", room: "lab" }) as const;
-  for (let at = 0; at < 8_000; at++) {
-    const state = index.find(nameOf(at));
+  const nameOf = (number: number) =>
+    ({
+      origin: idOf(number % 200),
+      sensor: `s${number}`,
+      kind: "temperature",
+      room: "lab",
+    }) as const;
+
+  for (let number = 0; number < 8_000; number++) {
+    const state = index.find(nameOf(number));
     assert.ok(state);
     for (let step = 0; step < 180; step++) {
       index.add(state, { atMs: START_MS + step * 10_000, steps: 1, holdMs: 1 });
     }
   }
+
   assert.ok(index.findForUnsigned(nameOf(1), START_MS));
 });

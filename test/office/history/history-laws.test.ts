@@ -49,8 +49,8 @@ const bodyOf = (buckets: Iterable<Bucket>) => toHex(encodeSegment(rawSegment([..
 test("decoding reverses encoding for segments of all tiers", () => {
   const tiers = fc.constantFrom<Tier>("raw", "minute", "hour");
   fc.assert(
-    fc.property(readings, tiers, fc.nat(86_400_000), (all, tier, holdMs) => {
-      const raw = mergeReadings(all, []);
+    fc.property(readings, tiers, fc.nat(86_400_000), (generated, tier, holdMs) => {
+      const raw = mergeReadings(generated, []);
       const { spanMs } = PLANS[tier];
       const startMs = Math.floor(START_MS / spanMs) * spanMs;
       const buckets = tier === "raw" ? raw : rollUp(raw, tier);
@@ -62,13 +62,14 @@ test("decoding reverses encoding for segments of all tiers", () => {
 
 test("the same readings have the same encoding, whatever their order and origin", () => {
   fc.assert(
-    fc.property(readings, fc.infiniteStream(fc.boolean()), (all, coins) => {
-      const whole = bodyOf(mergeReadings(openHour(all).readings(), []));
-      const backwards = openHour([...all].reverse());
+    fc.property(readings, fc.infiniteStream(fc.boolean()), (generated, coins) => {
+      const whole = bodyOf(mergeReadings(openHour(generated).readings(), []));
+      const backwards = openHour([...generated].reverse());
       assert.equal(bodyOf(mergeReadings(backwards.readings(), [])), whole);
+
       // Two peers with overlapping parts of the readings merge them.
-      const left = all.filter(() => coins.next().value);
-      const right = all.filter((one) => !left.includes(one) || coins.next().value);
+      const left = generated.filter(() => coins.next().value);
+      const right = generated.filter((bucket) => !left.includes(bucket) || coins.next().value);
       assert.equal(bodyOf(mergeReadings(left, right)), whole);
       assert.equal(bodyOf(mergeReadings(right, left)), whole);
       assert.equal(bodyOf(mergeReadings(mergeReadings(left, right), left)), whole);
@@ -91,11 +92,11 @@ test("merging before or after a roll-up gives the same result", () => {
 
 test("a roll-up counts all readings, and each mean is between minimum and maximum", () => {
   fc.assert(
-    fc.property(readings, (all) => {
-      const minutes = rollUp(all, "minute");
+    fc.property(readings, (generated) => {
+      const minutes = rollUp(generated, "minute");
       assert.equal(
         minutes.reduce((sum, { count }) => sum + count, 0),
-        all.length,
+        generated.length,
       );
       for (const { min, max, sum, count } of minutes) {
         assert.ok(min <= sum / count && sum / count <= max);
@@ -105,9 +106,9 @@ test("a roll-up counts all readings, and each mean is between minimum and maximu
 });
 
 test("decoding random bytes never throws, and each accepted segment can be encoded again", () => {
-  const damaged = fc.tuple(readings, fc.nat(), fc.nat(255)).map(([all, at, byte]) => {
-    const body = encodeSegment(rawSegment(mergeReadings(all, [])));
-    body[at % body.length] = byte;
+  const damaged = fc.tuple(readings, fc.nat(), fc.nat(255)).map(([generated, position, byte]) => {
+    const body = encodeSegment(rawSegment(mergeReadings(generated, [])));
+    body[position % body.length] = byte;
     return body;
   });
   fc.assert(
@@ -121,31 +122,31 @@ test("decoding random bytes never throws, and each accepted segment can be encod
 });
 
 test("decoding reverses encoding for journals", () => {
-  const one = fc.record({
+  const journalReading = fc.record({
     series: fc.integer({ min: 1, max: 8_192 }),
     atMs: fc.nat(4_000_000_000_000),
     steps: fc.integer({ min: -1e11, max: 1e11 }),
     holdMs: fc.nat(86_400_000),
   });
   fc.assert(
-    fc.property(fc.array(one), (all) => {
-      const plain = all.map((reading) => ({ ...reading }));
+    fc.property(fc.array(journalReading), (generated) => {
+      const plain = generated.map((reading) => ({ ...reading }));
       assert.deepEqual(decodeJournal(encodeJournal(plain)), plain);
     }),
   );
 });
 
-test("removing a span leaves all times outside it", () => {
+test("subtracting a span keeps exactly the times outside it", () => {
   const span = fc.tuple(fc.nat(50), fc.nat(50)).map(([from, more]) => [from, from + more] as const);
   fc.assert(
     fc.property(fc.array(span), span, (spans, gone) => {
       const left = subtractSpan(spans, gone);
       const isIn =
-        (at: number) =>
+        (time: number) =>
         ([from, to]: readonly [number, number]) =>
-          from <= at && at < to;
-      for (let at = 0; at <= 101; at++) {
-        assert.equal(left.some(isIn(at)), spans.some(isIn(at)) && !isIn(at)(gone));
+          from <= time && time < to;
+      for (let time = 0; time <= 101; time++) {
+        assert.equal(left.some(isIn(time)), spans.some(isIn(time)) && !isIn(time)(gone));
       }
     }),
   );
@@ -156,16 +157,17 @@ const idOf = (number: number) => nodeIdOfKey(new Uint8Array(32).fill(number));
 const sha256 = (bytes: Uint8Array) => new Uint8Array(createHash("sha256").update(bytes).digest());
 const hashes = fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 }), { maxLength: 8 });
 
-test("all nodes choose the same three holders, and a lost node only moves its own data", () => {
+test("all nodes choose the same three holders, and losing a node doesn't displace the others", () => {
   fc.assert(
-    fc.property(ids, fc.nat(255), fc.nat(), (numbers, of, pick) => {
+    fc.property(ids, fc.nat(255), fc.nat(), (numbers, originNumber, pick) => {
       const nodes = numbers.map(idOf);
-      const origin = idOf(of);
+      const origin = idOf(originNumber);
       const chosen = holdersOf(origin, nodes, sha256);
       const others = nodes.filter((node) => node !== origin);
       assert.equal(chosen.length, Math.min(COPIES, others.length));
       assert.ok(!chosen.includes(origin));
       assert.deepEqual(holdersOf(origin, [...nodes].reverse(), sha256), chosen);
+
       const gone = nodes[pick % nodes.length];
       const after = holdersOf(
         origin,
@@ -177,7 +179,7 @@ test("all nodes choose the same three holders, and a lost node only moves its ow
   );
 });
 
-test("the holders of an origin are hashed once, and again after the nodes changed", () => {
+test("an origin's holders are cached until the set of nodes changes", () => {
   let nodes = [1, 2, 3, 4, 5, 6].map(idOf);
   let count = 0;
   const hash = (bytes: Uint8Array) => {
@@ -186,18 +188,20 @@ test("the holders of an origin are hashed once, and again after the nodes change
   };
   const parts: Partial<RetentionParts> = { hash, nodes: () => [...nodes] };
   const retention = new Retention(parts as RetentionParts);
+
   const [first] = retention.holdersOf(idOf(1));
   retention.holdersOf(idOf(1));
   assert.equal(count, 5);
+
   nodes = nodes.map((node) => (node === first ? idOf(7) : node));
   assert.deepEqual(retention.holdersOf(idOf(1)), holdersOf(idOf(1), nodes, sha256));
 });
 
-test("an open hour returns its readings as they came, whatever time a peer gave them", () => {
+test("an open hour returns its readings unchanged, whatever timestamps a peer gave them", () => {
   const shift = fc.constantFrom(0, Number.MAX_SAFE_INTEGER - 2 * START_MS);
   fc.assert(
-    fc.property(fc.array(reading, { maxLength: 600, size: "max" }), shift, (all, shiftMs) => {
-      const shifted = all.map(({ atMs, sum }) => bucketOf(atMs + shiftMs, sum));
+    fc.property(fc.array(reading, { maxLength: 600, size: "max" }), shift, (generated, shiftMs) => {
+      const shifted = generated.map(({ atMs, sum }) => bucketOf(atMs + shiftMs, sum));
       assert.deepEqual([...openHour(shifted).readings()], shifted);
     }),
   );
@@ -207,15 +211,16 @@ test("decoding reverses encoding for messages and manifests, and random bytes ne
   const tier = fc.constantFrom<Tier>("raw", "minute", "hour");
   const wanted = fc.constantFrom("manifest" as const, "segments" as const, "unsealed" as const);
   fc.assert(
-    fc.property(hashes, tier, wanted, fc.nat(1_000_000), (parts, of, what, number) => {
-      const startMs = number * PLANS[of].spanMs;
-      const span = { origin: SERIES.origin, tier: of, startMs };
-      const common = { type: "request" as const, nonce: number, wanted: what, ...span };
+    fc.property(hashes, tier, wanted, fc.nat(1_000_000), (parts, spanTier, wantedPart, number) => {
+      const startMs = number * PLANS[spanTier].spanMs;
+      const span = { origin: SERIES.origin, tier: spanTier, startMs };
+      const common = { type: "request" as const, nonce: number, wanted: wantedPart, ...span };
       const request = { ...common, hashes: parts, skip: number, importId: String(number) };
       assert.deepEqual(decodeHistoryMessage(encodeHistoryMessage(request)), {
         ok: true,
         value: request,
       });
+
       const reply = { type: "reply" as const, nonce: number, bodies: parts, rest: "more" as const };
       assert.deepEqual(decodeHistoryMessage(encodeHistoryMessage(reply)), {
         ok: true,
@@ -230,10 +235,17 @@ test("decoding reverses encoding for messages and manifests, and random bytes ne
       const decoded = decodeManifest(manifest);
       assert.ok(decoded.ok && decoded.value.parts.length === parts.length);
 
-      const closed = parts.map((hash, at) => ({ startMs: startMs + at * PLANS[of].spanMs, hash }));
-      assert.deepEqual(fromPublished(of, toPublished(of, [...closed].reverse())), closed);
+      const closed = parts.map((hash, index) => ({
+        startMs: startMs + index * PLANS[spanTier].spanMs,
+        hash,
+      }));
+      assert.deepEqual(
+        fromPublished(spanTier, toPublished(spanTier, [...closed].reverse())),
+        closed,
+      );
     }),
   );
+
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
       decodeHistoryMessage(bytes);
@@ -243,11 +255,14 @@ test("decoding reverses encoding for messages and manifests, and random bytes ne
   );
 });
 
-test("an origin publishes a limited number of segments, the newest ones", () => {
+test("an origin only publishes its newest segments, up to a limit", () => {
   const hash = new Uint8Array(32);
   for (const [tier, max] of Object.entries(PUBLISHED_MAX) as [Tier, number][]) {
     const { spanMs } = PLANS[tier];
-    const closed = Array.from({ length: 3 * max }, (_, at) => ({ startMs: at * spanMs, hash }));
+    const closed = Array.from({ length: 3 * max }, (_, index) => ({
+      startMs: index * spanMs,
+      hash,
+    }));
     const encoded = historyTable.encode(toPublished(tier, closed));
     const decoded = fromPublished(tier, toPublished(tier, closed));
     assert.equal(decoded.length, max);

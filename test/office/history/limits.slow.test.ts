@@ -14,7 +14,7 @@ import { SERIES_PER_ORIGIN_MAX } from "#office/history/storage/series-index";
 import { simHash } from "../../simulator/trust.ts";
 import { HistoryFixture, HOUR_MS, readingEntry, START_MS } from "./history-fixture.ts";
 
-const SENSORS = Array.from({ length: SERIES_PER_ORIGIN_MAX }, (_, at) => `s${at}`);
+const SENSORS = Array.from({ length: SERIES_PER_ORIGIN_MAX }, (_, index) => `s${index}`);
 
 function fixtureIn(context: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-limits-"));
@@ -32,13 +32,16 @@ test("series that have ended make room for new ones, and others stay", (context)
   const { fixture, measure } = fixtureIn(context);
   measure(SENSORS);
   assert.deepEqual([...fixture.limits], []);
+
   measure(["new"]);
   assert.deepEqual([...fixture.limits], ["series"]);
+
   for (const sensor of SENSORS.slice(1, 500)) fixture.ended.add(sensor);
   fixture.clock.advance(HOUR_MS);
   fixture.runJobs();
   measure(["new"]);
   fixture.recorder.flush();
+
   const stored = fixture.file.series().map(({ name }) => name.sensor);
   assert.deepEqual(stored, ["s0", ...SENSORS.slice(142), "new"], "no more go than necessary");
   assert.deepEqual(
@@ -50,20 +53,22 @@ test("series that have ended make room for new ones, and others stay", (context)
 
 test("too many readings and too many open hours are reported", (context) => {
   const { fixture, measure } = fixtureIn(context);
-  for (let at = 0; at < BUCKETS_MAX; at++) measure(["fast"], START_MS + at);
+  for (let offsetMs = 0; offsetMs < BUCKETS_MAX; offsetMs++) measure(["fast"], START_MS + offsetMs);
   for (let hour = 0; hour < 26; hour++) measure(["lost"], START_MS + hour * HOUR_MS);
   assert.deepEqual([...fixture.limits], []);
+
   measure(["fast"], START_MS + BUCKETS_MAX);
   measure(["lost"], START_MS + 26 * HOUR_MS);
   assert.deepEqual([...fixture.limits], ["readings", "hours"]);
 });
 
-test("the hashes and the open hours of a Pi with all its series fit into messages", (context) => {
+test("the manifest and open hours of a Pi with the maximum number of series fit into messages", (context) => {
   const { fixture, measure } = fixtureIn(context);
   measure(SENSORS);
   const span = { origin: fixture.self, tier: "raw", startMs: START_MS } as const;
   const manifest = encodeManifest({ ...span, parts: SENSORS.map(() => new Uint8Array(32)) });
   assert.ok(manifest.length <= SEGMENT_BYTES_MAX && decodeManifest(manifest).ok);
+
   const segments = new SegmentStore(fixture.file, simHash);
   const server = new SegmentServer(fixture.recorder.index, fixture.file, segments, simHash);
   const request = { type: "request", nonce: 1, wanted: "unsealed", hashes: [], skip: 0 } as const;
@@ -71,13 +76,14 @@ test("the hashes and the open hours of a Pi with all its series fit into message
   assert.ok(reply.length <= DIRECT_BYTES_MAX && decodeHistoryMessage(reply).ok);
 });
 
-test("the journal of a busy office loses an hour as soon as that is closed", (context) => {
+test("a busy office's journal drops an hour as soon as that hour is closed", (context) => {
   const { fixture, measure } = fixtureIn(context);
   const sensors = SENSORS.slice(0, 30);
   const measureSeconds = (count: number) => {
     const fromMs = fixture.clock.wallMs();
     for (let second = 0; second < count; second++) measure(sensors, fromMs + second * 1_000);
   };
+
   measureSeconds(1_000);
   fixture.clock.advance(HOUR_MS);
   measureSeconds(70);
@@ -87,11 +93,12 @@ test("the journal of a busy office loses an hour as soon as that is closed", (co
   assert.equal(fixture.file.journal().flatMap(decodeJournal).length, 70 * sensors.length);
 });
 
-test("a span is listed once, however many requests it takes", (context) => {
+test("the server lists a span's segments only once, however many requests fetch them", (context) => {
   const { fixture, measure } = fixtureIn(context);
   measure(SENSORS.slice(0, 100));
   fixture.clock.advance(HOUR_MS);
   fixture.runJobs();
+
   const segments = new SegmentStore(fixture.file, simHash);
   const server = new SegmentServer(fixture.recorder.index, fixture.file, segments, simHash);
   const span = { origin: fixture.self, tier: "raw", startMs: START_MS } as const;
@@ -105,7 +112,7 @@ test("a span is listed once, however many requests it takes", (context) => {
   assert.equal(mock.callCount(), 100);
 });
 
-test("an hour of many series is published once, when all are closed", (context) => {
+test("an hour is published once, after it has been closed in all of its series", (context) => {
   const { fixture, measure } = fixtureIn(context);
   measure(SENSORS.slice(0, 100));
   fixture.clock.advance(HOUR_MS);
@@ -127,7 +134,7 @@ test("an hour is published again when one of its series is deleted", (context) =
   assert.deepEqual(fixture.sealed, ["raw", "raw"], "the new hour, and the one before");
 });
 
-test("a check looks at few series, and later checks at the others", (context) => {
+test("each run of the background jobs checks a few series, and later runs check the rest", (context) => {
   const { fixture, measure } = fixtureIn(context);
   const { mock } = context.mock.method(fixture.file, "unrolled");
   const seen = () => new Set(mock.calls.map(({ arguments: [series] }) => series)).size;

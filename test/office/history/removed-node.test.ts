@@ -10,8 +10,8 @@ import { remove, TrustedOffice } from "../../trust/trusted-office.ts";
 const hashes = (fill: number) =>
   toPublished("raw", [{ startMs: HOUR_MS, hash: new Uint8Array(32).fill(fill) }]);
 
-/** The first bytes of the hashes by which a node checks another one's history. */
-function believed({ context }: MemoryPi, about: MemoryPi) {
+/** Returns the first byte of each hash that a Pi trusts for another Pi's history. */
+function trustedHashes({ context }: MemoryPi, about: MemoryPi) {
   const publisher = new Publisher(context, {} as SegmentServer);
   return publisher.publishedBy(about.host.id, "raw").map(({ hash }) => hash[0]);
 }
@@ -30,5 +30,5 @@ test("the history of a removed Pi stays as the removing Pi saw it", async (t) =>
   await office.agree([first, old]);
   heal();
   await office.agree([first, remover]);
-  assert.deepEqual([believed(first, old), believed(remover, old)], [[1], [1]]);
+  assert.deepEqual([trustedHashes(first, old), trustedHashes(remover, old)], [[1], [1]]);
 });

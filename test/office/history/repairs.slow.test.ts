@@ -8,7 +8,10 @@ import { historyFeature } from "#office/history/feature";
 import { historyTable } from "#office/history/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
-/** Three Pis, a minute into an hour. `fetches` counts the requests for the lab's open hours. */
+/**
+ * Creates three Pis, a minute after the start of an hour. `fetches` counts the requests for the
+ * lab's open hours, which are those that it hasn't sealed yet.
+ */
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
   const add = (room: string) => office.add(`${room}-pi`, room);
@@ -28,7 +31,7 @@ async function threePis(context: TestContext) {
       return request?.wanted === "unsealed" && request.origin === lab.host.id;
     }).length;
 
-  /** The lab measures values that one Pi doesn't hear. It gets only the last one afterwards. */
+  /** Measures values in the lab while `deaf` is cut off. Afterwards, that Pi only gets the last. */
   const miss = async (deaf: MemoryPi, ...values: readonly number[]) => {
     const heal = office.partition([deaf], [lab, deaf === hall ? attic : hall]);
     await office.run(10 * SECOND_MS);
@@ -83,7 +86,7 @@ test("the report of today fetches missed readings", async (context) => {
   assert.deepEqual(await stored(attic), [20, 21, 22]);
 });
 
-test("the peers of a dead Pi join what each has of its open hour", async (context) => {
+test("the peers of an offline Pi merge their parts of its open hour", async (context) => {
   const { office, lab, hall, attic, miss, stored } = await threePis(context);
   await miss(attic, 20, 21);
   await miss(hall, 22, 23);
@@ -92,7 +95,7 @@ test("the peers of a dead Pi join what each has of its open hour", async (contex
   for (const pi of [hall, attic]) assert.deepEqual(await stored(pi), [20, 21, 22, 23]);
 });
 
-test("a Pi that lost its open hour joins what each peer has of it", async (context) => {
+test("a Pi that has lost its open hour restores it from the parts that its peers have", async (context) => {
   const { office, lab, hall, attic, miss, stored } = await threePis(context);
   await miss(attic, 20, 21);
   await miss(hall, 22, 23);
@@ -113,7 +116,7 @@ test("an hour that no Pi has is examined only when it is requested again", async
   assert.ok(mock.callCount() <= office.pis.length, `${mock.callCount()} examinations`);
 });
 
-test("a Pi that repairs before its first reading keeps its series apart", async (context) => {
+test("a restarted Pi that repairs its history before its first reading doesn't mix up series", async (context) => {
   const { office, lab, hall, attic, fromMs, setClocks, stored } = await threePis(context);
   hall.measure(30);
   await office.run(SECOND_MS);
@@ -131,7 +134,7 @@ test("a Pi that repairs before its first reading keeps its series apart", async 
   assert.deepEqual(await stored(attic), [20]);
 });
 
-test("a Pi that has just started sends its open hours", async (context) => {
+test("a Pi that has just started serves its open hours to its peers", async (context) => {
   const { office, lab, hall, attic, stored } = await threePis(context);
   for (const value of [20, 21]) {
     lab.measure(value);
@@ -145,12 +148,12 @@ test("a Pi that has just started sends its open hours", async (context) => {
   assert.deepEqual(await stored(lab), [20, 21]);
 });
 
-test("a Pi that publishes hours and never sends them delays no other repair", async (context) => {
+test("a Pi that publishes hours but never sends them doesn't delay other repairs", async (context) => {
   const { office, hall, attic, fromMs, setClocks, miss, stored } = await threePis(context);
   await miss(attic, 20, 21, 22);
   const { mock } = context.mock.method(hall.context.mesh, "sendDirectMessage", () => {});
-  const invented = Array.from({ length: 48 }, (_, at) => {
-    return { startMs: fromMs - (48 - at) * HOUR_MS, hash: new Uint8Array(32) };
+  const invented = Array.from({ length: 48 }, (_, index) => {
+    return { startMs: fromMs - (48 - index) * HOUR_MS, hash: new Uint8Array(32) };
   });
   historyTable.set(hall.context, "raw", toPublished("raw", invented));
   await office.run(10 * SECOND_MS);
@@ -164,6 +167,7 @@ test("a Pi that publishes hours and never sends them delays no other repair", as
 test("an hour that is closed again while a Pi fetches it is fetched again", async (context) => {
   const { office, lab, attic, fromMs, setClocks, miss, stored } = await threePis(context);
   await miss(attic, 20, 21);
+
   let release = () => {};
   const held = new Promise<void>((resolve) => {
     release = resolve;
@@ -175,6 +179,7 @@ test("an hour that is closed again while a Pi fetches it is fetched again", asyn
     return reply;
   }
   context.mock.method(HistoryRequests.prototype, "send", sendSlowly);
+
   setClocks(fromMs + HOUR_MS);
   await office.run(20 * SECOND_MS);
 

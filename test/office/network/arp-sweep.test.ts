@@ -14,7 +14,7 @@ function firstSweep(sweep: Sweep): readonly (string | undefined)[] {
   return asked;
 }
 
-/** The addresses that are due in a span, if the budget allows 9 a second. */
+/** Returns the addresses that are probed in a time span, with a budget of 9 probes a second. */
 function askedIn(sweep: Sweep, fromMs: Millis, spanMs: Millis): readonly string[] {
   const asked = [];
   for (let nowMs = fromMs; nowMs < fromMs + spanMs; nowMs += SECOND_MS) {
@@ -23,7 +23,7 @@ function askedIn(sweep: Sweep, fromMs: Millis, spanMs: Millis): readonly string[
   return asked.filter((ip) => ip !== undefined);
 }
 
-test("the addresses of network and broadcast are never asked", () => {
+test("the network and broadcast addresses are never probed", () => {
   const asked = firstSweep(sweepOf("10.0.0.0/22"));
   assert.deepEqual([asked[0], asked.at(-1), asked.length], ["10.0.0.1", "10.0.3.254", 1_022]);
 
@@ -32,7 +32,7 @@ test("the addresses of network and broadcast are never asked", () => {
   assert.deepEqual(hosts, ["10.0.0.255", "10.0.1.0"]);
 });
 
-test("above a /22 only the blocks in use are swept, and IPv6 never is", () => {
+test("in subnets larger than a /22 only the blocks in use are swept, and IPv6 never is", () => {
   const asked = firstSweep(sweepOf("10.0.0.0/21", ["10.0.5.9", "10.0.5.10", "10.9.0.1"]));
   assert.deepEqual([asked[0], asked.at(-1), asked.length], ["10.0.5.0", "10.0.5.255", 256]);
   assert.deepEqual(askedIn(sweepOf("fd00::/120", ["fd00::5"]), 0, MINUTE_MS), []);
@@ -77,7 +77,7 @@ test("repeated hints cause one probe in five seconds, and keep their place in th
   assert.deepEqual(hints.due(5 * SECOND_MS), ["10.0.0.6", "10.0.0.5"]);
 });
 
-test("a flood of hints leaves only the newest, and those for a minute", () => {
+test("after a flood of hints, only the newest 32 are kept, and only for a minute", () => {
   const hints = new Hints();
   for (let last = 1; last <= 200; last++) hints.add(`10.0.0.${last}`, 0);
   const due = hints.due(MINUTE_MS);

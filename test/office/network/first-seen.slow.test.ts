@@ -33,7 +33,7 @@ async function officeWithLaptop(context: TestContext) {
   return { office, pi, skipDays, forgetLaptop };
 }
 
-test("a host is new for a week, but not on the first day or after a holiday", async (context) => {
+test("a host is new for a week, unless it was there on the first day or is only returning", async (context) => {
   const { pi, skipDays, forgetLaptop } = await officeWithLaptop(context);
   const first = firstSeen(pi);
   pi.see(macOf(2), "10.0.0.7");
@@ -62,7 +62,7 @@ test("a host is new for a week, but not on the first day or after a holiday", as
   assert.ok(!remembered(pi).has(LAPTOP));
 });
 
-test("the hosts on the map are not new after the memory of first sightings is lost", async (context) => {
+test("hosts on the map don't become new when the first-seen records are lost", async (context) => {
   const { pi, skipDays } = await officeWithLaptop(context);
   await skipDays(30);
   pi.see(GUEST, "10.0.0.6");
@@ -76,7 +76,7 @@ test("the hosts on the map are not new after the memory of first sightings is lo
   }
 });
 
-test("two Pis keep the memory, and a third one takes over from a dead one", async (context) => {
+test("two Pis keep the first-seen records, and a third takes over if one goes offline", async (context) => {
   const { office, pi, forgetLaptop } = await officeWithLaptop(context);
   const first = firstSeen(pi);
   const others = [await office.add("b", "lab"), await office.add("c", "lab")] as const;
@@ -88,7 +88,7 @@ test("two Pis keep the memory, and a third one takes over from a dead one", asyn
 
   pi.kill();
   await office.run(4 * MINUTE_MS);
-  assert.ok(others.every((one) => keepers().includes(one)));
+  assert.ok(others.every((other) => keepers().includes(other)));
 
   others[0].see(LAPTOP, "10.0.0.5");
   await pi.start();
@@ -97,12 +97,12 @@ test("two Pis keep the memory, and a third one takes over from a dead one", asyn
   assert.deepEqual(office.pis.map(firstSeen), [first, first, first]);
 });
 
-test("a flood pushes no regular host out, and the office's setting wipes all", async (context) => {
+test('a flood of hosts evicts no regular host, and the "registered" setting clears the records', async (context) => {
   const { office, pi, skipDays, forgetLaptop } = await officeWithLaptop(context);
   await skipDays(4);
   forgetLaptop();
   await skipDays(2);
-  for (let at = 1; at <= 250; at++) pi.see(macOf(16 * at), `10.0.0.${at}`);
+  for (let number = 1; number <= 250; number++) pi.see(macOf(16 * number), `10.0.0.${number}`);
   await office.run(2 * MINUTE_MS);
   assert.equal(remembered(pi).size, FIRST_SEEN_PER_GROUP_MAX + 1);
   assert.ok(remembered(pi).has(LAPTOP));

@@ -60,9 +60,11 @@ const writes = fc.array(write, { minLength: 5, maxLength: 25 });
 test("all Pis show the same map, in whatever order and however often the entries arrive", () => {
   const property = fc.property(writes, fc.infiniteStream(fc.nat()), (steps, picks) => {
     // Two clocks are wrong, and the last Pi is out of contact.
-    const sites = [0, 0, 5_000, -5_000].map((aheadMs, at) => new Site(at + 1, `p${at}`, aheadMs));
+    const sites = [0, 0, 5_000, -5_000].map(
+      (aheadMs, index) => new Site(index + 1, `p${index}`, aheadMs),
+    );
     const living = sites.slice(0, -1);
-    // A Pi takes entries only from Pis whose credential it has.
+    // A Pi only accepts entries from Pis whose credentials it has.
     meet(sites, 0);
     connect(living);
 
@@ -80,7 +82,7 @@ test("all Pis show the same map, in whatever order and however often the entries
       while (pending.length > 0) {
         const [entry = assert.fail()] = pending.splice(picks.next().value % pending.length, 1);
         site.replica.join(entry, NOW_MS, site.wall(NOW_MS));
-        // Reading fills the caches, which must not outlive the next entry.
+        // Reading the map fills the caches, which the next entry must invalidate.
         mapOf(site);
       }
     }
@@ -91,7 +93,10 @@ test("all Pis show the same map, in whatever order and however often the entries
   fc.assert(property, { numRuns: 60 });
 });
 
-/** Two Pis in contact. The first has reported a host, and has this role now. */
+/**
+ * Lets a Pi with the given role report a host. Returns the host's state (or the reason why it is
+ * unknown) and the subnet's state, as a second Pi sees them.
+ */
 function afterReport(role: SubnetRecord["role"], state: HostRecord["state"], sweptUpTo = 256) {
   const writer = new Site(1, "writer");
   const reader = new Site(2, "reader");
@@ -115,7 +120,7 @@ test("a host is only gone while its Pi scans, and is otherwise unknown with the 
   assert.deepEqual(afterReport("left", "gone"), ["subnet-changed", undefined]);
 });
 
-test("an address that was given to another host shows only there", () => {
+test("an IP address that has passed to another host is only shown for the new host", () => {
   const site = new Site(1, "a");
   const macs = [MAC, "02:00:00:00:00:02"];
   for (const [atMs, mac] of macs.entries()) {
@@ -128,21 +133,27 @@ test("an address that was given to another host shows only there", () => {
   );
 });
 
-/** Two Pis in contact, with a report of each as far as given. Returns the second Pi. */
+/** Connects two Pis, of which each writes its report, if one is given. Returns the second Pi. */
 function afterReports(...reports: readonly Partial<HostRecord>[]): Site {
   const sites = [new Site(1, "first"), new Site(2, "second")] as const;
   connect(sites);
-  for (const [at, site] of sites.entries()) {
+  for (const [index, site] of sites.entries()) {
     setRole(site, "scanning");
-    const host = { ips: [], version: 1, sinceWallMs: 0, seenWallMs: site.wall(0), ...reports[at] };
-    if (reports[at])
+    const host = {
+      ips: [],
+      version: 1,
+      sinceWallMs: 0,
+      seenWallMs: site.wall(0),
+      ...reports[index],
+    };
+    if (reports[index])
       hostTable.set(site.at(0), { mac: MAC, subnet: SUBNET }, { state: "here", ...host });
   }
   meet([...sites], 0);
   return sites[1];
 }
 
-test("a dead Pi's word stands only for `away_after`, and only while another Pi scans", () => {
+test("an offline Pi's report is used only for `away_after`, and only while another Pi scans", () => {
   const survivor = afterReports({ state: "here" });
   const stateAt = (nowMs: number) => mapOf(survivor, nowMs)[0]?.state;
   assert.equal(stateAt(0), "here");

@@ -10,7 +10,7 @@ import type { LanHost } from "../../support/fakes/lan.ts";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import { hostsOf, macOf, ScanningOffice, scannerOf } from "./scanning-office.ts";
 
-const PRIVATE = "02:00:00:00";
+const PRIVATE_MAC_PREFIX = "02:00:00:00";
 
 async function start(context: TestContext, piCount = 1, block = "10.0.0") {
   const office = new ScanningOffice(context);
@@ -21,9 +21,9 @@ async function start(context: TestContext, piCount = 1, block = "10.0.0") {
   return { lan, pis, pi: pis[0], add, run: (ms: number) => office.memory.run(ms) };
 }
 
-const rowOf = (pi: MemoryPi, { mac }: LanHost) => hostsOf(pi).find((one) => one.mac === mac);
+const rowOf = (pi: MemoryPi, { mac }: LanHost) => hostsOf(pi).find((host) => host.mac === mac);
 
-test("a name reaches all Pis, outlives sleep and a failover, and goes with its host", async (context) => {
+test("a host's name reaches all Pis, survives sleep and a failover, and expires with the host", async (context) => {
   const { lan, pis, add, run } = await start(context, 2);
   const printer = Object.assign(add(30), { dnsName: "printer.lan" });
   const laptop = Object.assign(add(31, "Anas-MacBook.local"), { dnsName: "dhcp-31.lan" });
@@ -60,7 +60,7 @@ test("a UUID does not hide the name that the router knows", async (context) => {
   assert.equal(rowOf(pi, screen)?.found?.name, "Chromecast");
 });
 
-test("look-ups are paced, and stay in the office", async (context) => {
+test("name lookups are rate-limited, and never leave the office network", async (context) => {
   const { lan, add, run } = await start(context);
   lan.nameServers = ["8.8.8.8", "127.0.0.53", "10.1.0.53"];
   for (let number = 10; number < 50; number++) add(number);
@@ -68,13 +68,15 @@ test("look-ups are paced, and stay in the office", async (context) => {
 
   const direct = lan.lookups.filter(({ server }) => server.endsWith(":5353"));
   assert.ok(
-    direct.every(({ atMs }, at) => atMs - (direct[at - 5]?.atMs ?? -Infinity) >= SECOND_MS),
+    direct.every(({ atMs }, index) => atMs - (direct[index - 5]?.atMs ?? -Infinity) >= SECOND_MS),
   );
-  const servers = lan.lookups.filter((one) => !direct.includes(one)).map(({ server }) => server);
+  const servers = lan.lookups
+    .filter((lookup) => !direct.includes(lookup))
+    .map(({ server }) => server);
   assert.deepEqual(new Set(servers), new Set(["10.1.0.53", "10.0.0.1"]));
 });
 
-test("DNS is not asked for a public address, and nobody for an unrecorded host", async (context) => {
+test("public addresses aren't looked up in DNS, and unrecorded hosts aren't looked up at all", async (context) => {
   const { lan, pi, add, run } = await start(context, 1, "198.51.100");
   lan.nameServers = ["10.1.0.53"];
   await pi.setOffice({ neighbours: { record: "registered" } });
@@ -85,10 +87,10 @@ test("DNS is not asked for a public address, and nobody for an unrecorded host",
   assert.deepEqual([...new Set(lan.lookups.map(({ server }) => server))], ["198.51.100.30:5353"]);
 });
 
-test("hostile names are dropped and counted, and a changing one is taken once", async (context) => {
+test("malicious names are dropped and counted, and a name that keeps changing is stored once", async (context) => {
   const { pi, add, run } = await start(context);
   const texts = ["<b>x</b>", "a\u001b[2J", "a\nb", "a\u202eb", "@all", "=1+1", "x".repeat(64)];
-  for (const [at, text] of texts.entries()) add(10 + at, text);
+  for (const [index, text] of texts.entries()) add(10 + index, text);
   add(29).dnsName = "10.0.0.29";
   let count = 0;
   add(30).mdnsName = () => `name-${count++}.local`;
@@ -113,12 +115,12 @@ test("hostile names are dropped and counted, and a changing one is taken once", 
   );
 });
 
-test("given names come first, and only administrators get personal ones", async (context) => {
+test("assigned names rank above discovered ones, and only administrators see personal names", async (context) => {
   const { pi, add, run } = await start(context);
   const plug = add(12, "shellyplug");
   add(10, "Printer");
   add(13, "is-the");
-  add(20, "Anas-MacBook", PRIVATE);
+  add(20, "Anas-MacBook", PRIVATE_MAC_PREFIX);
   add(22, "Guests-MacBook").ips = ["10.0.0.22", "10.0.0.23", "10.0.0.24"];
   const settings = { platform: "shelly", kind: "switch", address: "10.0.0.12", mac: plug.mac };
   await pi.change([

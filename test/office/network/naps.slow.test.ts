@@ -1,3 +1,6 @@
+// Phones save power by sleeping, and don't answer probes during these naps. The scanner must not
+// report their owners as away, and must stay within its budget of broadcasts.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
@@ -6,7 +9,10 @@ import { phoneChange } from "#office/people/changes";
 import { peopleFeature } from "#office/people/feature";
 import { macOf, personOf, ScanningOffice, showsAll } from "./scanning-office.ts";
 
-/** Answers for 30 s after each nap of 2 to 7 minutes. */
+/**
+ * Returns a function that says whether a phone is awake. It naps for 2 to 7 minutes at a time, and
+ * then answers for 30 s.
+ */
 function napping(fromMs: Millis, seed: number): (atMs: Millis) => boolean {
   const nap = fc.integer({ min: 2 * MINUTE_MS, max: 7 * MINUTE_MS });
   const naps = fc.sample(nap, { seed, numRuns: 300, unbiased: true });
@@ -21,13 +27,15 @@ function napping(fromMs: Millis, seed: number): (atMs: Millis) => boolean {
 async function nappingOffice(context: TestContext) {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
-  const phones = Array.from({ length: 50 }, (_, at) => lan.add(macOf(at), `10.0.0.${20 + at}`));
+  const phones = Array.from({ length: 50 }, (_, index) =>
+    lan.add(macOf(index), `10.0.0.${20 + index}`),
+  );
   const [pi] = await office.addPis(lan, 1);
-  await pi.change(phones.map(({ mac }, at) => phoneChange(mac, `Person ${at}`)));
+  await pi.change(phones.map(({ mac }, index) => phoneChange(mac, `Person ${index}`)));
   await office.until("all are found", () => showsAll([pi], lan), 2 * MINUTE_MS);
   await office.memory.run(MINUTE_MS);
 
-  for (const [at, phone] of phones.entries()) phone.answers = napping(office.nowMs, at);
+  for (const [index, phone] of phones.entries()) phone.answers = napping(office.nowMs, index);
   const count = (isIn: boolean | null) =>
     pi
       .use(peopleFeature)
@@ -36,7 +44,7 @@ async function nappingOffice(context: TestContext) {
   return { office, lan, phones, pi, count };
 }
 
-test("50 napping phones stay in all day, and are away after they leave, within the budget", async (context) => {
+test("50 napping phones stay in until they really leave, within the broadcast budget", async (context) => {
   const { office, lan, phones, count } = await nappingOffice(context);
   const fromMs = office.nowMs;
   for (let minute = 0; minute < 8 * 60; minute++) {
@@ -60,18 +68,19 @@ test("50 napping phones stay in all day, and are away after they leave, within t
   }
 });
 
-test("napping phones are not called away while those that left use up the budget", async (context) => {
+test("napping phones aren't reported as away while probes for absent phones use up the budget", async (context) => {
   const { office, lan, phones, pi, count } = await nappingOffice(context);
   for (const phone of phones.slice(0, 40)) lan.hosts.delete(phone);
 
   const areAway = () => {
-    for (let at = 40; at < 50; at++) assert.notEqual(personOf(pi, `Person ${at}`)?.in, false);
+    for (let index = 40; index < 50; index++)
+      assert.notEqual(personOf(pi, `Person ${index}`)?.in, false);
     return count(false) === 40;
   };
   await office.until("the others are away", areAway, 45 * MINUTE_MS);
 });
 
-test("the sweep goes on while phones are asked for", async (context) => {
+test("the sweep continues while missing phones are being probed", async (context) => {
   const { office, lan, phones, count } = await nappingOffice(context);
   for (const phone of phones) lan.hosts.delete(phone);
   await office.until("the first are away", () => count(false) >= 18, 20 * MINUTE_MS);

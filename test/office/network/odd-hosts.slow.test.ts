@@ -16,7 +16,8 @@ test("somebody whose laptop answers for two addresses is unknown, not away", asy
   const ana = () => personOf(pi, "Ana");
   await office.memory.run(MINUTE_MS);
 
-  // Linux answers for the addresses of cable and Wi-Fi on both (`arp_ignore` in ip-sysctl).
+  // Linux answers ARP requests for both its wired and its Wi-Fi address on either interface (see
+  // `arp_ignore` in ip-sysctl).
   laptop.ips = ["10.0.0.20", "10.0.0.21"];
   lan.hosts.delete(phone);
   await office.until("she is not in", () => ana()?.in !== true, 20 * MINUTE_MS);
@@ -26,7 +27,7 @@ test("somebody whose laptop answers for two addresses is unknown, not away", asy
   await office.until("she is away", () => ana()?.in === false, 20 * MINUTE_MS);
 });
 
-test("made-up MAC addresses cause few entries, and a registered phone is still found", async (context) => {
+test("spoofed MAC addresses cause few entries, and a registered phone is still found", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const [pi] = await office.addPis(lan, 1);
@@ -41,12 +42,13 @@ test("made-up MAC addresses cause few entries, and a registered phone is still f
       await office.memory.run(5 * SECOND_MS);
     }
   };
-  // At first the Pi takes it for a large office that has just been found.
+
+  // At first, the Pi treats the flood as a large office that it has just discovered.
   await flood(7);
 
   let entries = 0;
-  pi.context.mesh.onEntries((all) => {
-    entries += all.length;
+  pi.context.mesh.onEntries((written) => {
+    entries += written.length;
   });
   lan.add(ANA, "10.0.0.50");
   lan.sendMdns("10.0.0.50");

@@ -49,7 +49,7 @@ const ARRIVALS = { "wakes up": async () => {}, restarts: restart };
 
 for (const [range, subnet] of Object.entries(CAFES)) {
   for (const [how, arrive] of Object.entries(ARRIVALS)) {
-    test(`a laptop that ${how} in a café with ${range} does not extend the office`, async (t) => {
+    test(`a laptop that ${how} in a café with ${range} doesn't trust or scan that network`, async (t) => {
       const { office, lan, pi, laptop } = await officeWithLaptop(t);
       await pi.setOffice({ access: { networks: ["10.0.0.0/8"] } });
       await office.memory.run(5 * SECOND_MS);
@@ -82,16 +82,19 @@ for (const [range, subnet] of Object.entries(CAFES)) {
 test("a laptop leaves the office's devices alone in a café, and on its way there", async (t) => {
   const { office, lan, pi, laptop } = await officeWithLaptop(t);
   const { memory } = office;
-  const plugs = [pi, laptop].map((_, at) => memory.addPlug(addressIn(lan, 90 + at), "tasmota"));
-  for (const [at, node] of [pi, laptop].entries()) {
+  const plugs = [pi, laptop].map((_, index) =>
+    memory.addPlug(addressIn(lan, 90 + index), "tasmota"),
+  );
+  for (const [index, node] of [pi, laptop].entries()) {
     const fan = {
       platform: "tasmota",
       name: "Fan",
       kind: "ventilation",
-      address: addressIn(lan, 90 + at),
+      address: addressIn(lan, 90 + index),
     };
-    await node.call(`PUT /v1/devices/fan-${at}`, fan);
+    await node.call(`PUT /v1/devices/fan-${index}`, fan);
   }
+
   const requestsDuring = async (spanMs: number) => {
     for (const plug of plugs) plug.requests.length = 0;
     await memory.run(spanMs);
@@ -99,7 +102,8 @@ test("a laptop leaves the office's devices alone in a café, and on its way ther
   };
   assert.deepEqual(await requestsDuring(MINUTE_MS), [true, true]);
 
-  // From now on, only the laptop's requests arrive, as they would at a stranger's address.
+  // With the Pi off, any request to a plug comes from the laptop. In a café, it would reach a
+  // stranger's host.
   pi.kill();
   laptop.machine.leave();
   await memory.run(10 * SECOND_MS);
@@ -113,7 +117,7 @@ test("a laptop leaves the office's devices alone in a café, and on its way ther
   assert.deepEqual(await requestsDuring(2 * MINUTE_MS), [true, true]);
 });
 
-test("an installed Pi follows a new router, the laptop follows the Pi, and the old network is forgotten", async (t) => {
+test("the office network follows an installed Pi to a new router, and the old one is forgotten", async (t) => {
   const { office, pi, laptop } = await officeWithLaptop(t);
   const next = office.addLan("192.168.1.0/24");
 
@@ -127,7 +131,7 @@ test("an installed Pi follows a new router, the laptop follows the Pi, and the o
   for (const node of [pi, laptop]) assert.deepEqual(subnetsOf(node), [next.subnet]);
 });
 
-test("a network without a router, such as a virtual machine's, does not keep a laptop at home", async (t) => {
+test("a laptop notices that it has left, even if a virtual machine's network is still there", async (t) => {
   const office = new ScanningOffice(t);
   const virtual = new FakeLan("192.168.56.0/24", () => office.nowMs);
   const [laptop] = await office.addPis(office.addLan(OFFICE), 1);

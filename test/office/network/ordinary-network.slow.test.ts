@@ -19,7 +19,7 @@ const MAP_MS_MAX = 120_000;
 const ARRIVAL_MS_MAX = 15_000;
 const NEW_ADDRESSES_PER_SECOND = 10;
 const LATER_BROADCASTS = { perSecond: 3, burst: 9 };
-/** The kernel asks three times for an empty address, a second apart. */
+/** The kernel sends three ARP requests for an unused address, a second apart. */
 const KERNEL = { tries: 3, triesMs: 3_000 };
 /** Probes leave in one batch a second, and a busy machine delays a batch by up to this time. */
 const JITTER_MS = 200;
@@ -43,11 +43,13 @@ function mapOf(pi: Host): readonly string[] {
 
 /** Checks that the broadcasts are one paced sweep, and then stay within the budget. */
 function assertOneSweep(broadcasts: readonly Probe[], addressCount: number): void {
-  const firsts = [...groupBy(broadcasts, ({ ip }) => ip).values()].map(([one]) => one?.atMs ?? 0);
+  const firsts = [...groupBy(broadcasts, ({ ip }) => ip).values()].map(
+    ([first]) => first?.atMs ?? 0,
+  );
   assert.equal(firsts.length, addressCount, "each address is asked");
 
-  for (const [at, fromMs] of firsts.entries()) {
-    for (const [before, toMs] of firsts.slice(at).entries()) {
+  for (const [index, fromMs] of firsts.entries()) {
+    for (const [before, toMs] of firsts.slice(index).entries()) {
       const seconds = 1 + Math.floor((toMs - fromMs + JITTER_MS) / 1_000);
       const isPaced = before < NEW_ADDRESSES_PER_SECOND * seconds;
       assert.ok(isPaced, `${before + 1} new addresses in ${toMs - fromMs} ms`);
@@ -66,7 +68,7 @@ function assertOneSweep(broadcasts: readonly Probe[], addressCount: number): voi
   assert.ok(later.length <= budget, `${later.length} broadcasts in ${seconds} s after the sweep`);
 }
 
-test("Pis find the hosts and phones of an ordinary network, and are polite guests", {
+test("Pis find the hosts and phones of an ordinary network without flooding it", {
   skip: ordinaryNetworkMissing(),
 }, async (context) => {
   const network = new OrdinaryNetwork();
@@ -99,7 +101,7 @@ test("Pis find the hosts and phones of an ordinary network, and are polite guest
     assert.deepEqual(subnets, [[SUBNET, name]]);
   }
 
-  // Its packets are hints at addresses that a Pi could only reach through the router.
+  // The stranger advertises addresses in other networks, which the Pis must not probe.
   const foreign = ["192.168.50.7/24", "2001:db8::7/64"];
   const stranger = network.addDevice("stranger", "02:00:00:00:00:03", foreign);
   network.sendMdns(stranger, "ipv4");
@@ -108,6 +110,7 @@ test("Pis find the hosts and phones of an ordinary network, and are polite guest
   assert.equal(plain.send("PUT", `/v1/people/Ana/devices/${ANA_MAC}`).status, "204");
   await until("all Pis know Ana", () => pis.every((pi) => personAt(pi, "Ana") !== undefined));
   assert.notEqual(personAt(scanner, "Ana")?.in, true);
+
   const phone = network.addDevice("ana", ANA_MAC, []);
   const leased = network.lease(phone);
   network.sendMdns(phone, "ipv4");
@@ -130,7 +133,7 @@ test("Pis find the hosts and phones of an ordinary network, and are polite guest
   assert.deepEqual(leaving, [], "no probe is for another network");
   assert.ok(!groupBy(datagrams, ({ fromMac }) => fromMac).has(plain.mac()), "a plain `up` probes");
 
-  // Any traffic needs the MAC addresses of the other Pis and of the router.
+  // Ignore ARP requests for the other Pis and the router, which normal traffic causes too.
   const partners = [ROUTER_IP, ...pis.map(({ address }) => address)];
   const broadcasts = probes.filter(
     ({ kind, ip }) => kind === "broadcast" && !partners.includes(ip),

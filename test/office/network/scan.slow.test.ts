@@ -18,8 +18,8 @@ import {
 
 const ANA = macOf(5_000);
 const addHosts = (lan: FakeLan, count: number, first = 20, step = 1) =>
-  Array.from({ length: count }, (_, at) => {
-    const number = first + at * step;
+  Array.from({ length: count }, (_, index) => {
+    const number = first + index * step;
     return lan.add(macOf(number), `10.0.${number >> 8}.${number & 255}`);
   });
 const broadcastsPerSecond = (lan: FakeLan, fromMs: number) =>
@@ -29,15 +29,18 @@ for (const [subnet, step, count, limitMs] of [
   ["10.0.0.0/24", 7, 3, 2 * MINUTE_MS],
   ["10.0.0.0/22", 33, 12, 5 * MINUTE_MS],
 ] as const) {
-  test(`${count} Pis find all hosts of ${subnet} and keep the budget, also after a failover`, async (context) => {
+  test(`${count} Pis find all hosts of ${subnet} within the probe budget, even after a failover`, async (context) => {
     const office = new ScanningOffice(context);
     const lan = office.addLan(subnet);
     addHosts(lan, 30, 20, step);
     const pis = await office.addPis(lan, count);
     const tookMs = await office.until("all are found", () => showsAll(pis, lan), limitMs);
     await office.memory.run(30 * SECOND_MS);
+
     for (const { atMs } of lan.probes) {
-      const together = lan.probes.filter((one) => one.atMs >= atMs && one.atMs < atMs + SECOND_MS);
+      const together = lan.probes.filter(
+        (probe) => probe.atMs >= atMs && probe.atMs < atMs + SECOND_MS,
+      );
       const asked = new Set(together.map(({ ip }) => ip));
       assert.ok(asked.size <= 10, `${asked.size} addresses in a second`);
     }
@@ -50,6 +53,7 @@ for (const [subnet, step, count, limitMs] of [
       await office.memory.run(MINUTE_MS);
       assert.ok(showsAll(living, lan), `in minute ${minute}`);
     }
+
     await dead.start();
     await office.memory.run(3 * MINUTE_MS);
     assert.ok(showsAll(pis, lan));
@@ -59,13 +63,13 @@ for (const [subnet, step, count, limitMs] of [
   });
 }
 
-test("a phone is in soon with any address, among 200 absent people and false hints", async (context) => {
+test("a phone with a new address is found quickly, despite 200 absent people and false hints", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const others = addHosts(lan, 200);
   const phone = lan.add(ANA, "10.0.0.230");
   const [pi] = await office.addPis(lan, 1);
-  await pi.change([...others, phone].map(({ mac }, at) => phoneChange(mac, `Person ${at}`)));
+  await pi.change([...others, phone].map(({ mac }, index) => phoneChange(mac, `Person ${index}`)));
   const isIn = () => personOf(pi, "Person 200")?.in;
   const leave = async () => {
     lan.hosts.delete(phone);
@@ -73,7 +77,7 @@ test("a phone is in soon with any address, among 200 absent people and false hin
   };
   await office.until("all are found", () => showsAll([pi], lan), 2 * MINUTE_MS);
 
-  // With the usual time, 200 series of probes would take well over an hour.
+  // With the default `away_after`, probing 200 missing phones would take well over an hour.
   await pi.setOffice({ presence: { away_after: "2min" } });
   for (const host of others) lan.hosts.delete(host);
   const goneCount = () => hostsOf(pi).filter(({ state }) => state === "gone").length;
@@ -87,13 +91,14 @@ test("a phone is in soon with any address, among 200 absent people and false hin
   await office.until("she is in by a hint", () => isIn() === true, 15 * SECOND_MS);
   await leave();
 
-  // The sweep has just passed her address.
+  // In the worst case, the phone arrives just after the sweep has passed its address.
   const fromMs = office.nowMs;
   const isPassed = () => lan.probes.some(({ ip, atMs }) => ip === "10.0.0.240" && atMs > fromMs);
   await office.until("the sweep comes", isPassed, 8 * MINUTE_MS);
   await office.memory.run(10 * SECOND_MS);
   phone.ips = ["10.0.0.240"];
   lan.hosts.add(phone);
+
   const floodAndLook = () => {
     for (let last = 0; last < 256; last++) if (last !== 240) lan.sendMdns(`10.0.0.${last}`);
     for (const ip of ["8.8.8.8", "10.0.1.5", "224.0.0.1"]) lan.sendMdns(ip);
@@ -105,7 +110,7 @@ test("a phone is in soon with any address, among 200 absent people and false hin
   assert.ok(rate <= 3);
 });
 
-test("a last address outlasts `keep` and the scanner, and nobody is away unseen", async (context) => {
+test("a phone's address survives `keep` and a failover, and nobody is away without a working scan", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const pis = await office.addPis(lan, 2);
@@ -127,10 +132,12 @@ test("a last address outlasts `keep` and the scanner, and nobody is away unseen"
   lan.hosts.delete(phone);
   await office.until("she is away", () => ana()?.in === false, 17 * MINUTE_MS);
   await office.memory.run(HOUR_MS / 2);
+
   const dead = scannerOf(lan, pis);
   dead.kill();
   await office.memory.run(2 * MINUTE_MS);
   assert.equal(ana()?.in, false);
+
   lan.add(ANA, "10.0.0.50");
   await office.until("she is back", () => ana()?.in === true, 75 * SECOND_MS);
 
@@ -140,8 +147,10 @@ test("a last address outlasts `keep` and the scanner, and nobody is away unseen"
     await office.memory.run(MINUTE_MS);
     assert.notEqual(ana()?.in, false, "a Pi that gets no answers calls nobody away");
   }
+
   last.machine.isDeaf = false;
   await office.until("she is seen again", () => ana()?.in === true, 3 * MINUTE_MS);
+
   last.kill();
   await office.memory.run(MINUTE_MS);
   assert.deepEqual([ana()?.in, ana()?.reason], [null, "no-pi"]);
@@ -172,16 +181,18 @@ test("1,000 unchanged hosts stay here, and cause at most 60 entries a minute", a
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/22");
   const hosts = addHosts(lan, 1_000);
-  for (const [at, host] of hosts.entries()) host.dnsName = `host-${at}.lan`;
+  for (const [index, host] of hosts.entries()) host.dnsName = `host-${index}.lan`;
   const pis = await office.addPis(lan, 2);
-  await pis[0].change(hosts.slice(0, 50).map(({ mac }, at) => phoneChange(mac, `Person ${at}`)));
+  await pis[0].change(
+    hosts.slice(0, 50).map(({ mac }, index) => phoneChange(mac, `Person ${index}`)),
+  );
   await office.until("all are found", () => showsAll(pis, lan), 5 * MINUTE_MS);
   await office.memory.run(MINUTE_MS);
 
   let entries = 0;
   let most = 0;
-  pis[0].context.mesh.onEntries((all) => {
-    entries += all.filter(({ key }) => hostTable.has(key) || firstSeenTable.has(key)).length;
+  pis[0].context.mesh.onEntries((written) => {
+    entries += written.filter(({ key }) => hostTable.has(key) || firstSeenTable.has(key)).length;
   });
   for (let minute = 0; minute < 80; minute++) {
     entries = 0;
@@ -204,6 +215,7 @@ test("only the installed service scans by default, and only in private ranges", 
       .use(networkFeature)
       .subnets()
       .map(({ state }) => state);
+
   await pi.change([phoneChange(ANA, "Ana")]);
   pi.machine.hear(home, home.add(ANA, "10.0.0.50"));
   await office.until("a phone that talks is in", () => !!personOf(pi, "Ana")?.in, 2 * MINUTE_MS);
@@ -224,7 +236,7 @@ test("only the installed service scans by default, and only in private ranges", 
   assert.equal(home.probes.length, sent);
 });
 
-test("a watched host that is gone is an alert; a person's or a repeater's can't be used", async (context) => {
+test("a missing watched host raises an alert, and unsuitable hosts can't be watched or registered", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const printer = lan.add("3c:2a:f4:00:00:01", "10.0.0.40");
@@ -232,6 +244,7 @@ test("a watched host that is gone is an alert; a person's or a repeater's can't 
   lan.add(ANA, "10.0.0.50");
   const [pi] = await office.addPis(lan, 1);
   await office.memory.run(5 * MINUTE_MS);
+
   await pi.change([phoneChange(ANA, "Ana")]);
   await pi.call(`PUT /v1/network/${printer.mac}`, { name: "Printer", watched: true });
   await assert.rejects(pi.change([labelChange(ANA, { name: "A", watched: true })]), /be watched/);
@@ -258,7 +271,7 @@ test("a watched host that is gone is an alert; a person's or a repeater's can't 
   await office.until("no alert", () => alerts().length === 0, 2 * MINUTE_MS);
 });
 
-test("a Pi without ip says that it can't look, and calls nobody away", async (context) => {
+test("a Pi without the `ip` command marks its subnet as unreadable, and reports nobody as away", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const [pi] = await office.addPis(lan, 1);

@@ -13,15 +13,15 @@ const ANA_IP = "10.8.0.21";
 const REGISTER_ANA = `PUT /v1/people/Ana/devices/${ANA}`;
 
 const subnetsOf = (pi: MemoryPi) => pi.call<SubnetDocument[]>("GET /v1/subnets");
-const askedSince = (lan: FakeLan, fromMs: Millis) =>
+const ipsProbedSince = (lan: FakeLan, fromMs: Millis) =>
   lan.probes.filter(({ atMs }) => atMs >= fromMs).map(({ ip }) => ip);
 
-test("in a /16 only the blocks with known hosts are swept, and the list says so", async (context) => {
+test("a /16 is only swept in blocks with known hosts, and is listed as partly scanned", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/16");
   lan.add(macOf(1), "10.0.0.200");
   const [pi] = await office.addPis(lan, 1);
-  const blocks = () => [...new Set(askedSince(lan, 0).map((ip) => ip.replace(/\.\d+$/, "")))];
+  const blocks = () => [...new Set(ipsProbedSince(lan, 0).map((ip) => ip.replace(/\.\d+$/, "")))];
   await office.until("the Pi's own block is known", () => showsAll([pi], lan), 2 * MINUTE_MS);
 
   lan.add(macOf(2), "10.0.77.5");
@@ -29,7 +29,7 @@ test("in a /16 only the blocks with known hosts are swept, and the list says so"
   lan.sendMdns("10.0.200.9");
   await office.memory.run(15 * MINUTE_MS);
   assert.deepEqual(blocks(), ["10.0.0", "10.0.200"]);
-  assert.equal(askedSince(lan, 0).filter((ip) => ip.startsWith("10.0.200.")).length, 1);
+  assert.equal(ipsProbedSince(lan, 0).filter((ip) => ip.startsWith("10.0.200.")).length, 1);
 
   const fromMs = office.nowMs;
   lan.sendMdns("10.0.77.5");
@@ -57,7 +57,8 @@ test("a phone is told that its network has no Pi, and registers once it has one"
   await assert.rejects(lab.call(REGISTER_ANA, undefined, phone), { status: 403 });
   assert.deepEqual([personOf(lab, "Rui")?.in, personOf(lab, "Rui")?.reason], [null, "never-seen"]);
 
-  // She still uses the Pi on the cable, which knows her phone only from the other Pi.
+  // Ana's phone still sends its requests to the wired Pi, which only knows the phone from the other
+  // Pi's scan.
   const [hall] = await office.addPis(wifi, 1);
   await office.until("one map", () => showsAll([lab, hall], cable, wifi), 2 * MINUTE_MS);
   assert.equal((await lab.call<CallerDocument>("GET /v1/me", undefined, phone)).mac, ANA);
@@ -83,8 +84,8 @@ test("neither a failover nor a restart repeats the first sweep", async (context)
   const assertSlowSweep = async () => {
     const fromMs = office.nowMs;
     await office.memory.run(2 * MINUTE_MS);
-    const asked = askedSince(lan, fromMs).length;
-    assert.ok(asked > 30 && asked <= 120, `${asked} probes in 2 minutes`);
+    const probeCount = ipsProbedSince(lan, fromMs).length;
+    assert.ok(probeCount > 30 && probeCount <= 120, `${probeCount} probes in 2 minutes`);
   };
   await office.memory.run(2 * MINUTE_MS);
 
@@ -120,12 +121,13 @@ test("two Pis in a /16 give the true reason why a phone hasn't been found", asyn
   await untilReason("Ana", "subnet-changed");
 });
 
-test("after a loose cable, nobody is away before the Pi has asked again", async (context) => {
+test("after its cable was loose, a Pi marks nobody as away until it has probed again", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const phone = lan.add(ANA, "10.0.0.50");
   const [pi] = await office.addPis(lan, 1);
   const isIn = () => personOf(pi, "Ana")?.in;
+
   await pi.change([phoneChange(ANA, "Ana")]);
   await office.until("she is in", () => isIn() === true, 2 * MINUTE_MS);
   lan.hosts.delete(phone);
@@ -140,15 +142,17 @@ test("after a loose cable, nobody is away before the Pi has asked again", async 
   assert.equal(isIn(), true);
 });
 
-test("the router can't be registered, and hints from outside cause no probe", async (context) => {
+test("the router can't be registered, and mDNS traffic from other subnets causes no probes", async (context) => {
   const office = new ScanningOffice(context);
   const lan = office.addLan("10.0.0.0/24");
   const [pi] = await office.addPis(lan, 1);
   await office.memory.run(2 * MINUTE_MS);
+
   const router = lan.router ?? assert.fail();
   await assert.rejects(pi.change([phoneChange(router.mac, "Bo")]), /Several hosts/);
 
-  // They would push her hint out of the queue.
+  // If the addresses outside the subnet were queued for probing, they would push Ana's phone out of
+  // the queue.
   lan.add(ANA, "10.0.0.50");
   lan.sendMdns("10.0.0.50");
   for (let last = 1; last < 100; last++) lan.sendMdns(`10.0.1.${last}`);

@@ -5,7 +5,7 @@ import type { MeshDocument } from "#office/nodes/schemas";
 import { connectionsTable, nodeTable } from "#office/nodes/tables";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
-async function seenBy(pi: MemoryPi): Promise<string> {
+async function agreementSeenBy(pi: MemoryPi): Promise<string> {
   const { state, agreeing } = (await pi.call<MeshDocument>("GET /v1/mesh")).agreement;
   return `${state} ${agreeing}`;
 }
@@ -22,28 +22,34 @@ async function threePis(context: TestContext) {
 const setTarget = (pi: MemoryPi, value: number) =>
   pi.change([{ key: "target/lab/temperature", value: { value, before: null } }]);
 
-test("readings on their way are no disagreement, but a target is", async (context) => {
+test("a target that hasn't replicated yet counts as a disagreement, but a reading doesn't", async (context) => {
   const { office, lab, hall } = await threePis(context);
   await lab.call("POST /v1/readings", { sensor: "desk", kind: "temperature", value: 20 });
   assert.notDeepEqual(lab.context.replica.digest(), hall.context.replica.digest());
-  assert.equal(await seenBy(lab), "all-agree 3");
+  assert.equal(await agreementSeenBy(lab), "all-agree 3");
 
   await setTarget(lab, 22);
-  assert.equal(await seenBy(lab), "differing 1");
+  assert.equal(await agreementSeenBy(lab), "differing 1");
   await office.run(600);
-  assert.deepEqual([await seenBy(lab), await seenBy(hall)], ["all-agree 3", "all-agree 3"]);
+  assert.deepEqual(
+    [await agreementSeenBy(lab), await agreementSeenBy(hall)],
+    ["all-agree 3", "all-agree 3"],
+  );
 });
 
-test("a half speaks only for itself, and all agree only with one target", async (context) => {
+test("in a partition, each side reports its own agreement, and all agree only after merging", async (context) => {
   const { office, lab, hall, shop } = await threePis(context);
   const heal = office.partition([lab, hall], [shop]);
   await office.run(20_000);
   await setTarget(shop, 24);
   await office.run(1_000);
-  assert.deepEqual([await seenBy(lab), await seenBy(shop)], ["online-agree 2", "alone 1"]);
+  assert.deepEqual(
+    [await agreementSeenBy(lab), await agreementSeenBy(shop)],
+    ["online-agree 2", "alone 1"],
+  );
 
   heal();
-  for (let steps = 0; (await seenBy(lab)) !== "all-agree 3"; steps += 1) {
+  for (let steps = 0; (await agreementSeenBy(lab)) !== "all-agree 3"; steps += 1) {
     assert.ok(steps < 6_000, "they agree within two minutes");
     await office.run(20);
   }
@@ -52,11 +58,13 @@ test("a half speaks only for itself, and all agree only with one target", async 
   }
 });
 
-test("of a Pi without a hash, or with another version's, nothing is claimed", async (context) => {
+test("agreement is unknown if a Pi publishes no hash, or runs another version", async (context) => {
   const { office, lab, hall } = await threePis(context);
   const { replica, self } = hall.context;
   const active = connectionsTable.get(replica, self, ONLY)?.active ?? [];
-  // The hall keeps what this test publishes for it.
+
+  // Redirect hall-pi's own writes, so that they don't overwrite what this test publishes in its
+  // name.
   const write = hall.context.mesh.write.bind(hall.context.mesh);
   hall.context.mesh.write = (key, value, how) =>
     write(connectionsTable.has(key) ? "x" : key, value, how);
@@ -66,14 +74,14 @@ test("of a Pi without a hash, or with another version's, nothing is claimed", as
   };
 
   await publish({ active });
-  assert.equal(await seenBy(lab), "unknown 2");
+  assert.equal(await agreementSeenBy(lab), "unknown 2");
 
   await publish({ active, settings: new Uint8Array(8) });
-  assert.equal(await seenBy(lab), "differing 2");
+  assert.equal(await agreementSeenBy(lab), "differing 2");
 
   const about = nodeTable.get(replica, self, ONLY);
   assert.ok(about);
   nodeTable.set(hall.context, ONLY, { ...about, version: "99.0.0" });
   await office.run(500);
-  assert.equal(await seenBy(lab), "unknown 2");
+  assert.equal(await agreementSeenBy(lab), "unknown 2");
 });

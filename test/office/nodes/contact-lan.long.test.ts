@@ -1,4 +1,5 @@
-// Real Pis in network namespaces. The time limits need a machine that is not overloaded.
+// Runs real nodes in network namespaces. The time limits only hold on a machine that isn't
+// overloaded.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -14,14 +15,15 @@ const statesAt = (host: Host) =>
     .get<NodeDocument[]>("/v1/nodes")
     ?.map(({ state }) => state)
     .join();
-const contactAt = (host: Host) =>
+const isolationAlertAt = (host: Host) =>
   sentencesOf(host.get<AlertDocument[]>("/v1/alerts"), "pi-isolated");
 
 test("four real Pis notice failures in time", { skip: lanMissing() }, async (t) => {
   const lan = new Lan(Array.from({ length: 4 }, () => undefined));
   t.after(() => lan.remove());
   const [failing, ...rest] = lan.hosts as [Host, ...Host[]];
-  const shownAs = async (state: string, limitMs: number, hosts = rest) => {
+
+  const waitUntilShownAs = async (state: string, limitMs: number, hosts = rest) => {
     const isShown = (host: Host) => statesAt(host) === `${state},online,online,online`;
     const tookMs = await until(`pi-0 is ${state}`, () => hosts.every(isShown), limitMs);
     console.log(`# ${state} after ${Math.round(tookMs)} ms`);
@@ -29,35 +31,37 @@ test("four real Pis notice failures in time", { skip: lanMissing() }, async (t) 
   const isConnected = (host: Host) =>
     host.get<NodeDocument[]>("/v1/nodes")?.flatMap(({ connections }) => connections).length ===
     4 * 3;
-  const isBack = async () => {
-    await shownAs("online", 60_000, lan.hosts);
+  const waitUntilBack = async () => {
+    await waitUntilShownAs("online", 60_000, lan.hosts);
     await until("each Pi is connected to all others", () => lan.hosts.every(isConnected), 60_000);
   };
+
   for (const host of lan.hosts) host.start();
-  await isBack();
+  await waitUntilBack();
 
   await t.test("a killed Pi is offline within 5 s", async () => {
     await failing.kill("SIGKILL");
-    await shownAs("offline", KILLED_MS_MAX);
+    await waitUntilShownAs("offline", KILLED_MS_MAX);
     failing.start();
-    await isBack();
+    await waitUntilBack();
   });
 
   await t.test("an unplugged Pi is offline within 15 s, and says that it is alone", async () => {
     failing.plug("br1");
-    await shownAs("offline", UNPLUGGED_MS_MAX);
-    await until("its alarm", () => contactAt(failing) !== "", 90_000);
+    await waitUntilShownAs("offline", UNPLUGGED_MS_MAX);
+    await until("its alarm", () => isolationAlertAt(failing) !== "", 90_000);
     assert.match(
       failing.cli("status").stdout,
       /This Pi is having trouble reaching the other Pis \(0 of 3 reachable\)/,
     );
+
     failing.plug("br0");
-    await isBack();
-    assert.equal(contactAt(failing), "");
+    await waitUntilBack();
+    assert.equal(isolationAlertAt(failing), "");
   });
 
-  await t.test("a Pi that stops in order says so", async () => {
+  await t.test("a Pi that shuts down cleanly is shown as stopped", async () => {
     await failing.kill("SIGTERM");
-    await shownAs("stopped", KILLED_MS_MAX);
+    await waitUntilShownAs("stopped", KILLED_MS_MAX);
   });
 });

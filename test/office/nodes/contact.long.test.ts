@@ -16,7 +16,7 @@ test("among 200 Pis, a killed one is offline within 5 s and an unplugged one wit
 });
 
 for (const count of [2, 3, 30]) {
-  test(`in an hour with 20 % loss, none of ${count} living Pis is offline for over 10 s`, () => {
+  test(`in an hour with 20 % loss, none of ${count} running Pis seems offline for over 10 s`, () => {
     const longestMs = longestMistakeWithLossMs(count, HOUR_MS);
     console.log(`# ${count} Pis: at most ${longestMs} ms`);
     assert.ok(longestMs <= WRONGLY_LOST_MS_MAX);

@@ -35,7 +35,7 @@ function hideConnections({ process }: SimHost): void {
   node.write(connectionsTable.name, connections, "batched");
 }
 
-test("a killed Pi is offline within 5 s, an unplugged one within 15 s", () => {
+test("a killed Pi is offline within 5 s, and an unplugged Pi within 15 s", () => {
   for (const count of [3, 20]) {
     const { killedMs, unpluggedMs } = killAndUnplug(count);
     assert.ok(killedMs <= KILLED_MS_MAX, `killed among ${count}: ${killedMs} ms`);
@@ -51,50 +51,59 @@ test("a floor that loses power is offline, although its Pis still list each othe
   assert.ok(noticedAfterMs(world, rest, floor) <= UNPLUGGED_MS_MAX);
 });
 
-test("the smaller part of a split office says so, until the partition ends", () => {
+test("the smaller side of a partition reports that it is cut off, until the partition ends", () => {
   const { world, hosts } = quietOffice(6);
-  const one = hosts.slice(0, 1);
-  const two = hosts.slice(1, 2);
-  const three = hosts.slice(2);
-  const heal = world.partition([...one, ...two], three);
+  const firstPi = hosts.slice(0, 1);
+  const secondPi = hosts.slice(1, 2);
+  const majority = hosts.slice(2);
+
+  const heal = world.partition([...firstPi, ...secondPi], majority);
   world.run(UNPLUGGED_MS_MAX);
-  assert.deepEqual(cutOffAt(at(one, 0)), { reached: 1, others: 5 });
-  assert.equal(cutOffAt(at(three, 0)), undefined);
-  const reconnect = world.partition(one, two);
+  assert.deepEqual(cutOffAt(at(firstPi, 0)), { reached: 1, others: 5 });
+  assert.equal(cutOffAt(at(majority, 0)), undefined);
+
+  const reconnect = world.partition(firstPi, secondPi);
   world.run(UNPLUGGED_MS_MAX);
-  assert.equal(cutOffAt(at(one, 0))?.reached, 0);
+  assert.equal(cutOffAt(at(firstPi, 0))?.reached, 0);
+
   heal();
   reconnect();
   within(world, 20 * SECOND_MS, "all are back", () => areAllAlive(hosts));
   assert.ok(hosts.every((host) => cutOffAt(host) === undefined));
 });
 
-test("a Pi that stops in order says so at once, and keeps its work during a restart", () => {
+test("a Pi that shuts down cleanly is shown as stopped at once, but gets time to restart", () => {
   const { world, hosts } = quietOffice(2);
   const stopping = at(hosts, 0);
   const other = at(hosts, 1);
+
   stopping.stop();
   world.run(100);
   assert.equal(unreachedNodes(...viewOf(other))[0]?.state, "stopped");
+
   world.run(15 * SECOND_MS);
   assert.equal(cutOffAt(other), undefined);
   assert.deepEqual(silentNodes(...viewOf(other)), []);
+
   world.run(10 * SECOND_MS);
   assert.deepEqual(silentNodes(...viewOf(other)), [stopping.id]);
+
   stopping.start();
   within(world, 2 * SECOND_MS, "it is back", () => areAllAlive(hosts));
 });
 
 // The result depends on the order in which the entries arrive, so one seed isn't enough.
 for (const seed of [1, 2, 3, 4]) {
-  test(`a restarted Pi neither loses the living nor revives the dead, seed ${seed}`, () => {
+  test(`a restart marks no running Pi as offline, and no dead Pi as online (seed ${seed})`, () => {
     const { world, hosts } = quietOffice(8, seed);
     const [starting, dead, ...rest] = hosts as readonly [SimHost, ...Hosts];
-    // The signs of life of these minutes are not on its card yet.
+
+    // The heartbeats of these six minutes are not yet saved to the SD card when the Pi is killed.
     world.run(6 * MINUTE_MS);
     starting.kill();
     dead.kill();
     world.run(30 * SECOND_MS);
+
     starting.start();
     for (let step = 0; step < 60; step++) {
       assert.deepEqual(
@@ -113,6 +122,7 @@ test("a frozen Pi is offline, and is back soon after it runs again", () => {
   const [frozen, ...rest] = hosts as Hosts;
   frozen.isFrozen = true;
   assert.ok(noticedAfterMs(world, rest, [frozen]) <= UNPLUGGED_MS_MAX);
+
   world.run(30 * SECOND_MS);
   frozen.thaw();
   assert.deepEqual(silentNodes(...viewOf(frozen)), []);
@@ -128,11 +138,11 @@ test("Pis whose only neighbour fails to publish the connection are not offline",
   assert.equal(longestMistakeMs(world, [left, right], 30 * SECOND_MS), 0);
 });
 
-test("with 20 % loss no living Pi is offline for over 10 s", () => {
+test("with 20 % packet loss, no running Pi seems offline for over 10 s", () => {
   assert.ok(longestMistakeWithLossMs(8, 3 * MINUTE_MS) <= WRONGLY_LOST_MS_MAX);
 });
 
-test("the alarm about the clock of an idle Pi ends when that clock is set", () => {
+test("the alert about an idle Pi's wrong clock ends when the clock is corrected", () => {
   const { world, hosts } = quietOffice(3);
   const wrong = at(hosts, 0).parts.clock;
   const [replica, self] = viewOf(at(hosts, 0));
@@ -140,8 +150,10 @@ test("the alarm about the clock of an idle Pi ends when that clock is set", () =
     clockFaults({ replica, self, clock: wrong })
       .map(({ type }) => type)
       .join();
+
   wrong.step(60 * MINUTE_MS);
   within(world, 5 * SECOND_MS, "the alarm", () => faults() === "clock-wrong");
+
   wrong.step(-60 * MINUTE_MS);
   within(world, 5 * SECOND_MS, "its end", () => faults() === "");
 });

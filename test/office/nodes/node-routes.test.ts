@@ -12,7 +12,7 @@ async function twoPis(context: TestContext) {
   return { office, lab, hall };
 }
 
-test("a Pi is renamed and moved through another Pi, also while it is off", async (context) => {
+test("a Pi can be renamed and moved through another Pi, even while it is offline", async (context) => {
   const { office, lab, hall } = await twoPis(context);
   await hall.stop();
 
@@ -26,7 +26,7 @@ test("a Pi is renamed and moved through another Pi, also while it is off", async
   assert.deepEqual([id, room], [hall.host.id, "library"]);
 });
 
-test("an unknown Pi, an invalid name and the name of another Pi are refused", async (context) => {
+test("a rename is refused if the Pi is unknown, or if the name is invalid or taken", async (context) => {
   const { lab } = await twoPis(context);
 
   await assert.rejects(lab.call("PATCH /v1/nodes/attic-pi", { name: "a" }), { status: 404 });

@@ -73,7 +73,7 @@ async function newOffice(context: TestContext) {
   return { office, lab, hall, importing, exported };
 }
 
-/** The status of a refused import, and the keys of its mistakes. */
+/** Returns the HTTP status of a refused import, followed by the keys that have errors. */
 async function refusalOf(importing: Promise<unknown>) {
   const error = await importing.catch((error: unknown) => error);
   assert.ok(error instanceof Refused, String(error));
@@ -92,7 +92,7 @@ test("a file of version 0.4.0 imports, and importing it again changes nothing", 
   }
 });
 
-test("each old key is imported as its new key, but not together with it", async (context) => {
+test("each old key is imported as its new key, and a file with both is refused", async (context) => {
   const { importing, exported } = await newOffice(context);
   await importing(WITH_SECRETS);
 
@@ -114,7 +114,7 @@ test("each old key is imported as its new key, but not together with it", async 
   }
 });
 
-test("old keys are also renamed in a list, and mistakes there keep their place", () => {
+test("old keys are renamed inside lists too, and errors still point to the key as written", () => {
   const written = { announce: [{ to: "mqtt", gets: ["alerts"] }] };
   const file = structuredClone(written);
 
@@ -126,7 +126,7 @@ test("old keys are also renamed in a list, and mistakes there keep their place",
   );
 });
 
-test("a new office names all secrets that the file leaves out", async (context) => {
+test("an import into a new office lists every secret that is missing from the file", async (context) => {
   const { importing } = await newOffice(context);
   assert.deepEqual(await refusalOf(importing(EXPORTED)), [
     422,
@@ -145,7 +145,7 @@ test("a dry run lists the same changes as the import, and stores nothing", async
   assert.deepEqual(await importing(WITH_SECRETS), planned);
 });
 
-test("a conflict at the end of a file keeps all of it from being stored", async (context) => {
+test("nothing is stored if there is a conflict, even at the end of the file", async (context) => {
   const { importing, exported } = await newOffice(context);
   const before = await exported();
   const door = { platform: "gpio", pi: "lab-pi", pin: 17, kind: "motion" };
@@ -157,7 +157,7 @@ test("a conflict at the end of a file keeps all of it from being stored", async 
   assert.deepEqual(await exported(), before);
 });
 
-test("values of the wrong type are mistakes, wherever they are", async (context) => {
+test("a value of the wrong type is refused, wherever it is in the file", async (context) => {
   const { importing } = await newOffice(context);
   const files = [
     { rooms: "lab" },
@@ -183,7 +183,7 @@ test("pruning removes what a section lacks, including a thermostat's mode", asyn
   assert.deepEqual(devices, WITH_NEW_KEYS.devices);
 });
 
-test("a file with any one field of an export changes nothing else", async (context) => {
+test("importing any single field of an export leaves all other fields unchanged", async (context) => {
   const { importing, exported } = await newOffice(context);
   await importing(WITH_SECRETS);
   const whole = await exported();

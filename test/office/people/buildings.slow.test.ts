@@ -31,7 +31,7 @@ async function twoBuildings(context: TestContext, networks: "apart" | "shared") 
 
 async function peopleIn(pi: MemoryPi, building: string) {
   const people = await pi.call<PersonDocument[]>(`GET /v1/people?building=${building}`);
-  return people.map((one) => [one.person, one.in]);
+  return people.map((listed) => [listed.person, listed.in]);
 }
 
 test("people are listed by building, and are unknown there when its Pis are offline", async (t) => {
@@ -49,7 +49,7 @@ test("people are listed by building, and are unknown there when its Pis are offl
   assert.deepEqual(await peopleIn(lisbon, "Boston"), [["Bob", null]]);
 });
 
-test("a network that spans two buildings places nobody", async (t) => {
+test("people have no building if their network spans two buildings", async (t) => {
   const { lisbon } = await twoBuildings(t, "shared");
 
   for (const name of ["Ana", "Bob"]) assert.equal(personOf(lisbon, name)?.building, undefined);

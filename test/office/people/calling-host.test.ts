@@ -11,7 +11,9 @@ const IP = "10.0.1.50";
 const CODE = "12345678";
 const cookieWith = (code: string) => cookieFor({ person: "Ana", mac: ANA, code }).split(";")[0];
 
-/** Ana's phone is in the subnet of the Pi `near`. The Pi `far` knows it only from the map. */
+/**
+ * Ana's phone is in the subnet of the Pi `near`. The Pi `far` only knows it from the MAC-to-IP map.
+ */
 async function twoSubnets(context: TestContext) {
   const office = new ScanningOffice(context);
   const cable = office.addLan("10.0.0.0/28");
@@ -23,7 +25,7 @@ async function twoSubnets(context: TestContext) {
   return { office, wifi, phone, far, near };
 }
 
-test("in another subnet, a colleague's IP address is not enough to act as her phone", async (context) => {
+test("in another subnet, a colleague's IP address is not enough to act as their phone", async (context) => {
   const { office, wifi, phone, far } = await twoSubnets(context);
   const me = (cookie?: string) =>
     far.call<CallerDocument>("GET /v1/me", undefined, { ip: IP, cookie });
@@ -45,13 +47,13 @@ test("in another subnet, a colleague's IP address is not enough to act as her ph
   assert.equal(personOf(far, "Ana"), undefined);
 });
 
-test("in another subnet, a registration without a code belongs to no caller", async (context) => {
+test("in another subnet, nobody can act as a phone that was registered without a code", async (context) => {
   const { far } = await twoSubnets(context);
   await far.change([phoneChange(ANA, "Ana")]);
   await assert.rejects(far.call("GET /v1/me", undefined, { ip: IP }), { status: 403 });
 });
 
-test("a Pi that can't read its neighbour table does not go by an old one", async (context) => {
+test("a Pi that can't read its neighbour table doesn't identify callers from an old copy", async (context) => {
   const { office, near } = await twoSubnets(context);
   await near.change([phoneChange(ANA, "Ana", CODE)]);
   near.machine.failure = "ip neigh failed";

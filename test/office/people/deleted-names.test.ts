@@ -12,12 +12,13 @@ import { Site } from "../../support/office-site.ts";
 
 const PHONE = "3c:22:fb:01:02:03";
 
-test("a node wipes its files when a person's or a host's name goes, and not otherwise", async (context) => {
+test("a node only wipes its files when the name of a person or a host is deleted", async (context) => {
   const office = new MemoryOffice(context);
   const writer = await office.add("writer", "lab");
   const reader = await office.add("reader", "hall");
   await office.run(10_000);
   const { mock } = context.mock.method(reader.context.mesh, "erase");
+
   const wipesAfter = async (write: () => unknown) => {
     mock.resetCalls();
     await write();
@@ -32,17 +33,19 @@ test("a node wipes its files when a person's or a host's name goes, and not othe
 
   const { replica, self, mesh } = writer.context;
   const key = phoneTable.entryKey(PHONE);
-  const again = () => mesh.write(key, replica.get(self, key)?.entry.value, "durable");
-  assert.deepEqual(await wipesAfter(again), [], "a restart sends it again");
+  const rewriteEntry = () => mesh.write(key, replica.get(self, key)?.entry.value, "durable");
+  assert.deepEqual(await wipesAfter(rewriteEntry), [], "a restart sends it again");
 });
 
 test("a wipe that fails on a full disk is repeated once the disk works", (context) => {
   const { replica, self } = new Site(1, "pi");
   const store = new MemoryStore();
   const persistence = new Persistence(store, replica, self, new ManualClock(), new TableSet([]));
+
   store.fail("full");
   assert.equal(persistence.erase("file").ok, false);
   assert.equal(persistence.erase("log").ok, false);
+
   store.fail(undefined);
   const { mock } = context.mock.method(store, "commit");
   persistence.flushUrgent("all");

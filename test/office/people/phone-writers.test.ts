@@ -17,7 +17,7 @@ async function twoPhones(context: TestContext) {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   context.mock.method(pi.use(peopleFeature), "hostOf", async ({ ip }: Sender) => {
-    const { mac } = [ANA, RUI].find((one) => one.ip === ip) ?? {};
+    const { mac } = [ANA, RUI].find((phone) => phone.ip === ip) ?? {};
     return mac && { mac, ip, owner: ownersByMac(pi.context.replica).get(mac) };
   });
   const send = (request: string, sender: Sender) => pi.call(request, undefined, sender);
@@ -28,7 +28,7 @@ async function twoPhones(context: TestContext) {
   return { pi, send, names };
 }
 
-test("neither a visitor nor an API token changes somebody else's phone", async (context) => {
+test("neither a visitor nor an API token can change somebody else's phone", async (context) => {
   const { pi, send, names } = await twoPhones(context);
   const token = await pi.createToken({ name: "Script", role: "use" });
 

@@ -19,7 +19,7 @@ import { meet, Site } from "../../support/office-site.ts";
 const MAC = "02:00:00:00:00:01";
 const LAPTOP = "02:00:00:00:00:02";
 const OTHER = "02:00:00:00:00:03";
-const three = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c")] as const;
+const threeSites = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c")] as const;
 const owner = ({ replica }: Site, mac = MAC) => ownersByMac(replica).get(mac);
 const visitorAt = (mac: string): Requester => ({
   kind: "visitor",
@@ -28,11 +28,11 @@ const visitorAt = (mac: string): Requester => ({
 });
 
 /** Registers a device. Without a person, it removes the device. */
-function visit(site: Site, person: string | undefined, nowMs = 0, mac = MAC): void {
+function setOwner(site: Site, person: string | undefined, nowMs = 0, mac = MAC): void {
   site.change(phoneChange(mac, person), nowMs);
 }
 
-function holds({ replica }: Site, name: string): boolean {
+function storesName({ replica }: Site, name: string): boolean {
   const held = [...replica.origins()].flatMap(({ rows }) => [...rows.values()]);
   return held.some(({ entry }) => Buffer.from(entry.body).includes(name));
 }
@@ -47,12 +47,13 @@ const step = fc.oneof(
 test("all Pis agree on a device's owner in any order of messages, and forget a deleted name", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 24 }), (steps) => {
-      const sites = three();
-      for (const [nowMs, one] of steps.entries()) {
-        const site = sites[one.at] as Site;
-        if (one.type === "hear") site.hear(sites[one.from] as Site, nowMs);
-        else visit(site, one.person, nowMs);
+      const sites = threeSites();
+      for (const [nowMs, action] of steps.entries()) {
+        const site = sites[action.at] as Site;
+        if (action.type === "hear") site.hear(sites[action.from] as Site, nowMs);
+        else setOwner(site, action.person, nowMs);
       }
+
       meet(sites, 30);
       meet(sites, 30);
       const [first] = sites;
@@ -60,11 +61,12 @@ test("all Pis agree on a device's owner in any order of messages, and forget a d
         assert.equal(owner(site), owner(first));
         assert.equal(toHex(site.replica.digest()), toHex(first.replica.digest()));
       }
+
       first.change(phoneChange(MAC), 31);
       meet(sites, 32);
       for (const site of sites) {
         assert.equal(owner(site), undefined);
-        assert.ok(!holds(site, "anabela") && !holds(site, "roberto"));
+        assert.ok(!storesName(site, "anabela") && !storesName(site, "roberto"));
       }
     }),
     { numRuns: 300 },
@@ -72,35 +74,39 @@ test("all Pis agree on a device's owner in any order of messages, and forget a d
 });
 
 test("removing a registration wins over renewing it on the other side of a partition", () => {
-  const [a, b] = three();
-  visit(a, "ana");
+  const [a, b] = threeSites();
+  setOwner(a, "ana");
   meet([a, b], 1);
-  visit(b, undefined, 2);
-  visit(a, "ana", 2);
+
+  setOwner(b, undefined, 2);
+  setOwner(a, "ana", 2);
   meet([a, b], 3);
   assert.deepEqual([owner(a), owner(b)], [undefined, undefined]);
 });
 
-test("a name leaves all Pis while the Pi that wrote it is off, and that one can't bring it back", () => {
-  const [origin, b, off] = three();
+test("a deleted name stays deleted, even if the Pi that wrote it was offline at the time", () => {
+  const [origin, b, off] = threeSites();
   origin.change(phoneChange(MAC, "anabela"), 0);
   meet([origin, b, off], 1);
-  visit(b, undefined, 2);
+
+  setOwner(b, undefined, 2);
   b.hear(off, 3);
   b.hear(origin, 3);
-  assert.ok(!holds(b, "anabela"));
-  assert.ok(holds(off, "anabela"), "it has not received the deletion yet");
+  assert.ok(!storesName(b, "anabela"));
+  assert.ok(storesName(off, "anabela"), "it has not received the deletion yet");
+
   off.hear(b, 4);
-  assert.ok(!holds(off, "anabela"));
+  assert.ok(!storesName(off, "anabela"));
 });
 
 test("a new incarnation does not contain deleted names", () => {
-  const [a, b] = three();
-  visit(a, "anabela");
-  visit(a, "roberto", 0, LAPTOP);
+  const [a, b] = threeSites();
+  setOwner(a, "anabela");
+  setOwner(a, "roberto", 0, LAPTOP);
   meet([a, b], 1);
-  visit(b, undefined, 2);
+  setOwner(b, undefined, 2);
   meet([a, b], 3);
+
   const written: string[] = [];
   // After this many deletions, the origin begins a new incarnation with a copy of its live keys.
   for (let count = 0; count <= DELETED_KEYS_MAX; count++) {
@@ -110,32 +116,36 @@ test("a new incarnation does not contain deleted names", () => {
   }
   assert.ok(written.some((body) => body.includes("roberto")));
   assert.ok(!written.some((body) => body.includes("anabela")));
+
   meet([a, b], 5);
   assert.equal(toHex(a.replica.digest()), toHex(b.replica.digest()));
 });
 
 test("a name stays deleted when the Pi that deleted it is removed", () => {
-  const [writer, eraser, keeper] = three();
-  visit(writer, "ana");
+  const [writer, eraser, keeper] = threeSites();
+  setOwner(writer, "ana");
   meet([writer, eraser, keeper], 1);
-  visit(eraser, undefined, 2);
+  setOwner(eraser, undefined, 2);
   keeper.hear(eraser, 3);
+
   const erased = keeper.replica.get(eraser.self, phoneTable.entryKey(MAC))?.entry ?? assert.fail();
   keeper.write(...simRemoval(eraser.self), 4);
   for (const { key, value } of phoneTable.kept(keeper.replica, keeper.self, [erased])) {
     keeper.write(key, value, 4);
   }
+
   meet([writer, keeper], 5);
   assert.deepEqual([owner(writer), owner(keeper)], [undefined, undefined]);
 });
 
-test("a taken name needs its owner's code or an administrator, and its owner stays in charge", () => {
-  const [site] = three();
+test("using a taken name needs a code or an administrator, and its owner can still manage it", () => {
+  const [site] = threeSites();
   site.change(phoneChange(MAC, "Ana", "12345678"), 0);
   const check =
     (sender: Requester, ...changes: Change[]) =>
     () =>
       checkPhones(site.replica, changes, sender);
+
   assert.throws(check(visitorAt(LAPTOP), phoneChange(LAPTOP, "ána")), /is already taken/);
   assert.throws(
     check(visitorAt(LAPTOP), phoneChange(LAPTOP, "Ana", "00000000")),
@@ -157,9 +167,9 @@ test("a taken name needs its owner's code or an administrator, and its owner sta
   assert.throws(check(visitorAt(OTHER), phoneChange(LAPTOP)), /isn't the phone or laptop/);
 });
 
-test("a visitor is never shown by a name alone", () => {
-  const [site] = three();
-  visit(site, "Nora");
+test('a visitor is shown as a phone, an IP address or "a visitor", but never by a bare name', () => {
+  const [site] = threeSites();
+  setOwner(site, "Nora");
   const names = [MAC, OTHER, "10.0.0.9", "fe80::1", "Nora", "Abe", undefined].map(
     (name) => writerOf(site.replica, { author: name ? { kind: "visitor", name } : undefined }).who,
   );
@@ -177,15 +187,15 @@ test("a visitor is never shown by a name alone", () => {
 });
 
 test("different spellings of a name are one person, shown in the most frequent spelling", () => {
-  const [site] = three();
-  visit(site, "José  Silva");
-  visit(site, "jose silva", 0, LAPTOP);
+  const [site] = threeSites();
+  setOwner(site, "José  Silva");
+  setOwner(site, "jose silva", 0, LAPTOP);
   assert.equal(owner(site, LAPTOP), "José  Silva", "the first one in order");
-  visit(site, "jose silva", 0, OTHER);
+  setOwner(site, "jose silva", 0, OTHER);
   assert.equal(owner(site), "jose silva");
 });
 
-test("names are equal apart from case, accents and spaces", () => {
+test("names are compared without regard to case, accents and extra spaces", () => {
   const same = [
     ["Ana", "ANA", "ána", "  ana "],
     ["Zé da Silva", "ze  da silva", "ZÉ DA SILVA".normalize("NFD")],
@@ -193,12 +203,13 @@ test("names are equal apart from case, accents and spaces", () => {
     ["Σίσυφος", "σισυφοσ", "ΣΊΣΥΦΟΣ"],
   ];
   for (const spelled of same) assert.equal(new Set(spelled.map(personKey)).size, 1, spelled[0]);
+
   const apart = ["ana", "anna", "राम", "रम", "はは", "ばば"];
   assert.equal(new Set(apart.map(personKey)).size, apart.length);
 });
 
 test("a phone without a code can't take a name that has no code", () => {
-  const [site] = three();
+  const [site] = threeSites();
   site.change(phoneChange(MAC, "Ana"), 0);
   const asker = visitorAt(LAPTOP);
   assert.throws(
@@ -207,25 +218,25 @@ test("a phone without a code can't take a name that has no code", () => {
   );
 });
 
-test("a device can't become a person's and watched in one request", () => {
-  const [{ replica }] = three();
+test("a single request can't both register a device to a person and watch it", () => {
+  const [{ replica }] = threeSites();
   const label = { name: "Phone", watched: true };
   const watch = () => checkWatches(replica, [phoneChange(MAC, "Ana"), labelChange(MAC, label)]);
   assert.throws(watch, /can't be watched/);
 });
 
-test("a device of nobody can be watched, also in the request that takes it from its person", () => {
-  const [site] = three();
+test("a device without an owner can be watched, even in the request that removes its owner", () => {
+  const [site] = threeSites();
   const watched = labelChange(MAC, { name: "Printer", watched: true });
   checkWatches(site.replica, [watched]);
 
-  visit(site, "Ana");
+  setOwner(site, "Ana");
   assert.throws(() => checkWatches(site.replica, [watched]), { status: 409 });
   checkWatches(site.replica, [phoneChange(MAC), watched]);
 });
 
-test("a cookie names a registration while its person exists, also after a rename", () => {
-  const [site] = three();
+test("a cookie identifies a registration as long as its person exists, even after a rename", () => {
+  const [site] = threeSites();
   const code = "12345678";
   const [cookie] = cookieFor({ person: "Zé Silva", mac: MAC, code }).split(";");
   const former = () => formerRegistration(site.replica, `other=1; ${cookie}`);

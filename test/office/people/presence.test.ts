@@ -7,7 +7,7 @@ import { personDocuments } from "#office/people/presence";
 
 const minute = (number: number) => instant(number * MINUTE_MS);
 
-/** A device whose last stay lasted from one minute to another. */
+/** Returns a device whose last stay lasted from minute `from` to minute `to`. */
 function device(state: HostView["state"], from: number, to: number): HostView {
   return {
     mac: `02:00:00:00:00:${from}`,
@@ -26,7 +26,7 @@ function presenceWith(...devices: readonly HostView[]) {
   return [ana?.in, ana?.reason, ana?.since];
 }
 
-test("a person's stay goes on from one device to the next, but not across an absence", () => {
+test("a person's stay continues when they switch devices, but not across an absence", () => {
   const laptop = device("here", 60, 90);
   assert.deepEqual(presenceWith(device("gone", 20, 55), laptop), [true, undefined, minute(20)]);
   assert.deepEqual(presenceWith(device("gone", 20, 45), laptop), [true, undefined, minute(60)]);
@@ -40,7 +40,7 @@ test("the device that was seen last decides between away and unknown", () => {
   assert.deepEqual(presenceWith(...goneLast), [false, undefined, minute(40)]);
 });
 
-test("a MAC address that several devices use keeps nobody in", () => {
+test("a MAC address that several devices share doesn't make a person count as in", () => {
   const repeater = { ...device("here", 10, 90), isShared: true };
   assert.deepEqual(presenceWith(repeater), [null, "shared-address", null]);
 

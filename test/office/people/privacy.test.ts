@@ -15,7 +15,7 @@ const VISITOR = { ip: "10.0.0.9" };
 
 const hasTime = (document: unknown) => /"(since|last_seen)":"/.test(JSON.stringify(document));
 
-test("only administrators see when an absent person or her device was last here", async (context) => {
+test("only administrators see when an absent person or their device was last here", async (context) => {
   const pi = await new MemoryOffice(context).add("pi", "lab");
   const visit = <T>(path: string) => pi.call<T>(`GET /v1/${path}`, undefined, VISITOR);
   await pi.change([phoneChange(MAC, "Ana"), labelChange(MAC, { name: "Tablet" })]);
@@ -54,7 +54,7 @@ test("a request for a name is forgotten after a day", async (context) => {
   const pi = await office.add("pi", "lab");
   await pi.change([phoneChange(MAC, "Ana")]);
 
-  // Only the requests see the day pass, because a whole day of a Pi takes long.
+  // Only advance the clock of `NameRequests`, because simulating a whole day of a Pi is slow.
   const { clock } = pi.context;
   const later = { ...clock, monotonicMs: () => clock.monotonicMs() + DAY_MS - 3 * MINUTE_MS };
   const requests = new NameRequests({ ...pi.context, clock: later });
@@ -67,7 +67,7 @@ test("a request for a name is forgotten after a day", async (context) => {
   assert.equal(requestTable.rows(pi.context.replica).length, 0);
 });
 
-test("a phone's cookie lasts 400 days, and no script reads it", () => {
+test("a phone's cookie lasts 400 days, and can't be read by scripts", () => {
   const cookie = cookieFor({ person: "Ana", mac: MAC, code: "123456" });
   assert.match(cookie, new RegExp(`; Max-Age=${400 * 86_400};.* HttpOnly;`));
 });

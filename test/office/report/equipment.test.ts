@@ -9,10 +9,11 @@ import { pattern, textPattern } from "../../support/catalogue-texts.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
-test("a floor's use is the mean of its rooms, whatever their hours, and hours add up", async (t) => {
+test("a floor averages its rooms' use, whatever their working hours, and sums their bad air", async (t) => {
   const office = new MemoryOffice(t);
   const pi = await office.add("lab-pi", "lab");
   await pi.setOffice({ week: { monday: "08:00-10:00" } });
+
   for (let step = 0; step < 6 * 4; step++) {
     // The hall's sensor fails after 51 minutes, so the hall counts less.
     for (const room of ["lab", "studio", ...(step < 4 ? ["hall"] : [])]) {
@@ -22,19 +23,22 @@ test("a floor's use is the mean of its rooms, whatever their hours, and hours ad
     await office.run(100);
     pi.host.parts.clock.step(10 * MINUTE_MS - 100);
   }
+
   const floors = Object.entries({ lab: "2", studio: "2", hall: "1" });
   await pi.change(floors.map(([room, floor]) => roomChange({ room }, { floor })));
   const longer = Object.fromEntries(WEEKDAYS.map((day) => [day, "08:00-12:00"]));
   await pi.change([
     thermostatTable.change({ room: "lab", field: "hours" }, longer as WrittenHours),
   ]);
+
   const report = await reportOf(pi, "this-week");
-  const figures = [...report.floors, report.office].map((one) => [one.use, one.bad_air_h]);
+  const figures = [...report.floors, report.office].map((row) => [row.use, row.bad_air_h]);
   assert.deepEqual(figures, [
     [1, 0.85],
     [0.5, 8], // The studio is in use for two hours after work.
     [0.588, 8.85],
   ]);
+
   const ofFloor = pi.use(reportFeature).complete({ period: "this-week", floor: "1" });
   assert.deepEqual(
     (await office.wait(ofFloor)).rooms.map(({ room }) => room),
@@ -56,6 +60,7 @@ test("a floor's report leaves out the same floor of other buildings", async (t) 
   await office.run(6_000);
   pi.host.parts.clock.step(10 * MINUTE_MS);
   await office.run(100);
+
   const ask = (floor: string) => pi.use(reportFeature).complete({ period: "this-week", floor });
   const roomsOn = async (floor: string) =>
     (await office.wait(ask(floor))).rooms.map(({ room }) => room);
@@ -66,7 +71,7 @@ test("a floor's report leaves out the same floor of other buildings", async (t) 
   await assert.rejects(ask("Boston/1"), /no rooms on this floor/);
 });
 
-test("a door counter that only sends passages tells the use between them", async (t) => {
+test("a door counter that only reports passages shows the room's use between them", async (t) => {
   const office = new MemoryOffice(t);
   const door = "sensors: [{ platform: push, name: door, update_interval: 1h }]";
   const pi = await office.add("lab-pi", "lab", door);
@@ -75,13 +80,14 @@ test("a door counter that only sends passages tells the use between them", async
     await office.run(100);
     pi.host.parts.clock.step(minutes * MINUTE_MS - 100);
   };
+
   await pass("in", 12);
   await pass("out", 36);
   const { used_h, use } = (await reportOf(pi, "this-week")).office;
   assert.deepEqual([used_h, use], [0.2, 0.25]);
 });
 
-test("a heater that is on and off within a minute does not go on counting", async (t) => {
+test("a heater that switches on and off within a minute doesn't keep adding heating time", async (t) => {
   const office = new MemoryOffice(t);
   const pi = await office.add("lab-pi", "lab");
   for (const isOn of [1, 0]) {

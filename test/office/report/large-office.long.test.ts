@@ -15,7 +15,7 @@ const ROOMS = 300;
 const DAYS = 31;
 const FIRST_MS = Date.UTC(2025, 11, 1);
 
-/** Values that cross their limits many times a day, by the minute. */
+/** The value of each kind at a given minute. The values cross their limits many times a day. */
 const VALUES: Partial<Record<Kind, (minute: number) => number>> = {
   motion: (minute) => Number(minute % 70 < 30),
   co2: (minute) => 900 + 300 * Math.sin(minute / 20),
@@ -54,7 +54,7 @@ function processorMs(): number {
   return (user + system) / 1_000;
 }
 
-test("a month of 300 rooms takes under 2 s of processor time, in short turns", async (t) => {
+test("a monthly report of 300 rooms takes under 2 s of processor time, and yields often", async (t) => {
   const office = new MemoryOffice(t);
   const pi = await office.add("lab-pi", "room-0", "history: { keep: all }");
   writeMonth(Reflect.get(pi.use(historyFeature), "file"));
@@ -62,6 +62,7 @@ test("a month of 300 rooms takes under 2 s of processor time, in short turns", a
     pi.measure(21, { room: `room-${room}`, sensor: `s${room}` });
   await pi.setOffice({ office: { time_zone: "Europe/Lisbon" } });
   await office.run(10_000);
+
   const measure = async (cache: string) => {
     const startMs = processorMs();
     let text = "";
@@ -73,15 +74,18 @@ test("a month of 300 rooms takes under 2 s of processor time, in short turns", a
         text = JSON.stringify(report);
         return report;
       });
+
     while (text === "") {
       const beforeMs = processorMs();
       await office.run(0.01);
       turnMs = Math.max(turnMs, processorMs() - beforeMs);
     }
+
     const allMs = processorMs() - startMs;
     console.log(`${cache} cache: ${allMs} ms, longest turn ${turnMs} ms, ${text.length} bytes`);
     return { report: await done, allMs, turnMs };
   };
+
   const cold = await measure("cold");
   const warm = await measure("warm");
   assert.deepEqual(warm.report, cold.report);

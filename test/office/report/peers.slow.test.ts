@@ -5,24 +5,27 @@ import { historyFeature } from "#office/history/feature";
 import { MemoryOffice } from "../../support/memory-office.ts";
 import { reportOf } from "./ask-report.ts";
 
-test("a new Pi gives the same report, also if a Pi was away when it first looked", async (t) => {
+test("a new Pi gives the same report as the others, even if it couldn't reach them at first", async (t) => {
   const office = new MemoryOffice(t);
-  // Each Pi keeps old minutes only of its own room, as it does for most rooms of a large office.
+  // Each Pi only keeps old per-minute data for its own room. This imitates a large office, where a
+  // Pi lacks that data for most rooms.
   const add = (room: string) => office.add(`${room}-pi`, room, "history: { keep: own }");
   const lab = await add("lab");
   const den = await add("den");
   await lab.setOffice({ history: { raw: "2h" } });
   await office.run(5 * SECOND_MS);
+
   const hours = 4 * 24;
   for (let hour = 0; hour < hours; hour += 2) {
     lab.measure(900 + 20 * (hour % 12), { kind: "co2", sensor: "air" });
     den.measure(hour % 3 === 0 ? 1 : 0, { kind: "motion", sensor: "pir" });
-    // No recent reading tells a new Pi of this sensor.
+    // This sensor stops early, so a new Pi can't learn about it from a recent reading.
     if (hour < 10) den.measure(17, { room: "lab" });
     await office.run(4 * SECOND_MS);
     for (const { host } of office.pis) host.parts.clock.step(2 * HOUR_MS - 4 * SECOND_MS);
   }
   await office.run(10 * SECOND_MS);
+
   const expected = await reportOf(lab, "2026-W02");
   assert.equal(expected.rooms.find(({ room }) => room === "lab")?.too_cold_h, 1.83);
   const figuresOf = async (pi: typeof lab) => {
@@ -35,20 +38,23 @@ test("a new Pi gives the same report, also if a Pi was away when it first looked
   const hall = await add("hall");
   hall.host.parts.clock.step(lab.context.clock.wallMs() - hall.context.clock.wallMs());
   await office.run(15 * SECOND_MS);
+
   const heal = office.partition([hall], [lab, den]);
-  const all = await figuresOf(lab);
-  assert.notDeepEqual(await figuresOf(hall), all);
+  const completeFigures = await figuresOf(lab);
+  assert.notDeepEqual(await figuresOf(hall), completeFigures);
+
   heal();
   await office.run(2 * MINUTE_MS);
-  assert.deepEqual(await figuresOf(hall), all);
+  assert.deepEqual(await figuresOf(hall), completeFigures);
 
-  // The minutes are deleted again, and the report stays.
+  // The new Pi deletes the per-minute data that it fetched, but its report stays the same.
   await office.run(15 * SECOND_MS);
   const minutes = hall
     .use(historyFeature)
     .segments("den", "motion")
     .filter(({ tier }) => tier === "minute");
   assert.ok(minutes.length < 4);
+
   office.partition([hall], [lab, den]);
-  assert.deepEqual(await figuresOf(hall), all);
+  assert.deepEqual(await figuresOf(hall), completeFigures);
 });

@@ -21,7 +21,7 @@ const KINDS = {
 };
 /** Moves the first day of the data to the simulation's second one. */
 const SHIFT_MS = Date.UTC(2026, 0, 6) - Date.UTC(2017, 11, 22);
-/** Counted from the rows. */
+/** The expected hours, counted directly from the rows of the data set. */
 const TRUE_HOURS = { data: 87.5, used: 16.6, badAir: 3.5 };
 
 function readRows(): Record<string, string>[] {
@@ -31,7 +31,9 @@ function readRows(): Record<string, string>[] {
     .trim()
     .split(/\r?\n/)
     .map((line) => line.split(","));
-  return rows.map((cells) => Object.fromEntries(names.map((name, at) => [name, cells[at] ?? ""])));
+  return rows.map((cells) =>
+    Object.fromEntries(names.map((name, column) => [name, cells[column] ?? ""])),
+  );
 }
 
 const skip = PATH === "" && "ROOM_OCCUPANCY_CSV does not name the data set";
@@ -45,12 +47,14 @@ test("the report of a real room agrees with the people who were counted there", 
   }));
   const pi = await office.add("lab-pi", "lab", JSON.stringify({ sensors }));
   await pi.setOffice({ week: ALL_HOURS });
+
   const runUntil = async (wallMs: number) => {
     while (wallMs - pi.context.clock.wallMs() > 1) {
       office.world.run(Math.min(wallMs - pi.context.clock.wallMs(), MINUTE_MS));
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
+
   for (const row of readRows()) {
     await runUntil(Date.parse(`${row.Date}T${row.Time?.padStart(8, "0")}Z`) + SHIFT_MS);
     const readings = Object.entries(KINDS).flatMap(([name, kind]) => {
@@ -59,10 +63,12 @@ test("the report of a real room agrees with the people who were counted there", 
     });
     await pi.call("POST /v1/readings", readings);
   }
+
   const { office: room, days, from, until } = await reportOf(pi, "2026-01");
   const dataHours = ((room.data ?? 0) * (Date.parse(until) - Date.parse(from))) / HOUR_MS;
   console.log(`used ${room.used_h} h, bad air ${room.bad_air_h} h, data ${dataHours} h`);
   console.log(`data by day: ${days.map(({ data }) => data).join(" ")}`);
+
   const assertNear = (found: number | null, hours: number, share: number) =>
     assert.ok(Math.abs((found ?? 0) - hours) <= share * hours, `${found} h instead of ${hours} h`);
   assertNear(room.used_h, TRUE_HOURS.used, 0.15);

@@ -21,7 +21,10 @@ const WEEK = "2026-W02";
 
 type Values = Partial<Record<Kind, number>>;
 
-/** One Pi. `live` sets its clock forward by ten minutes at a time, with readings before each. */
+/**
+ * Starts an office with one Pi. `live` simulates some hours: it records readings, advances the
+ * clock by ten minutes, and repeats.
+ */
 async function labOffice(t: TestContext) {
   const office = new MemoryOffice(t);
   const pi = await office.add("lab-pi", "lab");
@@ -40,7 +43,7 @@ async function labOffice(t: TestContext) {
 
 const csvOperation = reportOperations.find(({ path }) => path === "/v1/report.csv");
 
-test("periods are weeks of ISO 8601 and months, from local midnight", () => {
+test("periods are ISO 8601 weeks or months, and start at local midnight", () => {
   const nowMs = Date.parse("2027-01-03T23:30Z");
   const of = (text: string, zone = "UTC") => parsePeriod(text, zone, nowMs);
   assert.deepEqual(
@@ -59,7 +62,7 @@ test("periods are weeks of ISO 8601 and months, from local midnight", () => {
     assert.equal(of(text), undefined);
 });
 
-test("working hours and the heat map follow the zone's clocks, also when they change", () => {
+test("working hours and the heat map follow local time, including daylight saving changes", () => {
   const hours = Array(7).fill({ fromMinute: 60, toMinute: 4 * 60 + 30 });
   const working = (zone: string, date: string, holidays: string[] = []) => {
     const dayMs = Date.parse(date);
@@ -67,6 +70,7 @@ test("working hours and the heat map follow the zone's clocks, also when they ch
       .filter((slice) => slice.working)
       .map(({ from, to, hour }) => `${hour % 24}h ${to - from}`);
   };
+
   assert.deepEqual(working("Europe/Berlin", "2026-03-29"), ["1h 60", "3h 60", "4h 30"]);
   assert.deepEqual(working("Europe/Lisbon", "2026-10-25"), [
     "1h 60",
@@ -89,7 +93,7 @@ test("a room's activity has its past targets, and counts minutes like the report
 
   const hours = ({ from, to }: { from: string; to: string }) =>
     `${from.slice(11, 16)}-${to.slice(11, 16)}`;
-  const targets = activity.targets.map((one) => `${hours(one)} ${one.degc}`);
+  const targets = activity.targets.map((target) => `${hours(target)} ${target.degc}`);
   assert.deepEqual(targets, ["08:00-10:00 21", "10:00-12:00 16"]);
   assert.deepEqual(activity.heating?.on.map(hours), ["08:00-10:00"]);
   assert.deepEqual(activity.heating?.measured.map(hours), ["08:00-12:00"]);
@@ -97,11 +101,12 @@ test("a room's activity has its past targets, and counts minutes like the report
   assert.equal(activity.cooling, null);
 });
 
-test("a gap is neither empty nor fine, and the future is no gap", async (t) => {
+test("a gap in the data counts as neither empty nor comfortable, and the future isn't a gap", async (t) => {
   const { office, pi, live } = await labOffice(t);
   await live(2, () => ({ motion: 1, co2: 1_200, temperature: 26, booked: 1 }));
   await live(2, () => ({ motion: 0, co2: 500, temperature: 18, booked: 1 }));
   await live(6, () => ({ booked: 0 }));
+
   const report = await reportOf(pi, "this-week");
   const { heat_map, ...lab } = report.office;
   // The last values, from 11:50, are valid until 12:10. Use ends ten minutes after the motion.
@@ -128,7 +133,7 @@ test("a gap is neither empty nor fine, and the future is no gap", async (t) => {
   assert.deepEqual([report.until, report.next], ["2026-01-05T18:00:00.000Z", null]);
   assert.deepEqual(report.days, [{ date: "2026-01-05", data: 0.313, use: 0.514 }]);
 
-  // The same day from the cache, with other hours.
+  // The same day now comes from the cache, and is evaluated with different working hours.
   await pi.setOffice({ week: { monday: "09:00-10:00" } });
   assert.equal((await reportOf(pi, WEEK)).office.use, 1);
   await pi.setOffice({ week: { holidays: ["01-05"] } });
@@ -158,6 +163,7 @@ test("a week's temperatures end at the local midnight", async (t) => {
   await live(1, (step) => ({ temperature: 20 + step }));
   pi.host.parts.clock.step(DAY_MS);
   await live(1, () => ({ temperature: 24 }));
+
   const extremes = async (period: string) => {
     const { office } = await reportOf(pi, period);
     return [office.temperature_min_degc, office.temperature_max_degc];
@@ -166,11 +172,11 @@ test("a week's temperatures end at the local midnight", async (t) => {
   assert.deepEqual(await extremes("this-week"), [23, 25]);
 });
 
-test("the message of a large office has its warmest and its coldest rooms", () => {
-  const rooms = Array.from({ length: 30 }, (_, at) => ({
-    name: `R${at}`,
+test("the summary of a large office lists only its warmest and coldest rooms", () => {
+  const rooms = Array.from({ length: 30 }, (_, index) => ({
+    name: `R${index}`,
     temperature_min_degc: 0,
-    temperature_mean_degc: at,
+    temperature_mean_degc: index,
     temperature_max_degc: 30,
   }));
   const lines = temperatureLines(rooms, new Formats("en"), "F");
@@ -187,27 +193,27 @@ test("the days before a room's first readings lower its share of data", async (t
   assert.equal((await reportOf(pi, "this-month")).office.data, 0.037);
 });
 
-test("energy survives a reset and a wrong zero, and comes from power without a counter", async (t) => {
+test("energy use survives a meter's reset or false zero, and is otherwise derived from power", async (t) => {
   const { pi, live } = await labOffice(t);
   const totals = [100, 100.5, 0, 100.5, 101, 0.1, 0.6];
   await live(2, (step) => ({ energy: totals[step] ?? 0.6, power: 600 }));
-  // 1.5 kWh of the one plug, and 600 W for two hours of the other.
+  // One plug's meter counted 1.5 kWh. The other plug has no meter, and drew 600 W for two hours.
   assert.equal((await reportOf(pi, WEEK)).office.energy_kwh, 2.7);
 });
 
-test("a small total that is 0 for a moment does not count again", async (t) => {
+test("a meter's small total isn't counted twice after it briefly reads 0", async (t) => {
   const { pi, live } = await labOffice(t);
   await live(1, (step) => ({ energy: [4, 0, 4.1][step] ?? 4.2 }));
   assert.equal((await reportOf(pi, WEEK)).office.energy_kwh, 0.2);
 });
 
-test("the total of an exchanged meter is no consumption", async (t) => {
+test("the starting total of a replacement meter doesn't count as consumption", async (t) => {
   const { pi, live } = await labOffice(t);
   await live(1, (step) => ({ energy: [4, 4.1, 900][step] ?? 900.2 }));
   assert.equal((await reportOf(pi, WEEK)).office.energy_kwh, 0.3);
 });
 
-test("a meter that stood still for hours can't jump by their consumption", async (t) => {
+test("a meter's jump is ignored, even if the meter stood still for hours before it", async (t) => {
   const { pi, live } = await labOffice(t);
   await live(6, () => ({ energy: 0 }));
   await live(1, (step) => ({ energy: [120][step] ?? 120.2 }));
@@ -223,26 +229,29 @@ test("eight reports in progress don't keep another caller from getting a ninth",
   assert.ok(reports.every(({ progress }) => progress === null));
 });
 
-test("the means of hours tell the air, but not for how long people were there", async (t) => {
+test("hourly means are used for air quality, but not for how long a room was in use", async (t) => {
   const { pi, live } = await labOffice(t);
   await live(1, () => ({ motion: 1, co2: 500 }));
   pi.host.parts.clock.step(DAY_MS);
+
   t.mock.method(pi.use(historyFeature).days.charts, "steps", async (query: HistoryQuery) => {
     const hasHours = query.tiers?.includes("hour") ?? true;
     const values = new Float64Array((query.toMs - query.fromMs) / query.stepMs).fill(Number.NaN);
     if (hasHours) values[values.length - (12 * HOUR_MS) / query.stepMs] = 1;
     return { values: () => values };
   });
+
   const { used_h, bad_air_h } = (await reportOf(pi, WEEK)).office;
   assert.deepEqual([used_h, bad_air_h], [null, 0]);
 });
 
-test("one dead sensor among working ones is a gap, and no sign of little use", async (t) => {
+test("a single dead sensor is reported as a gap in the data, not as low use", async (t) => {
   const { pi, live } = await labOffice(t);
   await pi.setOffice({ week: { monday: "00:00-04:00" } });
   pi.host.parts.clock.step(7 * DAY_MS - 8 * HOUR_MS);
   const others = { co2: 500, temperature: 21, booked: 0, power: 5 };
   await live(4, (step) => (step < 3 ? { ...others, motion: 0 } : others));
+
   const { findings } = await reportOf(pi, "this-week");
   assert.deepEqual(
     findings.map(({ type, rooms }) => [type, rooms[0]?.value]),
@@ -250,12 +259,13 @@ test("one dead sensor among working ones is a gap, and no sign of little use", a
   );
 });
 
-test("a room that is gone stays in the reports of its time", async (t) => {
+test("a room that no longer exists stays in the reports of earlier periods", async (t) => {
   const { office, pi, live } = await labOffice(t);
   pi.measure(1_200, { room: "den", kind: "co2", sensor: "co2" });
   await office.run(100);
   await live(1, () => ({}));
   await live(1, () => ({ co2: 500 }));
+
   const airOf = async (period: string) =>
     (await reportOf(pi, period)).rooms.map(({ room, bad_air_h }) => `${room} ${bad_air_h}`);
   assert.deepEqual(await airOf(WEEK), ["den 0.35", "lab 0"]);
@@ -263,7 +273,7 @@ test("a room that is gone stays in the reports of its time", async (t) => {
   assert.deepEqual(await airOf("this-week"), ["lab null"]);
 });
 
-test("a clock that goes wrong moves no Pi's past, and no report's week", async (t) => {
+test("a clock that jumps back changes neither past readings nor the report's week", async (t) => {
   const { office, pi, live } = await labOffice(t);
   await live(1, () => ({ co2: 1_200 }));
   const den = await office.add("den-pi", "den");
@@ -272,19 +282,21 @@ test("a clock that goes wrong moves no Pi's past, and no report's week", async (
   await office.run(10_000);
   pi.measure(1_200, { kind: "co2", sensor: "co2" });
   await office.run(1_000);
+
   pi.host.parts.clock.step(-DAY_MS);
   for (const ppm of [500, 510, 520]) {
-    for (const one of office.pis) one.measure(ppm, { kind: "co2", sensor: "co2" });
+    for (const member of office.pis) member.measure(ppm, { kind: "co2", sensor: "co2" });
     await office.run(6_000);
   }
-  for (const one of [den, pi]) {
-    const { period, rooms } = await reportOf(one, "this-week");
+
+  for (const member of [den, pi]) {
+    const { period, rooms } = await reportOf(member, "this-week");
     const air = rooms.find(({ room }) => room === "lab")?.bad_air_h;
-    assert.deepEqual([period, air], [WEEK, 1], one.host.name);
+    assert.deepEqual([period, air], [WEEK, 1], member.host.name);
   }
 });
 
-test("heating in an empty room counts only while a sensor can tell", async (t) => {
+test("heating in an empty room only counts while a sensor shows that the room is empty", async (t) => {
   const office = new MemoryOffice(t);
   const heater = "actuators: [{ platform: simulated_switch, name: heater, kind: heating }]";
   const pi = await office.add("lab-pi", "lab", heater);
@@ -293,46 +305,53 @@ test("heating in an empty room counts only while a sensor can tell", async (t) =
   await office.run(3 * MINUTE_MS);
   pi.measure(0, { kind: "motion", sensor: "pir" });
   await office.run(3 * MINUTE_MS);
+
   const { heating_h, heating_empty_h, cooling_h } = (await reportOf(pi, WEEK)).office;
   assert.deepEqual([heating_h, heating_empty_h, cooling_h], [0.1, 0.05, null]);
 });
 
-test("a visitor gets the progress, then the report; wrong periods are refused", async (t) => {
+test("a visitor gets the progress and then the report, and invalid queries are refused", async (t) => {
   const { office, pi, live } = await labOffice(t);
   await live(1, () => ({ co2: 500 }));
   const ask = (query: string) =>
     pi.call<ReportDocument>(`GET /v1/report?${query}`, undefined, { ip: "192.0.2.9" });
+
   const first = ask(`period=${WEEK}`);
-  // The job gets no turn meanwhile.
+  // Advance the time synchronously, so that the report can't progress before the request is
+  // answered.
   await office.run(1);
   office.world.run(HOUR_MS / 1_000);
   assert.deepEqual([(await first).progress, (await first).rooms], [0, []]);
+
   const { progress, rooms } = await office.wait(ask(`period=${WEEK}`));
   assert.deepEqual([progress, rooms[0]?.bad_air_h], [null, 0]);
+
   await assert.rejects(ask("period=2026-W03"), /that started within/);
   await assert.rejects(office.wait(ask("period=2024-12")), /last 400 days/);
   await assert.rejects(ask("floor=7"), /no rooms on this floor/);
 });
 
-test("a room keeps an old day whose minutes are gone when another Pi publishes it late", async (t) => {
+test("a late Pi's data doesn't erase the figures of a day whose minute data has expired", async (t) => {
   const { office, pi, live } = await labOffice(t);
   await live(1, () => ({ co2: 500 }));
   pi.host.parts.clock.step(7 * DAY_MS);
+
   const { days } = pi.use(historyFeature);
   const self = pi.host.id;
   const late = office.world.add("late").id;
   const published = new Map([[self, 3]]);
-  const series = days.series().flatMap((one) => [one, { ...one, origin: late }]);
+  const series = days.series().flatMap((original) => [original, { ...original, origin: late }]);
   t.mock.method(days, "series", () => series);
   t.mock.method(days, "published", () => published);
   t.mock.method(days, "fetchDay", async (id: typeof self) => published.get(id));
+
   const before = (await reportOf(pi, WEEK)).office;
   published.set(self, 1).set(late, 3);
   t.mock.method(days.charts, "steps", async () => ({ values: () => new Float64Array() }));
   assert.deepEqual([before.bad_air_h, (await reportOf(pi, WEEK)).office], [0, before]);
 });
 
-test("no name becomes a formula in the CSV, or a pattern in a sentence", async (running) => {
+test("a name can't inject a formula into the CSV, or a replacement pattern into a sentence", async (running) => {
   const { context } = await new MemoryOffice(running).add("lab-pi", "lab");
   const rooms = ['=HYPERLINK("x")', " +1", "a;@b", "Café"].map((name) => ({
     name,
@@ -340,6 +359,7 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
     use: null,
   }));
   const complete = async () => ({ period: WEEK, office: { use: 0.5 }, floors: [], rooms });
+
   const answer = (await csvOperation?.run(
     { query: {}, context } as never,
     { complete } as never,
@@ -352,6 +372,7 @@ test("no name becomes a formula in the CSV, or a pattern in a sentence", async (
     ),
     "",
   ]);
+
   const cold = { type: "too-cold", unit: "h", rooms: [{ name: "$&", value: 12.4 }] } as const;
   const report = { office: { data: 1 }, findings: [{ ...cold, other_rooms: 2 }] };
   const t = textsIn("en", "findings");

@@ -1,3 +1,6 @@
+// Tests the history of the settings that reports depend on, such as a room's comfort range. The
+// history keeps a later change of a setting from altering the report of an earlier day.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "#base/time/time";
@@ -12,10 +15,13 @@ import { reportOf } from "./ask-report.ts";
 
 const WEEK = "2026-W02";
 
-/** `skip` lets the Pi note its terms, and then sets its clock forward. */
-async function lab(context: TestContext, more = "") {
+/**
+ * Starts an office with one Pi. `skip` lets the Pi record its settings, and then advances its
+ * clock.
+ */
+async function labOffice(context: TestContext, config = "") {
   const office = new MemoryOffice(context);
-  const pi = await office.add("lab-pi", "lab", more);
+  const pi = await office.add("lab-pi", "lab", config);
   const skip = async (spanMs: number) => {
     await office.run(6 * SECOND_MS);
     pi.host.parts.clock.step(spanMs - 6 * SECOND_MS);
@@ -24,8 +30,8 @@ async function lab(context: TestContext, more = "") {
   return { office, pi, skip, row };
 }
 
-test("a cooled room in Singapore is not too warm, and each day keeps its limits", async (t) => {
-  const { pi, skip, row } = await lab(t);
+test("each day is judged by the comfort range that applied on that day", async (t) => {
+  const { pi, skip, row } = await labOffice(t);
   pi.measure(27);
   await skip(DAY_MS);
   await pi.setOffice({ comfort_range: { temperature_high: 27.5 } });
@@ -34,13 +40,14 @@ test("a cooled room in Singapore is not too warm, and each day keeps its limits"
   await skip(7 * DAY_MS);
   await pi.call("PATCH /v1/rooms/lab", { comfort_range: { temperature_high: 22 } });
   await skip(HOUR_MS);
+
   const { too_warm_h, limits } = await row();
   // Only the first reading was too warm, and it lasts to the end of its 22nd minute.
   assert.deepEqual([too_warm_h, limits.too_warm_degc], [0.37, 27.5]);
 });
 
 test("the report combines two Bluetooth thermometers of two Pis as the room does", async (t) => {
-  const { office, pi, skip } = await lab(t);
+  const { office, pi, skip } = await labOffice(t);
   const hall = await office.add("hall-pi", "hall");
   const thermometers = [
     { node: pi.host.id, sensor: "window", value: 18, mac: "a4:c1:38:00:00:01" },
@@ -66,7 +73,7 @@ test("the report combines two Bluetooth thermometers of two Pis as the room does
 });
 
 test("a clock that is behind for a moment does not change a finished day", async (t) => {
-  const { pi, skip, row } = await lab(t);
+  const { pi, skip, row } = await labOffice(t);
   pi.measure(27);
   await skip(2 * DAY_MS);
   await pi.change([targetChange("lab", "temperature", 26, null)]);
@@ -80,22 +87,24 @@ test("a clock that is behind for a moment does not change a finished day", async
   assert.equal((await row()).too_warm_h, before);
 });
 
-test("a setting that was noted by a clock far ahead is noted again", async (t) => {
-  const { pi } = await lab(t);
+test("a setting that was recorded while the clock was far ahead is recorded again", async (t) => {
+  const { pi } = await labOffice(t);
   const nowMs = pi.context.clock.wallMs();
   recordSettingChanges(pi.context, new Map([["key", "1"]]), nowMs + 365 * DAY_MS);
   recordSettingChanges(pi.context, new Map([["key", "1"]]), nowMs);
   assert.deepEqual(termChanges(pi.context.replica).get("key"), [{ fromMs: nowMs, json: "1" }]);
 });
 
-test("a sensor that is ruled out later does not change a finished day", async (t) => {
+test("a finished day doesn't change when a sensor later stops counting for the room", async (t) => {
   const sensors = ["a", "b", "c"].map((id) => ({ platform: "push", name: id, id }));
-  const { pi, skip, row } = await lab(t, JSON.stringify({ sensors }));
+  const { pi, skip, row } = await labOffice(t, JSON.stringify({ sensors }));
   const measure = () => {
     for (const sensor of ["a", "b", "c"]) pi.measure(sensor === "c" ? 30 : 21, { sensor });
   };
+
   measure();
   await skip(DAY_MS);
+
   for (const id of ["a", "b"]) await pi.call(`PATCH /v1/devices/${id}`, { counts_for_room: false });
   await skip(HOUR_MS);
   measure();
@@ -103,25 +112,28 @@ test("a sensor that is ruled out later does not change a finished day", async (t
   assert.equal((await row()).too_warm_h, 0.35);
 });
 
-test("terms that arrive late count, and invalid ones don't", async (t) => {
-  const { pi, skip, row } = await lab(t);
+test("setting history that arrives late is used, unless it is invalid", async (t) => {
+  const { pi, skip, row } = await labOffice(t);
   pi.measure(27);
   await skip(DAY_MS);
   assert.equal((await row()).too_warm_h, 0.35);
+
   const note = (json: string) =>
     settingHistoryTable.set(pi.context, "limits/lab", { changes: [{ fromMs: 0, json }] });
   note('{"co2_ppm":1,"too_warm_degc":28,"too_cold_degc":1}');
   assert.equal((await row()).too_warm_h, 0);
+
   note('{"too_warm_degc":28}');
   assert.equal((await row()).too_warm_h, 0.35);
 });
 
-test("one Pi notes the terms, and they stay when it is removed", async (t) => {
-  const { office, pi } = await lab(t);
+test("only one Pi records a changed setting, and the record outlives that Pi's removal", async (t) => {
+  const { office, pi } = await labOffice(t);
   await office.add("den-pi", "den");
   await office.run(12 * SECOND_MS);
   await pi.setOffice({ occupancy: { half_life: "1min" } });
   await office.run(6 * SECOND_MS);
+
   const { replica } = pi.context;
   const [noted, ...more] = settingHistoryTable
     .rows(replica)
@@ -132,11 +144,11 @@ test("one Pi notes the terms, and they stay when it is removed", async (t) => {
   assert.deepEqual(kept?.value.changes, termChanges(replica).get("half-life"));
 });
 
-test("terms take a limited part of a Pi's space, and the newest change stays", async (t) => {
-  const { pi } = await lab(t);
+test("the setting history is limited in size, and keeps the newest change", async (t) => {
+  const { pi } = await labOffice(t);
   const { replica } = pi.context;
   const note = (count: number, json: string, fromMs: number) => {
-    const keys = Array.from({ length: count }, (_, at) => `made-up/${at}`);
+    const keys = Array.from({ length: count }, (_, index) => `made-up/${index}`);
     recordSettingChanges(pi.context, new Map(keys.map((key) => [key, json])), fromMs);
   };
   const timesOf = (key: string) =>
@@ -144,19 +156,19 @@ test("terms take a limited part of a Pi's space, and the newest change stays", a
       .get(key)
       ?.map(({ fromMs }) => fromMs);
 
-  for (const at of [1, 2, 3, 4]) note(1, String(at).repeat(3_000), at);
+  for (const timeMs of [1, 2, 3, 4]) note(1, String(timeMs).repeat(3_000), timeMs);
   assert.deepEqual(timesOf("made-up/0"), [3, 4]);
   note(1, "5".repeat(3_000), 2);
   assert.deepEqual(timesOf("made-up/0"), [2], "changes of the future are dropped");
 
-  for (const at of [6, 7]) note(200, String(at).repeat(2_500), at);
+  for (const timeMs of [6, 7]) note(200, String(timeMs).repeat(2_500), timeMs);
   assert.deepEqual(timesOf("made-up/199"), [7]);
   note(1_400, "8", 8);
   assert.equal(settingHistoryTable.rows(replica).length, 1_300);
 });
 
-test("no term is noted while no clock is set", async (t) => {
-  const { pi, skip } = await lab(t);
+test("no setting is recorded while the clock hasn't been set", async (t) => {
+  const { pi, skip } = await labOffice(t);
   const { clock } = pi.host.parts;
   clock.step(HOUR_MS - clock.wallMs());
   await skip(HOUR_MS);
@@ -164,8 +176,8 @@ test("no term is noted while no clock is set", async (t) => {
   assert.equal(termChanges(pi.context.replica).size, 0);
 });
 
-test("a room that only has a target takes no space", async (t) => {
-  const { pi, skip } = await lab(t);
+test("a room that only has a target takes no space in the setting history", async (t) => {
+  const { pi, skip } = await labOffice(t);
   pi.measure(21);
   await pi.change([targetChange("nowhere", "temperature", 21, null)]);
   await skip(HOUR_MS);
@@ -176,10 +188,11 @@ test("a room that only has a target takes no space", async (t) => {
   );
 });
 
-test("a neighbour's day is only taken if it is valid, and this Pi has no minutes", async (t) => {
-  const { pi, skip, row } = await lab(t);
+test("a Pi only uses a neighbour's saved day if it is valid, and minute data is missing", async (t) => {
+  const { pi, skip, row } = await labOffice(t);
   pi.measure(21);
   await skip(7 * DAY_MS);
+
   const { days } = pi.use(historyFeature);
   const untilMs = Date.UTC(2026, 0, 6);
   const dayWith = (runs: unknown) => {
@@ -187,6 +200,7 @@ test("a neighbour's day is only taken if it is valid, and this Pi has no minutes
     return JSON.stringify({ untilMs, qualities: [["a", 3]], rooms, isSettled: true });
   };
   const heating = dayWith([[60, 8 | (1 << 12)]]);
+
   let quality = 3;
   let answers = [heating];
   t.mock.method(days, "saved", () => undefined);
@@ -194,6 +208,7 @@ test("a neighbour's day is only taken if it is valid, and this Pi has no minutes
   t.mock.method(days, "fetchDay", async () => quality);
   t.mock.method(days, "savedByPeers", async () => answers);
   assert.equal((await row()).heating_h, null);
+
   quality = 1;
   answers = [
     "{",
@@ -204,6 +219,7 @@ test("a neighbour's day is only taken if it is valid, and this Pi has no minutes
     heating,
   ];
   assert.equal((await row()).heating_h, 1);
+
   answers = [heating.replace('["a",3]', '["a",1]')];
   assert.equal((await row()).heating_h, null, "a day from hourly means is no better");
 });
@@ -214,8 +230,9 @@ test("a boiler counts for the rooms that have no heater of their own", async (t)
     { ...heater, name: "boiler", for_rooms: ["den", "hall", "lab"] },
     { ...heater, name: "own" },
   ];
-  const { office, pi } = await lab(t, JSON.stringify({ actuators }));
+  const { office, pi } = await labOffice(t, JSON.stringify({ actuators }));
   await office.run(10 * SECOND_MS);
+
   const jobs = pi
     .use(historyFeature)
     .days.series()

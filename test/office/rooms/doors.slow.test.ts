@@ -12,7 +12,7 @@ import { readingViews } from "../../support/reading-views.ts";
 
 const ROOM = "hall";
 const MINUTE_MS = 60_000;
-const MEET_MS_MAX = 2 * MINUTE_MS;
+const CONVERGE_MS_MAX = 2 * MINUTE_MS;
 
 /** A door sensor that the test controls. */
 class Door implements Sensor {
@@ -35,7 +35,7 @@ class Door implements Sensor {
   }
 }
 
-/** A mesh in which every Pi counts at a door of the same room. */
+/** A simulated mesh in which each Pi counts people at its own door of the same room. */
 class Hall {
   readonly world: World;
   private readonly doors = new Map<SimHost, { door: Door; process: SimProcess | undefined }>();
@@ -51,14 +51,16 @@ class Hall {
     this.world.run(MINUTE_MS);
   }
 
-  /** The door of a Pi. A restarted process gets a new one. */
+  /** Returns a Pi's door sensor. A restarted Pi gets a new sensor. */
   doorOf(host: SimHost): Door {
     const known = this.doors.get(host);
     if (known !== undefined && known.process === host.process) return known.door;
+
     const { process } = host;
     const door = new Door();
     this.doors.set(host, { door, process });
     if (process === undefined) return door;
+
     const { node, replica, boot: run } = process;
     const { clock } = host.parts;
     const { resetMinute } = this;
@@ -88,14 +90,14 @@ class Hall {
 
   waitForCount(count: number, hosts = this.world.hosts): void {
     const tookMs = this.world.runUntil(
-      () => this.counts(hosts).every((one) => one === count),
-      MEET_MS_MAX,
+      () => this.counts(hosts).every((shown) => shown === count),
+      CONVERGE_MS_MAX,
     );
     assert.notEqual(tookMs, undefined, `${this.counts(hosts)} instead of ${count}`);
   }
 }
 
-test("counts from two Pis add up, also after a network partition and a restart", () => {
+test("counts from two Pis add up, even after a network partition and a restart", () => {
   const hall = new Hall(3);
   const [left, right, third] = hall.world.hosts as [SimHost, SimHost, SimHost];
   hall.walk(left, 3);
@@ -108,6 +110,7 @@ test("counts from two Pis add up, also after a network partition and a restart",
   hall.walk(right, 1);
   hall.waitForCount(3, [left]);
   hall.waitForCount(1, [right, third]);
+
   reconnect();
   hall.waitForCount(2);
 
@@ -121,17 +124,19 @@ test("counts from two Pis add up, also after a network partition and a restart",
 test("passages lost in a power cut come back from the other Pis", () => {
   let lost = 0;
   for (let round = 0; round < 6; round++) {
-    // Each round loses a different part.
+    // Each round has its own seed, so its power cut loses different data.
     const hall = new Hall(3, undefined, round);
     const [left, right] = hall.world.hosts as [SimHost, SimHost, SimHost];
     hall.walk(left, 5);
     hall.waitForCount(5);
+
     left.powerCut();
     hall.world.run(5_000);
     left.start();
     const [known = 0] = hall.counts([left]);
     if (known < 5) lost += 1;
-    // Before the other Pis have sent the lost passages.
+
+    // More people pass before the other Pis have sent the lost passages back.
     hall.walk(left, 2, 1);
     hall.walk(right, 0, 1);
     hall.waitForCount(5);
@@ -144,6 +149,7 @@ test("a new Pi continues the count of the one it replaces", () => {
   const [old] = hall.world.hosts as [SimHost, SimHost, SimHost];
   hall.walk(old, 4);
   hall.waitForCount(4);
+
   old.kill();
   const rest = hall.world.hosts.slice(1);
   const fresh = hall.world.add("pi-new");
@@ -152,12 +158,13 @@ test("a new Pi continues the count of the one it replaces", () => {
   hall.waitForCount(1, [...rest, fresh]);
 });
 
-test("a missed entry does not make later counts too low", () => {
+test("missing a person who enters doesn't make later counts too low", () => {
   const hall = new Hall(3);
   const [left, right] = hall.world.hosts as [SimHost, SimHost, SimHost];
   hall.walk(left, 1);
   hall.walk(right, 0, 3);
   hall.waitForCount(0);
+
   // Two more people left than entered. After a while the count restarts at 0.
   hall.world.run(4 * MINUTE_MS);
   hall.walk(left, 1);
@@ -169,21 +176,24 @@ test("a person who enters while an empty room is reset stays counted", () => {
   const [left, right, third] = hall.world.hosts as [SimHost, SimHost, SimHost];
   hall.walk(left, 2);
   hall.waitForCount(2);
+
   const reconnect = hall.world.partition([right], [left, third]);
   hall.world.run(6 * 60 * MINUTE_MS - 10_000);
   hall.walk(right, 1);
   hall.waitForCount(3, [right]);
-  // The other Pis counted nobody for six hours.
+  // The other Pis have counted nobody for six hours, so they reset the count.
   hall.waitForCount(0, [left, third]);
+
   reconnect();
   hall.waitForCount(1);
 });
 
-test("at the reset time half an hour without passages resets the count, later it does not", () => {
+test("half an hour without passages resets the count at the reset time, but not hours later", () => {
   const clock = new World({ seed: 7 }).add("clock").parts.clock;
   const local = new Date(clock.wallMs());
   const minute = local.getUTCHours() * 60 + local.getUTCMinutes();
-  for (const [agoMinutes, left] of [
+
+  for (const [agoMinutes, expectedCount] of [
     [0, 0],
     [4 * 60, 2],
   ] as const) {
@@ -193,7 +203,7 @@ test("at the reset time half an hour without passages resets the count, later it
     hall.world.run(29 * MINUTE_MS);
     hall.waitForCount(2);
     hall.world.run(3 * MINUTE_MS);
-    hall.waitForCount(left);
+    hall.waitForCount(expectedCount);
   }
 });
 
@@ -201,9 +211,10 @@ test("a node reports at most 64 doors", () => {
   const hall = new Hall(3);
   const [first, second] = hall.world.hosts as [SimHost, SimHost, SimHost];
   const door = hall.doorOf(first);
-  for (let at = 0; at < 100; at++) door.walk(1, 0, `room-${at}`);
+  for (let index = 0; index < 100; index++) door.walk(1, 0, `room-${index}`);
   door.walk(1, 0);
   hall.waitForCount(1);
+
   const keys = [...(second.process?.replica.state(first.id)?.held.keys() ?? [])];
   assert.equal(keys.filter((key) => key.startsWith("passages/")).length, 64);
 });

@@ -15,41 +15,48 @@ import { ManualClock } from "../../support/manual-time.ts";
 import { Site } from "../../support/office-site.ts";
 import { allRooms } from "../../support/reading-views.ts";
 
-/** One Pi through which three targets, a name and a place were set for each of 200 rooms. */
+/**
+ * Sets three targets, a name and a position on the plan for each of 200 rooms, all through one Pi.
+ */
 function largeOffice() {
   const site = new Site(1, "pi");
   const { self, replica, mesh } = site.at(0);
   const context = contextWith({ self, replica, mesh, clock: new ManualClock(0) });
   // Without thermostats, targets use no other feature.
   const targets = new Targets(context as FeatureContext, new OfficeTime(context));
-  for (let at = 0; at < 200; at++) {
-    const room = `room-${at}`;
+
+  for (let index = 0; index < 200; index++) {
+    const room = `room-${index}`;
     assert.ok(targets.set(room, "temperature", 21, BY_MQTT).ok);
     assert.ok(targets.set(room, "humidity", 45, BY_MQTT).ok);
     assert.ok(targets.set(room, "co2", 800, BY_MQTT).ok);
-    site.change(roomChange({ room }, { name: `Meeting room ${at}`, floor: "2" }), 0);
-    site.change(placeTable.change(room, { x: at / 201, y: at / 203 }), 0);
+    site.change(roomChange({ room }, { name: `Meeting room ${index}`, floor: "2" }), 0);
+    site.change(placeTable.change(room, { x: index / 201, y: index / 203 }), 0);
   }
   return { site, targets };
 }
 
-test("among 600 targets, a change computes only that target and its room again", () => {
+test("changing one of 600 targets only recomputes that target and its room", () => {
   const { site, targets } = largeOffice();
   const current = new CurrentRooms(site.replica);
   const rules = () => ({ nodes: [] });
   const now = { self: site.self, nowMs: 0, halfLifeMs: MINUTE_MS, rules, details: new Map() };
-  const all = () => targetViews(site.replica);
-  const look = () => [...all(), ...allRooms(current, { ...now, targets: all() })];
-  const before = new Set(look());
+  const allTargets = () => targetViews(site.replica);
+  const listViews = () => [
+    ...allTargets(),
+    ...allRooms(current, { ...now, targets: allTargets() }),
+  ];
+
+  const before = new Set(listViews());
   assert.ok(targets.set("room-77", "temperature", 23, BY_MQTT).ok);
-  const computed = look().filter((view) => !before.has(view));
+  const computed = listViews().filter((view) => !before.has(view));
   assert.deepEqual(
     computed.map(({ room }) => room),
     ["room-77", "room-77"],
   );
 });
 
-test("what people set for 200 rooms through one Pi takes less than a third of its space", () => {
+test("the settings of 200 rooms take less than a third of one Pi's quota", () => {
   const { site } = largeOffice();
   assert.ok(site.replica.state(site.self)?.hasRoom("new", 1, QUOTAS.settings / 3));
 });

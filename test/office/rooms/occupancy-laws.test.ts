@@ -54,7 +54,8 @@ class DoorSite extends Site {
   }
 }
 
-const three = () => [new DoorSite(1, "a"), new DoorSite(2, "b"), new DoorSite(3, "c")] as const;
+const threeSites = () =>
+  [new DoorSite(1, "a"), new DoorSite(2, "b"), new DoorSite(3, "c")] as const;
 
 const walk = fc.record({ at: fc.nat(2), ins: fc.nat(3), outs: fc.nat(3) });
 const hear = fc.record({ from: fc.nat(2), to: fc.nat(2) });
@@ -63,7 +64,7 @@ const reset = fc.record({ resetAt: fc.nat(2) });
 test("all replicas have the same count, it includes everybody, and it is never negative", () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(walk, walk, hear), { maxLength: 30 }), (steps) => {
-      const sites = three();
+      const sites = threeSites();
       let nowMs = 0;
       let net = 0;
       for (const step of steps) {
@@ -75,6 +76,7 @@ test("all replicas have the same count, it includes everybody, and it is never n
         }
         for (const site of sites) assert.ok((site.shown(nowMs) ?? 0) >= 0);
       }
+
       meet(sites, nowMs);
       for (const site of sites) assert.equal(site.fold(nowMs)?.net ?? 0, net);
     }),
@@ -88,9 +90,10 @@ test("a reset only removes the passages that its writer had seen, in any order",
       fc.array(fc.oneof(walk, hear, reset), { maxLength: 20 }),
       fc.array(walk, { maxLength: 5 }),
       (steps, later) => {
-        const sites = three();
+        const sites = threeSites();
         for (const site of sites) site.walk(0, 0, 0);
         meet(sites, 0);
+
         let nowMs = 0;
         for (const step of steps) {
           nowMs += 10;
@@ -98,9 +101,11 @@ test("a reset only removes the passages that its writer had seen, in any order",
           else if ("from" in step) sites[step.to]?.hear(sites[step.from] as DoorSite, nowMs);
           else sites[step.at]?.walk(step.ins, step.outs, nowMs);
         }
+
         meet(sites, nowMs);
         const [first, ...others] = sites;
         for (const other of others) assert.equal(other.fold(nowMs)?.net, first.fold(nowMs)?.net);
+
         // One node resets the count. Only the concurrent passages at other nodes remain.
         first.reset(nowMs + 1);
         let net = 0;
@@ -117,12 +122,13 @@ test("a reset only removes the passages that its writer had seen, in any order",
 });
 
 test("a reset needs a door sensor in the room, and never removes more than was counted", () => {
-  const [a, b] = three();
+  const [a, b] = threeSites();
   a.walk(3, 0, 0);
   b.hear(a, 1);
   b.reset(2);
   a.hear(b, 3);
   assert.equal(a.fold(3)?.net, 3, "b has no door sensor there");
+
   writeReset(a.at(4), ROOM, new Map([[a.self, { plus: 99, minus: 99 }]]));
   assert.equal(a.fold(5)?.net, 0);
   a.walk(96, 1, 6);
@@ -131,18 +137,19 @@ test("a reset needs a door sensor in the room, and never removes more than was c
   assert.equal(a.fold(8)?.net, 1);
 });
 
-test("the probability halves with each half-life, and more slowly after a count", () => {
+test("the likelihood of occupancy halves each half-life, but more slowly if people were counted", () => {
   const ages = fc.nat(10 * HOUR_MS);
   const count = fc.option(fc.nat(9), { nil: undefined });
   fc.assert(
     fc.property(ages, ages, count, (movedMs, passedMs, counted) => {
-      const at = (moved: number, passed: number) =>
+      const likelihoodAt = (moved: number, passed: number) =>
         likelihoodOf({ movedMs: moved, passedMs: passed, count: counted }, HALF_LIFE_MS);
-      const now = at(movedMs, passedMs);
+      const now = likelihoodAt(movedMs, passedMs);
       assert.ok(now >= 0 && now <= 1);
-      assert.ok(at(movedMs + MINUTE_MS, passedMs + MINUTE_MS) <= now, "it never rises");
+      assert.ok(likelihoodAt(movedMs + MINUTE_MS, passedMs + MINUTE_MS) <= now, "it never rises");
     }),
   );
+
   const moved = (movedMs: number | undefined, count?: number, passedMs = Infinity) =>
     likelihoodOf({ movedMs, count, passedMs }, HALF_LIFE_MS);
   assert.equal(moved(0), 1);
@@ -157,12 +164,13 @@ test("the probability halves with each half-life, and more slowly after a count"
   assert.equal(moved(0, 0, 10 * MINUTE_MS), 1, "the door sensor missed somebody");
 });
 
-test("a count is reset in empty rooms", () => {
+test("a count is reset if the room has been quiet for long enough, or if it stays negative", () => {
   const a = new DoorSite(1, "a");
   const b = new DoorSite(2, "b");
   a.walk(2, 0, 0);
   b.walk(0, 0, 0);
   meet([a, b], 0);
+
   const [first, second] = [a, b].sort((left, right) => (left.self < right.self ? -1 : 1));
   const none: ReadonlySet<NodeId> = new Set();
   const due = (nowMs: number, over: Partial<ResetFacts> = {}, site = first) => {
@@ -172,6 +180,7 @@ test("a count is reset in empty rooms", () => {
     const clock = { movedMs: undefined, sinceResetHourMs: undefined };
     return decideReset({ ...question, ...clock, ...over });
   };
+
   const night = { sinceResetHourMs: MINUTE_MS };
   assert.equal(due(5 * HOUR_MS), undefined, "during the day a room can be without motion for long");
   assert.notEqual(due(6 * HOUR_MS), undefined, "empty at any hour");
@@ -180,11 +189,13 @@ test("a count is reset in empty rooms", () => {
   assert.notEqual(due(30 * MINUTE_MS, night), undefined, "no motion at night");
   assert.equal(due(HOUR_MS, { sinceResetHourMs: 4 * HOUR_MS }), undefined, "the night is over");
   assert.equal(due(HOUR_MS, night, second), undefined, "another node resets it");
+
   const firstGone = new Set(first === undefined ? [] : [first.self]);
   assert.notEqual(
     due(HOUR_MS, { ...night, silent: firstGone, lost: firstGone }, second),
     undefined,
   );
+
   const from = due(HOUR_MS, night) ?? pnCounter.empty;
   if (first) writeReset(first.at(HOUR_MS), ROOM, from);
   meet([a, b], HOUR_MS);
@@ -196,6 +207,7 @@ test("a count is reset in empty rooms", () => {
   const reset = { ownReset: from };
   assert.equal(due(3 * HOUR_MS + MINUTE_MS, reset), undefined, "an entry can still be in transit");
   assert.notEqual(due(3 * HOUR_MS + 2 * MINUTE_MS, reset), undefined, "the sensor missed somebody");
+
   const offline = {
     silent: new Set([second?.self as NodeId]),
     lost: new Set([second?.self as NodeId]),
@@ -207,14 +219,14 @@ test("a count is reset in empty rooms", () => {
   );
 });
 
-test("copied passages keep their age", () => {
+test("passages keep their age when their entry is copied", () => {
   const key = passagesTable.entryKey({ room: ROOM, sensor: "door" });
   const value = passagesTable.encode({ ins: 3, outs: 1, run: "run", quietMs: 5 });
-  const again = passagesTable.read({
+  const copy = passagesTable.read({
     origin: new Site(1, "a").self,
     key,
     value: tables.aged(key, value, HOUR_MS),
   });
-  assert.ok(again);
-  assert.deepEqual(again.value, { ins: 3, outs: 1, run: "run", quietMs: HOUR_MS + 5 });
+  assert.ok(copy);
+  assert.deepEqual(copy.value, { ins: 3, outs: 1, run: "run", quietMs: HOUR_MS + 5 });
 });

@@ -19,12 +19,14 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   const live = new LiveReader(Number(third.api?.split(":").at(-1)));
   context.after(() => live.socket.terminate());
   await live.message(0);
+
   const unknown = await cli(first, "Meeting Room", "temperature", "21.5");
   assertFailed(
     unknown,
     1,
     /There is no room called "Meeting Room".* To create the room, add --create/,
   );
+
   const set = await cli(first, "Meeting Room", "temperature", "21,5", "--create", "--json");
   assert.equal(set.code, 0, set.stderr);
   const { at, ...stored } = JSON.parse(set.stdout) as RoomTargetDocument;
@@ -42,7 +44,9 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
       "Add a heater, an air conditioner or a rule for it to take effect.",
   });
   assert.match(at, /^\d{4}-.*Z$/);
-  const isSent = () => live.messages.some((one) => JSON.stringify(one).includes('"value":21.5'));
+
+  const isSent = () =>
+    live.messages.some((message) => JSON.stringify(message).includes('"value":21.5'));
   await until("the live socket sends it", isSent);
 
   const settings = (node: NodeProcess, ...args: string[]) => node.cli("settings", ...args);
@@ -53,6 +57,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
     1,
     /must be a duration from/,
   );
+
   const change = { occupancy: { reset: "" }, presence: { away_after: "12min" } };
   await second.setOffice(change);
   await assert.rejects(second.setOffice({ api: { listen: "" } }), /belongs in the watercooler/);
@@ -83,6 +88,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   assert.equal(words.stdout, "Set the temperature target for Meeting room to 19 °C.\n");
   await office.agreed();
   assert.equal((await first.get<RoomTargetDocument>(PATH))?.value, 19);
+
   assertFailed(await cli(first, "meeting-room", "temperature"), 2, /Specify a value.* --clear/);
   assertFailed(
     await cli(first, "meeting-room", "temperature", "warm"),
@@ -96,6 +102,7 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
     /A target of 900 °C is out of range\. Use a value from 5 to 35 °C/,
   );
   assertFailed(await cli(first, "Meeting", "temperature", "20"), 1, /Did you mean meeting-room\?/);
+
   assert.equal(await first.write("PUT", PATH, { value: true }), 400);
   assert.equal(await first.write("PUT", PATH, { value: 20, by: "me" }), 400);
   assert.equal(await first.write("PUT", "/v1/targets/pi-0/motion", { value: true }), 200);

@@ -1,5 +1,5 @@
-// A Pi computes a room only for somebody who reads it, and only after that room has changed. These
-// offices run every feature, so a new timer that lists all rooms fails here.
+// A Pi only computes a room when someone reads it, and only if the room has changed. The offices in
+// these tests run every feature, so the tests fail if a feature adds a timer that lists all rooms.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
@@ -27,8 +27,9 @@ const EVERY_MS = 10 * SECOND_MS;
 const computations = (pi: MemoryPi) => pi.use(roomsFeature).current.computations;
 
 /**
- * Four Pis with everything that reads rooms: a rule that fires, a stale sensor, a failing
- * calendar, and a shared heater on the Pi that `heats`. The first Pi announces the `events`.
+ * Starts four Pis with everything that reads rooms: a rule that fires, a stale sensor, a failing
+ * calendar and a shared heater. The Pi `heats` controls the heater, and the Pi `first` sends the
+ * notifications for `events`.
  */
 async function busyOffice(context: TestContext, events: string[]) {
   const { office, texts } = await meshOf(context, 4, events);
@@ -46,8 +47,8 @@ async function busyOffice(context: TestContext, events: string[]) {
 
   const run = async (spanMs: number) => {
     for (let round = 0; round < spanMs / EVERY_MS; round++) {
-      for (const [at, pi] of office.pis.entries()) {
-        const values = { temperature: 18 + (round % 3), co2: at === 3 ? 1_500 + round : 600 };
+      for (const [index, pi] of office.pis.entries()) {
+        const values = { temperature: 18 + (round % 3), co2: index === 3 ? 1_500 + round : 600 };
         pi.measureAll(values, { everyMs: EVERY_MS });
       }
       await office.run(EVERY_MS);
@@ -56,7 +57,7 @@ async function busyOffice(context: TestContext, events: string[]) {
   return { first, heats, idle, run, texts };
 }
 
-test("a Pi without a reader, an actuator or an announcing job computes no room", async (context) => {
+test("a Pi computes no room unless it has a reader or an actuator, or sends notifications", async (context) => {
   const { first, idle, run, texts } = await busyOffice(context, [
     "critical",
     "warning",
@@ -83,7 +84,7 @@ test("the first reader of an idle Pi sees all alerts at once", async (context) =
   assert.ok(alerts.some(({ id }) => id === "room/attic/room-silent"));
 });
 
-test("the announcer needs no other rooms than those with a thermostat", () => {
+test("notifications only require computing the rooms that have a thermostat", () => {
   const announced = Object.entries(PROBLEM_TYPES).filter(
     ([, { subject, announceAfterMs }]) => subject === "room" && announceAfterMs !== "never",
   );
@@ -96,7 +97,7 @@ test("the announcer needs no other rooms than those with a thermostat", () => {
   );
 });
 
-test("a new reading computes its own room again, and no other", async (context) => {
+test("a new reading only recomputes its own room", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   const reader = await office.add("hall-pi", "hall");
@@ -105,10 +106,10 @@ test("a new reading computes its own room again, and no other", async (context) 
   await pi.addDevices({ sensors: [door] });
   await pi.call("POST /v1/readings", { sensor: "door", kind: "count", value: 1, passage: "in" });
 
-  // These three share one entry.
-  for (const [at, room] of rooms.entries()) {
-    announceZigbee(office.broker, at + 1, room, ZIGBEE_MODELS.thermometer);
-    const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(at + 1), room };
+  // The readings of these three thermometers share one replicated entry.
+  for (const [index, room] of rooms.entries()) {
+    announceZigbee(office.broker, index + 1, room, ZIGBEE_MODELS.thermometer);
+    const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(index + 1), room };
     await pi.change([deviceTable.change(room, { ...settings, name: room, pi: pi.host.id })]);
   }
   await office.run(5 * SECOND_MS);
@@ -146,7 +147,7 @@ test("urgent entries name their rooms, so that exports look only at those", asyn
 
   const changedBy = async (act: () => unknown) => {
     const entries: Entry[] = [];
-    const stop = pi.context.mesh.onEntries((some) => entries.push(...some));
+    const stop = pi.context.mesh.onEntries((batch) => entries.push(...batch));
     await act();
     await office.run(2 * SECOND_MS);
     stop();
@@ -166,7 +167,7 @@ test("urgent entries name their rooms, so that exports look only at those", asyn
   assert.equal(await changedBy(() => pi.call("PATCH /v1/rooms/lab", { floor: "2" })), "unknown");
 });
 
-test("a Pi that restarts signs its settings again, which computes nothing", async (context) => {
+test("a restarted Pi signs its settings again without making others recompute the devices", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   const reader = await office.add("hall-pi", "hall");
@@ -182,7 +183,7 @@ test("a Pi that restarts signs its settings again, which computes nothing", asyn
   assert.equal(officeDevices(reader.context.replica), before);
 });
 
-test("a rule follows the room's value on every Pi, if its sensors disagree", async (context) => {
+test("if a room's sensors disagree, a rule follows their combined value on every Pi", async (context) => {
   const { office } = await meshOf(context, 3, ["report"]);
   const [sender, ...readers] = office.pis as [MemoryPi, MemoryPi, MemoryPi];
   await sender.call("PUT /v1/rules/stuffy", { ...STUFFY, hysteresis: 100 });
@@ -205,7 +206,7 @@ test("a rule follows the room's value on every Pi, if its sensors disagree", asy
   assert.deepEqual(await countAlertsAfter(MINUTE_MS, 500), [0, 0]);
 });
 
-test("a paused thermostat is not called solved while Pis restart in turn", async (context) => {
+test("the alert about a paused thermostat isn't resolved while Pis restart in turn", async (context) => {
   const { office, texts } = await meshOf(context, 3, ["critical", "warning"]);
   const byId = office.pis.toSorted((left, right) => (left.host.id < right.host.id ? -1 : 1));
   const [announcer, heats, other] = byId as [MemoryPi, MemoryPi, MemoryPi];

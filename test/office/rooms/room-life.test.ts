@@ -27,7 +27,7 @@ const heaterIn = (room: string, pi: MemoryPi) =>
     room,
   });
 
-test("a script adds, changes and deletes a room, and a visitor does not", async (context) => {
+test("a script can add, change and delete a room, but a visitor can't delete one", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   const { room } = await add(pi, "図書室");
   await add(pi, "会議室");
@@ -44,7 +44,7 @@ test("a script adds, changes and deletes a room, and a visitor does not", async 
   assert.deepEqual(await names(pi), ["Lab", "会議室"]);
 });
 
-test("the Pi refuses to delete a room with a Pi or a device, and names them", async (context) => {
+test("a room that contains a Pi or a device can't be deleted, and the error names them", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   await pi.change([sensorIn("lab", pi)]);
   const refusal = { status: 409, message: /"Lab" still contains "lab-pi", "Air"/ };
@@ -52,7 +52,7 @@ test("the Pi refuses to delete a room with a Pi or a device, and names them", as
   await assert.rejects(pi.change([{ key: "room/lab", value: { deleted: true } }]), refusal);
 });
 
-test("a room stays when its last device leaves, also with its Pi", async (context) => {
+test("a room still exists after its last device or its Pi has moved out", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   await pi.change([sensorIn("hall", pi)]);
@@ -68,7 +68,7 @@ test("a room stays when its last device leaves, also with its Pi", async (contex
   assert.deepEqual(await names(pi), ["Hall"]);
 });
 
-test("nothing that was set for a deleted room stays", async (context) => {
+test("deleting a room removes everything that was set for it", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   await pi.change([heaterIn("hall", pi)]);
   await pi.change([
@@ -83,11 +83,11 @@ test("nothing that was set for a deleted room stays", async (context) => {
   await pi.call("DELETE /v1/rooms/hall");
 
   const { mesh, replica } = pi.context;
-  const left = mesh.tables.lwwMaps.flatMap((table) =>
+  const remainingKeys = mesh.tables.lwwMaps.flatMap((table) =>
     table.rows(replica).map(({ key }) => table.entryKey(key)),
   );
-  const about = left.filter((key) => key.includes("hall"));
-  assert.deepEqual(about, ["room/hall", "kept-room/hall"]);
+  const hallKeys = remainingKeys.filter((key) => key.includes("hall"));
+  assert.deepEqual(hallKeys, ["room/hall", "kept-room/hall"]);
   await assert.rejects(pi.call("GET /v1/rooms", undefined, eva), { status: 401 });
   assert.deepEqual(await names(pi), ["Lab"]);
 });
@@ -105,7 +105,7 @@ test("readings that were pushed for a deleted room don't bring it back", async (
   await assert.rejects(pi.call("POST /v1/readings", reading), /has been deleted/);
 });
 
-test("a device in the other half keeps a deleted room, and a target does not", async (context) => {
+test("a room deleted in a partition survives if the other side adds a device, but not a target", async (context) => {
   const office = new MemoryOffice(context);
   const left = await office.add("left-pi", "lab");
   const right = await office.add("right-pi", "lab");
@@ -119,6 +119,7 @@ test("a device in the other half keeps a deleted room, and a target does not", a
   await right.change([sensorIn(room, right)]);
   await right.call("PUT /v1/targets/attic/temperature", { value: 22 }, VISITOR);
   for (const pi of [left, right]) await add(pi, "Hall");
+
   heal();
   await office.run(2 * MINUTE_MS);
   for (const pi of [left, right]) assert.deepEqual(await names(pi), ["Hall", "Lab", "図書室"]);
@@ -126,7 +127,7 @@ test("a device in the other half keeps a deleted room, and a target does not", a
   assert.deepEqual((await add(left, "Attic")).targets, {});
 });
 
-test("the rules for a deleted room go with it, and the others stay", async (context) => {
+test("deleting a room deletes its rules, and keeps the other rules", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   await add(pi, "Attic");
   const rule = { kind: "co2", above: 900, say: "Open a window." };
@@ -137,9 +138,10 @@ test("the rules for a deleted room go with it, and the others stay", async (cont
     ],
   });
   await pi.change([{ key: "setting/rules.stuffy", value: { value: { ...rule, room: "attic" } } }]);
-  const ruled = () => withoutProtective(pi.use(settingsFeature).now.rules).map(({ room }) => room);
-  assert.deepEqual(ruled().sort(), ["attic", "attic", "lab"]);
+  const roomsOfRules = () =>
+    withoutProtective(pi.use(settingsFeature).now.rules).map(({ room }) => room);
+  assert.deepEqual(roomsOfRules().sort(), ["attic", "attic", "lab"]);
 
   await pi.call("DELETE /v1/rooms/attic");
-  assert.deepEqual(ruled(), ["lab"]);
+  assert.deepEqual(roomsOfRules(), ["lab"]);
 });

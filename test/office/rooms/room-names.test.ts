@@ -20,7 +20,7 @@ for (const [name, key] of KEYS) {
   test(`a room called "${name}" has the key ${key}`, () => assert.equal(roomKey(name), key));
 }
 
-test("names in other scripts and long names get keys of their own", () => {
+test("non-Latin names and very long names get distinct, valid keys", () => {
   const names = ["会議室", "会議室 2", "Кухня", "Кухня 2", "x".repeat(64), `${"x".repeat(64)}y`];
   const keys = names.map(roomKey);
   assert.equal(new Set(keys).size, names.length, keys.join(" "));
@@ -30,7 +30,7 @@ test("names in other scripts and long names get keys of their own", () => {
   }
 });
 
-test("a room without a name is called like its key", () => {
+test("a room without a name is named after its key", () => {
   assert.equal(nameOfRoomKey("meeting-room"), "Meeting room");
 });
 
@@ -70,13 +70,13 @@ const SIMILAR = [
 ] as const;
 
 for (const [text, rooms] of SIMILAR) {
-  test(`"${text}" is no room, and similar are ${rooms.join(", ") || "none"}`, () => {
+  test(`"${text}" matches no room, and the suggestions are ${rooms.join(", ") || "none"}`, () => {
     assert.equal(findRoom(text, ROOMS), undefined);
     assert.deepEqual(new RoomFinder(ROOMS).match(wordsOf(text)), rooms);
   });
 }
 
-test("a present name comes before an old key, unless the key is spelled exactly", () => {
+test("a current name takes priority over an old key, unless the key is spelled exactly", () => {
   const rooms = [
     { room: "meeting-room", name: "Lab" },
     { room: "lab", name: "Workshop" },
@@ -94,7 +94,7 @@ const KITCHENS = [
   { room: "lab", building: "Boston" },
 ];
 
-test("a place tells rooms of the same name apart", () => {
+test("a building or a floor distinguishes rooms with the same name", () => {
   const meanings = {
     Kitchen: ["kitchen", "kitchen-floor-2", "kitchen-boston"],
     kitchen: ["kitchen"],
@@ -112,7 +112,7 @@ test("a place tells rooms of the same name apart", () => {
   }
 });
 
-test("the label of a room has what tells it apart, and finds that room", () => {
+test("a room's label distinguishes it from rooms with the same name, and finds that room", () => {
   const twins = [{ room: "hall" }, { room: "hall-2", name: "Hall" }];
   const rooms = [...KITCHENS, ...twins];
   const labels = namesakeLabels(rooms);

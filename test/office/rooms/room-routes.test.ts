@@ -1,4 +1,4 @@
-// The routes for what an administrator sets up in a room.
+// Tests the API routes that set up a room's calendar, floor plan and working hours.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -57,7 +57,7 @@ test("a floor's picture is uploaded, replaced and deleted with all of its parts"
   assert.deepEqual(picturePartTable.rows(replica), []);
 });
 
-test("an invalid picture, or one for too many floors, is refused", async (context) => {
+test("a picture is refused if it is invalid, or if too many floors already have one", async (context) => {
   const pi = await labPi(context);
   const upload = (body: object) => pi.call("POST /v1/plan/pictures", body);
   const valid = picture("roof", Buffer.from("png"));

@@ -16,7 +16,7 @@ const lab = (pi: MemoryPi) => pi.call<RoomDocument>("GET /v1/rooms/lab");
 const ask = async (pi: MemoryPi, question: string) =>
   JSON.stringify(await pi.call(`GET /v1/ask?q=${encodeURIComponent(question)}`));
 
-test("a setting decides whether a room can be free, and answers agree", async (context) => {
+test("only a bookable room can be free, both in its state and in answers to questions", async (context) => {
   const pi = await new MemoryOffice(context).add("lab-pi", "lab");
   assert.equal((await lab(pi)).state_reason, "no-source");
   pi.measure(0, PIR);
@@ -30,7 +30,7 @@ test("a setting decides whether a room can be free, and answers agree", async (c
   assert.match(await ask(pi, "is the lab free"), en("roomEmpty"));
 });
 
-test("people count before a booking, and a failing calendar frees no room", async (context) => {
+test("a room isn't free while its calendar fails, and motion takes priority over the calendar", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   const { clock } = pi.host.parts;
@@ -38,6 +38,7 @@ test("people count before a booking, and a failing calendar frees no room", asyn
   const bookings = [{ fromMs, toMs: fromMs + HOUR_MS }];
   const { fetcher } = pi.use(calendarsFeature);
   fetcher.readFeed = async ({ toMs }) => ok({ bookings, untilMs: toMs, count: 1, skipped: 0 });
+
   const stateAfter = async (skippedMs: number, ranMs = 12 * SECOND_MS) => {
     clock.step(skippedMs);
     await office.run(ranMs);
@@ -48,11 +49,13 @@ test("people count before a booking, and a failing calendar frees no room", asyn
   await pi.change([calendarTable.change({ room: "lab" }, "https://calendar.example/lab.ics")]);
   assert.equal(await stateAfter(0), "free null");
   assert.equal(await stateAfter(HOUR_MS), "booked null");
+
   fetcher.readFeed = async () => err("it is down");
   assert.equal(await stateAfter(0, 6 * MINUTE_MS), "booked null");
   assert.equal(await stateAfter(HOUR_MS), "unknown calendar-offline");
   assert.match(await ask(pi, "is the lab free"), en("calendarOffline"));
   assert.match(await ask(pi, "is the lab booked"), en("bookingsUnknown"));
+
   pi.measure(1, PIR);
   assert.equal(await stateAfter(0), "in-use null");
 });
@@ -70,7 +73,7 @@ test("a room stays in use while a radar stays on without a new report", async (c
   }
 });
 
-test("only thermostats and rules with an effect follow a target", async (context) => {
+test("a target only counts as followed if an active thermostat or an effective rule uses it", async (context) => {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
   await office.add("hall-pi", "hall", HEATER);
@@ -93,6 +96,7 @@ test("only thermostats and rules with an effect follow a target", async (context
   const elsewhere = { ...warm, room: "hall", say: "Warm" };
   await pi.setOffice({ rules: { fan: { ...warm, switch: "ventilation" }, elsewhere } });
   assert.deepEqual((await lab(pi)).followed_targets, []);
+
   await pi.setOffice({ rules: { warm: { ...warm, say: "Open a window." } } });
   assert.deepEqual((await lab(pi)).followed_targets, ["temperature"]);
   assert.equal(await warningOf("lab"), undefined);

@@ -1,3 +1,6 @@
+// A property test for the cache of rooms. It applies random changes to an office, and compares the
+// cached views with views that are computed from scratch.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
@@ -24,10 +27,10 @@ const KINDS = ["temperature", "motion", "count"] as const satisfies readonly Kin
 const MAC = "02:00:00:00:00:01";
 const SITES = 4;
 
-/** The office as one node sees it, which remembers what it computed before. */
-class Watched {
+/** An office as its first node sees it. That node caches the rooms that it has computed. */
+class CachingOffice {
   nowMs = 0;
-  readonly sites = Array.from({ length: SITES }, (_, at) => new Site(at + 1, `pi-${at}`));
+  readonly sites = Array.from({ length: SITES }, (_, index) => new Site(index + 1, `pi-${index}`));
   private readonly current = new CurrentRooms(this.main.replica);
   private readonly rules = roomRules(this.main.replica, new Map());
   private readonly details = new Map();
@@ -42,9 +45,9 @@ class Watched {
     return this.sites[0] as Site;
   }
 
-  write(at: number, key: string, value: Uint8Array | undefined): void {
+  write(siteIndex: number, key: string, value: Uint8Array | undefined): void {
     const { main, nowMs } = this;
-    const site = this.sites[at] as Site;
+    const site = this.sites[siteIndex] as Site;
     if (main.replica.isRetired(site.self)) return;
     site.write(key, value, nowMs);
     main.hear(site, nowMs);
@@ -54,28 +57,30 @@ class Watched {
     this.nowMs += spanMs;
   }
 
-  remembered(): unknown {
-    return this.look(this.main.replica, this.current);
+  cachedViews(): unknown {
+    return this.computeViews(this.main.replica, this.current);
   }
 
-  /** The same from a copy of the state, about which nothing is remembered. */
-  fresh(): unknown {
+  /** Computes the same views from a copy of the replica, for which nothing is cached. */
+  freshViews(): unknown {
     const { replica } = new Site(1, "copy");
     for (const state of this.main.replica.origins()) {
       replica.restore(state.origin, state.coverage(), [...state.rows.values()]);
     }
     replica.applyRemovals();
-    return this.look(replica, new CurrentRooms(replica));
+    return this.computeViews(replica, new CurrentRooms(replica));
   }
 
-  private look(replica: Replica, current: CurrentRooms): unknown {
+  private computeViews(replica: Replica, current: CurrentRooms): unknown {
     const { nowMs, details, main } = this;
     const rules = current === this.current ? this.rules : roomRules(replica, new Map());
     const targets = targetViews(replica);
     const context = { self: main.self, nowMs };
     const now = { ...context, rules, details, targets, halfLifeMs: 5 * MINUTE_MS };
+
     const readings = current.readings(now);
     assert.deepEqual(readings, readingViews(replica, context));
+
     const rooms = allRooms(current, now);
     for (const view of rooms) {
       assert.deepEqual(new CurrentRooms(replica).views([view.room], now), [view]);
@@ -87,7 +92,7 @@ class Watched {
 const at = fc.nat(SITES - 1);
 const room = fc.constantFrom(...ROOMS);
 const kind = fc.constantFrom(...KINDS);
-type Step = (office: Watched) => void;
+type Step = (office: CachingOffice) => void;
 
 const measures = fc.record({ at, room, kind, value: fc.nat(1), restored: fc.nat(4) }).map(
   ({ at, room, kind, value, restored }): Step =>
@@ -108,16 +113,17 @@ const shares = fc.record({ at, room, sensor: fc.constantFrom("a", "b"), value: f
       const site = office.sites[at] as Site;
       const row = sharedSamplesTable.row(site.replica, site.self, "0");
       const context = { clock: { monotonicMs: () => office.nowMs } } as NodeContext;
-      const others = (row ? samplesIn(row.entry) : []).filter((one) => one.sensor !== sensor);
-      const carried = others.map((one) => ({
-        sensor: one.sensor,
-        ...toSample(row ? agedReadings(context, row, one.readings) : []),
+      const others = (row ? samplesIn(row.entry) : []).filter((sample) => sample.sensor !== sensor);
+      const carried = others.map((sample) => ({
+        sensor: sample.sensor,
+        ...toSample(row ? agedReadings(context, row, sample.readings) : []),
       }));
       const fresh = { sensor, room, everyMs: 10_000, readings: [{ kind: "temperature", value }] };
       const samples = [...carried, fresh].sort((left, right) =>
         left.sensor < right.sensor ? -1 : 1,
       );
-      // A carried reading is at least 1 ms older, which would be a difference without a wait.
+      // A carried reading ages by at least 1 ms. Without the wait, that would show up as a
+      // difference.
       office.write(at, sharedSamplesTable.entryKey("0"), sharedSamplesTable.encode({ samples }));
       office.wait(1_000);
     },
@@ -152,7 +158,8 @@ const registers = fc.record({ at, isOn: fc.boolean() }).map(
   ({ at, isOn }): Step =>
     (office) => {
       const change = phoneChange(MAC, isOn ? `Ana ${at}` : undefined);
-      // Through the Pi that stays, because nobody here copies the changes of a removed one.
+      // Write through the first Pi, which is never removed, because this test doesn't copy the
+      // changes of a removed Pi.
       office.write(0, ...office.main.entryOf(change, office.nowMs));
     },
 );
@@ -182,16 +189,16 @@ const leaves = fc.integer({ min: 1, max: SITES - 1 }).map(
     },
 );
 
-test("rooms that are computed alone or only after a change are as when all are computed anew", () => {
+test("cached rooms and rooms computed one by one match a computation from scratch", () => {
   const often = [measures, measures, shares, shares, waits, waits];
   const step = fc.oneof(...often, removes, moves, sets, registers, walks, adopts, leaves);
   fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
-      const office = new Watched();
-      for (const [at, take] of steps.entries()) {
-        take(office);
-        // Not after each step, so that several changes come together.
-        if (at % 3 !== 1) assert.deepEqual(office.remembered(), office.fresh());
+      const office = new CachingOffice();
+      for (const [index, applyStep] of steps.entries()) {
+        applyStep(office);
+        // Skip some comparisons, so that the cache also has to handle several changes at once.
+        if (index % 3 !== 1) assert.deepEqual(office.cachedViews(), office.freshViews());
       }
     }),
     { numRuns: 150 },

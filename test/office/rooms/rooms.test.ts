@@ -26,7 +26,7 @@ const from = (node: NodeId, value: number, sensor = "climate") => ({ node, senso
 const combined = (kind: Kind, values: readonly ReturnType<typeof from>[], rule = ALL) =>
   roomValue(kind, values, rule)?.value;
 
-test("a room has one value, in whatever order its sensors report", () => {
+test("sensors combine into one value for the room, in whatever order they report", () => {
   const chips = [from(A, 21.2), from(A, 25.2, "air")];
   assert.equal(combined("temperature", chips), 23.2);
   assert.equal(combined("temperature", [...chips].reverse()), 23.2);
@@ -64,25 +64,30 @@ function contextOf(site: Site, nowMs: number) {
   return { ticks, context: contextWith({ self, replica, clock: new ManualClock(nowMs), mesh }) };
 }
 
-/** An office whose Pis joined in this order, each with its name and perhaps a room: "NAME ROOM". */
+/**
+ * Creates an office whose Pis joined in the given order. Each argument is "NAME" or "NAME ROOM".
+ */
 function office(...joined: readonly string[]) {
   const namesOf = joined.map((text) => text.split(" "));
-  const sites = namesOf.map(([name = ""], at) => new Site(at + 1, name));
+  const sites = namesOf.map(([name = ""], index) => new Site(index + 1, name));
   const joinedAs = (id: NodeId) => {
     const rank = sites.findIndex(({ self }) => self === id);
     return { rank, names: namesOf[rank] ?? [] };
   };
   const settle = (nowMs: number) => meet(sites, nowMs);
+
   const viewsOf = ({ replica, self }: Site, nowMs: number) => {
     const arrivals = arrivalsOf({ replica, joinedAs });
     const readings = readingViews(replica, { self, nowMs, arrivals });
     const rooms = roomViews(readings, { rules: roomRules(replica, arrivals) });
     return { readings, rooms };
   };
+
   const shown = (site: Site, nowMs: number) => {
     const [reading] = viewsOf(site, nowMs).rooms.flatMap(({ readings }) => readings);
     return reading && [reading.value, reading.stale, ...(reading.sensors ?? [])];
   };
+
   const namingOf = (site: Site, nowMs: number, roomSource: "name" | "configured" = "name") => {
     const { ticks, context } = contextOf(site, nowMs);
     const room = roomSource === "name" ? site.name : "lab";
@@ -93,35 +98,41 @@ function office(...joined: readonly string[]) {
     for (const tick of ticks) tick();
     return { name: naming.name, room: naming.room };
   };
+
   return { sites, settle, viewsOf, shown, namingOf };
 }
 
-test("a dead sensor does not decide for a room that has a live one", () => {
+test("a dead sensor is ignored if its room has a working one", () => {
   const { sites, settle, shown } = office("hall-pi kitchen", "lab-pi kitchen");
   const [first, second] = sites as [Site, Site];
   connect(first, second);
   connect(second, first);
+
   measure(first, "kitchen", 21, 0);
   settle(0);
   measure(second, "kitchen", 25, 0);
   settle(0);
   assert.equal(shown(second, 0)?.[0], 23);
+
   measure(second, "kitchen", 25, 100_000);
   settle(100_000);
   assert.deepEqual(shown(second, 100_000)?.slice(0, 2), [25, false], "the first one is silent");
+
   measure(first, "kitchen", 21, 101_000, 1);
   settle(101_000);
   assert.deepEqual(shown(second, 101_000)?.slice(0, 2), [25, false], "the first one restarts");
+
   measure(first, "kitchen", 21, 102_000);
   settle(102_000);
   assert.equal(shown(second, 102_000)?.[0], 23, "the first one is back");
 });
 
-test("cards from one image become Pis with different names, and the first one keeps its own", () => {
+test("Pis that start from the same image get different names, and the first keeps its name", () => {
   const { sites, settle, namingOf } = office("raspberrypi", "raspberrypi", "raspberrypi");
   const [first, second, third] = sites as [Site, Site, Site];
   settle(0);
   assert.equal(namingOf(second, 0).name, "raspberrypi", "the first one may be its old card");
+
   connect(first, second, third);
   connect(second, first, third);
   connect(third, first, second);
@@ -130,11 +141,12 @@ test("cards from one image become Pis with different names, and the first one ke
   const names = [second, third].map((site) => namingOf(site, 0).name);
   assert.match(names.join(), /^raspberrypi-\w{4},raspberrypi-\w{4}$/);
   assert.equal(new Set(names).size, 2);
+
   const named = namingOf(second, 0, "configured");
   assert.equal(named.room, "lab", "a configured room stays");
 });
 
-test("power and relay are readings of a device, and no values or targets of its room", () => {
+test("power and relay readings belong to a device, and aren't values or targets of its room", () => {
   const { sites, viewsOf } = office("lab-pi lab");
   const [site] = sites as [Site];
   const readings = [
@@ -142,6 +154,7 @@ test("power and relay are readings of a device, and no values or targets of its 
     { kind: "relay", value: 1 },
   ];
   site.write("sample/heater", sampleTable.encode({ room: "lab", everyMs: EVERY_MS, readings }), 0);
+
   const shown = viewsOf(site, 0);
   const values = shown.readings.map(({ value, unit }) => `${value} ${unit}`);
   assert.deepEqual(values, ["1200 W", "true boolean"]);

@@ -20,7 +20,7 @@ const VALUES: readonly (readonly [Kind, number | boolean | string, number])[] = 
 ];
 
 for (const [kind, written, value] of VALUES) {
-  test(`${kind} "${written}" is ${value}`, () => {
+  test(`${kind} "${written}" is parsed as ${value}`, () => {
     assert.deepEqual(parseTarget(kind, written), { ok: true, value });
   });
 }
@@ -43,7 +43,7 @@ for (const [kind, written, expected] of REFUSED) {
   });
 }
 
-test("a reader of °F needs no unit, and gets the limits in °F", () => {
+test("someone who uses °F can leave out the unit, and is told the limits in °F", () => {
   for (const text of ["68", "68F", "20C", "20"]) {
     assert.deepEqual(parseTarget("temperature", text, "F"), { ok: true, value: 20 });
   }

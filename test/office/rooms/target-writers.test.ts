@@ -21,7 +21,7 @@ async function twoPis(context: TestContext) {
   return { office, lab, hall };
 }
 
-test("a visitor sets and clears targets within limits, under their address and with an undo", async (context) => {
+test("a visitor's target changes have limits, show their IP address, and can be undone", async (context) => {
   const { lab } = await twoPis(context);
   await lab.call(`PUT ${TARGET}`, { value: 18 });
   await lab.call(`DELETE ${TARGET}`, undefined, VISITOR);
@@ -41,7 +41,7 @@ test("a visitor sets and clears targets within limits, under their address and w
   await assert.rejects(attic, /There is no room called "attic"/);
 });
 
-test("MQTT has the limits of a visitor, and its name is not proved either", async (context) => {
+test("a target set over MQTT has a visitor's limits, and is marked as a visitor's", async (context) => {
   const { lab } = await twoPis(context);
   const { targets } = lab.use(roomsFeature);
 
@@ -74,7 +74,7 @@ test("an API token sets any target in its room or on its floor, and nowhere else
   assert.deepEqual([value, who, visitor], [30, "Desk", false]);
 });
 
-test("closing the office keeps what visitors have set, also on a Pi that catches up", async (context) => {
+test("locking visitors out keeps the targets they set, even on a Pi that catches up later", async (context) => {
   const { office, lab, hall } = await twoPis(context);
   await lab.call("PUT /v1/targets/hall/temperature", { value: 18 });
   await office.run(SPREAD_MS);

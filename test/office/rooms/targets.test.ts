@@ -5,7 +5,7 @@ import { targetViews } from "#office/rooms/targets/stored-targets";
 import { meet, Site } from "../../support/office-site.ts";
 
 const TWELVE_YEARS_MS = 12 * 365 * 86_400_000;
-const three = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c", TWELVE_YEARS_MS)];
+const threeSites = () => [new Site(1, "a"), new Site(2, "b"), new Site(3, "c", TWELVE_YEARS_MS)];
 
 function set(site: Site, value: number | undefined, nowMs: number): void {
   site.change(targetChange("lab", "temperature", value ?? null, null), nowMs);
@@ -18,7 +18,7 @@ const shown = (site: Site | undefined) => {
 };
 
 test("a clock that is twelve years ahead does not win over later writes", () => {
-  const [a, , ahead] = three() as [Site, Site, Site];
+  const [a, , ahead] = threeSites() as [Site, Site, Site];
   set(ahead, 28, 0);
   meet([a, ahead], 1);
   set(a, 20, 2);
@@ -27,8 +27,8 @@ test("a clock that is twelve years ahead does not win over later writes", () => 
   assert.ok(a.replica.clock.latest.wallMs < a.wall(0) + TWELVE_YEARS_MS / 2, "it pulled a's clock");
 });
 
-test("after a partitioned mesh is one again, the later target wins, and the other is shown", () => {
-  const [a, b] = three() as [Site, Site, Site];
+test("after a partition heals, the later target wins, and the other is shown as concurrent", () => {
+  const [a, b] = threeSites() as [Site, Site, Site];
   set(a, 18, 0);
   meet([a, b], 1);
   for (const value of [19, 20, 21]) set(a, value, 2);
@@ -39,7 +39,7 @@ test("after a partitioned mesh is one again, the later target wins, and the othe
 });
 
 test("clearing a target wins over a concurrent change, and the conflict is shown", () => {
-  const [a, b] = three() as [Site, Site, Site];
+  const [a, b] = threeSites() as [Site, Site, Site];
   set(a, 18, 0);
   meet([a, b], 1);
   set(b, undefined, 2);

@@ -65,7 +65,7 @@ class Site {
     assert.equal(this.pi.push(degC), "202");
   }
 
-  /** Waits until this site's Pi says that the thermostat in a site's kitchen does something. */
+  /** Waits until this site's Pi reports `action` for the thermostat in the kitchen of `site`. */
   sees(site: Site, action: ThermostatDocument["action"]): Promise<unknown> {
     const path = `/v1/thermostats/${site.kitchen}`;
     return until(
@@ -109,22 +109,30 @@ async function twoSites(context: TestContext): Promise<readonly [Site, Site]> {
   return sites;
 }
 
-test("two sites, each with a kitchen", { skip: lanMissing() }, async (context) => {
+test("two sites that each have a kitchen work as one office", {
+  skip: lanMissing(),
+}, async (context) => {
   const [lisbon, boston] = await twoSites(context);
 
-  await context.test("the kitchens are two rooms, although the sites start apart", async () => {
-    for (const site of [lisbon, boston]) await site.addHeater();
-    setRouting("on");
+  await context.test(
+    "the kitchens are separate rooms, although the sites start disconnected",
+    async () => {
+      for (const site of [lisbon, boston]) await site.addHeater();
+      setRouting("on");
 
-    const labels = () => lisbon.pi.get<RoomDocument[]>("/v1/rooms")?.map(({ label }) => label);
-    await until("both are listed", () => labels()?.join() === "Kitchen (Boston),Kitchen (Lisbon)");
+      const labels = () => lisbon.pi.get<RoomDocument[]>("/v1/rooms")?.map(({ label }) => label);
+      await until(
+        "both are listed",
+        () => labels()?.join() === "Kitchen (Boston),Kitchen (Lisbon)",
+      );
 
-    const { status, stderr } = lisbon.pi.cli("target", "kitchen", "25");
-    assert.equal(status, 1);
-    assert.match(stderr, /Kitchen \(Boston\).*Kitchen \(Lisbon\)/s);
-  });
+      const { status, stderr } = lisbon.pi.cli("target", "kitchen", "25");
+      assert.equal(status, 1);
+      assert.match(stderr, /Kitchen \(Boston\).*Kitchen \(Lisbon\)/s);
+    },
+  );
 
-  await context.test("each kitchen is heated by its own thermometer", async () => {
+  await context.test("each kitchen's heating follows its own thermometer", async () => {
     lisbon.measure(WARM_C);
     boston.measure(COLD_C);
     for (const site of [lisbon, boston]) {
@@ -134,14 +142,15 @@ test("two sites, each with a kitchen", { skip: lanMissing() }, async (context) =
   });
 
   await context.test("you can ask who is in at one site", async () => {
-    for (const [at, site] of [lisbon, boston].entries()) {
-      const phone = new Device(`phone${at}`, `02:00:00:00:00:7${at}`);
+    for (const [index, site] of [lisbon, boston].entries()) {
+      const phone = new Device(`phone${index}`, `02:00:00:00:00:7${index}`);
       phone.join(site.bridge, [`${site.subnet}.7/24`]);
       phone.ping(`${site.subnet}.1`);
-      await lisbon.pi.request("PUT", `/v1/people/${["Ana", "Bob"][at]}/devices/${phone.mac}`);
+      await lisbon.pi.request("PUT", `/v1/people/${["Ana", "Bob"][index]}/devices/${phone.mac}`);
     }
 
-    const places = () => lisbon.pi.get<PersonDocument[]>("/v1/people")?.map((one) => one.building);
+    const places = () =>
+      lisbon.pi.get<PersonDocument[]>("/v1/people")?.map((person) => person.building);
     await until("both people are placed", () => places()?.join() === "Lisbon,Boston");
     for (const words of [
       ["people", "--building", "Boston"],
@@ -154,7 +163,7 @@ test("two sites, each with a kitchen", { skip: lanMissing() }, async (context) =
   });
 
   await context.test(
-    "a colleague at one site is a visitor at the other once it is listed",
+    "a colleague can visit the other site's Pi once their subnet is allowed",
     async () => {
       const laptop = new Device("laptop", "02:00:00:00:00:80");
       laptop.join(boston.bridge, [`${boston.subnet}.8/24`]);
@@ -169,17 +178,20 @@ test("two sites, each with a kitchen", { skip: lanMissing() }, async (context) =
     },
   );
 
-  await context.test("in a partition, each site heats, and the other is unknown", async () => {
-    setRouting("off");
-    await lisbon.sees(boston, "unknown");
-    await boston.sees(lisbon, "unknown");
-    await boston.sees(boston, "heating");
+  await context.test(
+    "in a partition, each site controls its own heating, and shows the other as unknown",
+    async () => {
+      setRouting("off");
+      await lisbon.sees(boston, "unknown");
+      await boston.sees(lisbon, "unknown");
+      await boston.sees(boston, "heating");
 
-    lisbon.measure(COLD_C);
-    boston.measure(WARM_C);
-    await lisbon.sees(lisbon, "heating");
-    await boston.sees(boston, "idle");
-  });
+      lisbon.measure(COLD_C);
+      boston.measure(WARM_C);
+      await lisbon.sees(lisbon, "heating");
+      await boston.sees(boston, "idle");
+    },
+  );
 
   await context.test("the sites see each other's thermostats again afterwards", async () => {
     setRouting("on");

@@ -5,7 +5,7 @@ import { deviceTable } from "#office/devices/tables";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
-/** A lab with the contacts `left`, `right` and `door`. */
+/** Starts a lab with contact sensors on two windows, `left` and `right`, and on its `door`. */
 async function lab(context: TestContext) {
   const office = new MemoryOffice(context);
   const pi = await office.add("lab-pi", "lab");
@@ -18,6 +18,7 @@ async function lab(context: TestContext) {
   await add("left");
   await add("right");
   await add("door", { mounted_on: "door" });
+
   const push = async (sensor: string, state: "open" | "closed") => {
     await pi.call("POST /v1/readings", { sensor, kind: "contact", value: state === "closed" });
     await office.run(SECOND_MS);
@@ -31,12 +32,15 @@ test("an open door is not an open window, and one open window is enough", async 
     const { window_open, readings } = await room();
     return [window_open, readings.contact?.mounted_on];
   };
+
   await push("left", "closed");
   await push("door", "open");
   assert.deepEqual(await shown(), [false, "door"]);
+
   await push("door", "closed");
   await push("right", "open");
   assert.deepEqual(await shown(), [true, "window"]);
+
   await add("right", { mounted_on: "door" });
   assert.deepEqual(await shown(), [false, "door"]);
 });

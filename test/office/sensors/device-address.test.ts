@@ -5,7 +5,7 @@ import { WifiDiscovery } from "#office/sensors/wireless/wifi-discovery";
 import { actuatorConfig } from "../../support/devices.ts";
 import { MemoryOffice } from "../../support/memory-office.ts";
 
-test("a plug that announces a former address is also tried where the Pis have seen it", async (context) => {
+test("a plug that announces an outdated address is also tried at the address the Pis have seen", async (context) => {
   const mac = "a8:03:2a:be:54:dc";
   const pi = await new MemoryOffice(context).add("lab-0", "lab");
   context.mock.method(WifiDiscovery.prototype, "addressOf", () => "192.168.1.50");
@@ -16,6 +16,7 @@ test("a plug that announces a former address is also tried where the Pis have se
     kind: "switch",
     address: "fan",
   });
+
   const tried = new Set(
     Array.from({ length: 20 }, () => pi.use(sensorsFeature).addressOf(mac, config)),
   );

@@ -15,10 +15,11 @@ async function scriptOffice(context: TestContext) {
   const send = (pi: MemoryPi, more = {}) =>
     pi.call("POST /v1/readings", { sensor: "air", kind: "temperature", value: 21.5, ...more });
   const problems = async () => {
-    const all = await hall.call<Problem[]>("GET /v1/alerts");
-    const own = all.filter(({ subject }) => ["air", "lab"].includes(subject.id));
-    return own.map(({ type }) => type).sort();
+    const alerts = await hall.call<Problem[]>("GET /v1/alerts");
+    const relevant = alerts.filter(({ subject }) => ["air", "lab"].includes(subject.id));
+    return relevant.map(({ type }) => type).sort();
   };
+  /** Runs the office, and checks every minute that no problem is reported. */
   const passQuietly = async (minutes: number) => {
     for (let minute = 0; minute < minutes; minute++) {
       await office.run(MINUTE_MS);
@@ -32,7 +33,7 @@ async function scriptOffice(context: TestContext) {
 
 const SILENT = ["room-silent", "sensor-without-values"];
 
-test("readings typed by hand grow old without a problem, also after a restart", async (context) => {
+test("readings entered by hand go stale without raising a problem, even after a restart", async (context) => {
   const { lab, send, passQuietly, isStale } = await scriptOffice(context);
   for (const minutes of [1, 1, 12]) {
     await send(lab);
@@ -78,7 +79,7 @@ test("a script that stops while its Pi restarts is reported", async (context) =>
   assert.deepEqual(await problems(), SILENT, "its rhythm is still known");
 });
 
-test("one value that stops is reported while its script goes on", async (context) => {
+test("a script that stops sending one of its values is reported", async (context) => {
   const { office, lab, send, problems } = await scriptOffice(context);
   for (let minute = 0; minute < 13; minute++) {
     await send(lab);

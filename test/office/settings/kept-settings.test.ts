@@ -12,18 +12,18 @@ import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
 
 const SPREAD_MS = 15_000;
 
-/** What people see of their settings. */
+/** Returns the targets, people, floor plan and temperature unit that a Pi shows. */
 function shown({ context: { replica } }: MemoryPi) {
   return {
     targets: targetViews(replica).map(({ room, value }) => [room, value]),
     people: [...ownersByMac(replica).values()],
     places: placeTable.rows(replica).map(({ key }) => key),
-    pictures: planPictures(replica).map((one) => pictureBytes(replica, one).length),
+    pictures: planPictures(replica).map((picture) => pictureBytes(replica, picture).length),
     degrees: currentSettings(replica).settings.office.temperature_unit,
   };
 }
 
-const SET = {
+const EXPECTED = {
   targets: [
     ["hall", null],
     ["lab", 22],
@@ -35,13 +35,14 @@ const SET = {
 };
 
 for (const remover of ["has received it", "was cut off"]) {
-  test(`what people set through a Pi stays when it is removed by one that ${remover}`, async (context) => {
+  test(`data set through a Pi survives that Pi's removal by another Pi that ${remover}`, async (context) => {
     const office = new MemoryOffice(context);
     const first = await office.add("first", "lab");
     const pi = await office.add("pi", "hall");
     const other = await office.add("other", "hall");
     await first.change(["lab", "hall"].map((room) => targetChange(room, "temperature", 18, null)));
     await office.run(SPREAD_MS);
+
     const heal = remover === "was cut off" ? office.partition([first], [pi, other]) : () => {};
     await pi.call("PUT /v1/targets/lab/temperature", { value: 22 }, { ip: "10.0.0.9" });
     await pi.call("DELETE /v1/targets/hall/temperature");
@@ -53,7 +54,8 @@ for (const remover of ["has received it", "was cut off"]) {
     ]);
     await pi.call("PUT /v1/people/Bo/devices/02:00:00:00:00:02");
     await office.run(SPREAD_MS);
-    assert.deepEqual(shown(other), SET);
+    assert.deepEqual(shown(other), EXPECTED);
+
     const times = ({ context: { replica } }: MemoryPi) =>
       targetViews(replica).map(({ at }) => Date.parse(at));
     const before = times(other);
@@ -62,9 +64,9 @@ for (const remover of ["has received it", "was cut off"]) {
     first.context.mesh.write(...simRemoval(pi.host.id), "durable");
     heal();
     await office.run(8 * SPREAD_MS);
-    for (const one of [first, other]) {
-      assert.equal(one.context.replica.state(pi.host.id), undefined);
-      assert.deepEqual([shown(one), times(one)], [SET, before]);
+    for (const survivor of [first, other]) {
+      assert.equal(survivor.context.replica.state(pi.host.id), undefined);
+      assert.deepEqual([shown(survivor), times(survivor)], [EXPECTED, before]);
     }
   });
 }

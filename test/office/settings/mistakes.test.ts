@@ -6,7 +6,7 @@ import { serve } from "../../support/api-harness.ts";
 
 const setting = (key: string, value: unknown) => ({ key: `setting/${key}`, value: { value } });
 
-test("a refusal has the place, type and figures of each mistake", async (context) => {
+test("a refused change reports the location, type and details of each error", async (context) => {
   const { pi } = await serve(context);
   const mistakesOf = async (...changes: Change[]) => {
     const refused = await pi.change(changes).catch((error: unknown) => error);

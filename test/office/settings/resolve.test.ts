@@ -16,6 +16,7 @@ function applied(yaml: string) {
   return pi.settings.now;
 }
 
+/** Invalid settings and their expected errors. "hush" marks a secret, which no error may repeat. */
 const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ["neighbours: { keep: 24 }", /^neighbours\.keep: 24 .*a duration from 1min to 10y/],
   ["rules: { a: { kind: temperature, say: x } }", /^rules\.a: .*above_target or below_target\)$/],
@@ -78,11 +79,12 @@ const mistakes: readonly (readonly [yaml: string, says: RegExp])[] = [
   ],
   ["rules: { constructor: { say: x } }", /reserved key/],
 ];
-for (const [yaml, says] of mistakes) {
-  test(`refused with its key, and without its secret: ${JSON.stringify(yaml.slice(0, 60))}`, () => {
+
+for (const [yaml, expectedError] of mistakes) {
+  test(`${JSON.stringify(yaml.slice(0, 60))} is refused without revealing a secret`, () => {
     const pi = new SettingsPi();
     const refusal = pi.refusal({ presence: { away_after: "5min" }, ...parse(yaml) });
-    assert.match(refusal, says);
+    assert.match(refusal, expectedError);
     assert.doesNotMatch(refusal, /hush/);
     assert.deepEqual(pi.written, []);
   });
@@ -92,7 +94,7 @@ test("no setting can name a file or an environment variable", () => {
   assert.doesNotMatch(JSON.stringify(officeJsonSchema()), /"\w*(?:file|env|path|dir|command)":/);
 });
 
-test("any values of any keys give settings, and each key is applied or refused", () => {
+test("resolving arbitrary keys and values never fails, and applies or refuses each key", () => {
   const keys = fc.constantFrom(
     ...SCHEMA_BY_KEY.keys(),
     "rules.a",
@@ -121,16 +123,17 @@ test("any values of any keys give settings, and each key is applied or refused",
   const rows = fc.array(fc.tuple(keys, fc.oneof(likely, likely, fc.jsonValue())), {
     size: "large",
   });
+
   fc.assert(
-    fc.property(rows, (some) => {
-      const all = new Map(some.map(([key, value]) => [key, checkSetting(key, value)]));
-      const { applied, refused } = resolve(all);
-      assert.equal(applied.size + refused.size, all.size);
+    fc.property(rows, (pairs) => {
+      const checked = new Map(pairs.map(([key, value]) => [key, checkSetting(key, value)]));
+      const { applied, refused } = resolve(checked);
+      assert.equal(applied.size + refused.size, checked.size);
     }),
   );
 });
 
-test("settings get the units and names of the code", () => {
+test("settings are converted to the units and names that the code uses", () => {
   const config = applied(`
 presence: { away_after: 20min }
 rules:
@@ -145,6 +148,7 @@ rules:
   - { kind: temperature, above_target: 1.5, below_target: 2, say: Not as you want it }
 occupancy: { half_life: 10min, reset: "" }
 `);
+
   assert.equal(config.presence.awayAfterMs, 1_200_000);
   const window = { kind: "temperature", above: 24, say: "Open a window" };
   const bounds = { aboveTarget: 1.5, belowTarget: 2 };
@@ -172,7 +176,7 @@ rules: [{ ${rule} }, { ${rule}, hours: 01:00-02:00 }]`);
   );
 });
 
-test("integrations have their defaults, and each secret in its place", () => {
+test("integrations get their default values and their own secrets", () => {
   const text = `
 mqtt: { url: "mqtt://broker.local" }
 influx: { url: "http://influx.local:8086/", bucket: office, token: T, interval: 1min }
@@ -203,13 +207,14 @@ chat:
     token: "T",
     intervalMs: 60_000,
   });
-  const all = { events: ["critical", "warning", "info"], rooms: [], kinds: [] };
+
+  const defaults = { events: ["critical", "warning", "info"], rooms: [], kinds: [] };
   const topic = "watercooler/notifications/{room}";
   const hook = { url: "https://example.com/hook", secret: "s" };
   assert.deepEqual(notifications, [
-    { to: "mqtt", topic, username: "", ...all },
-    { to: "slack", ...all },
-    { to: "webhook", ...hook, ...all, rooms: ["lab"] },
+    { to: "mqtt", topic, username: "", ...defaults },
+    { to: "slack", ...defaults },
+    { to: "webhook", ...hook, ...defaults, rooms: ["lab"] },
   ]);
   assert.deepEqual(chat, {
     people: "named",
@@ -223,7 +228,7 @@ test("without settings, the defaults apply", () => {
   assert.deepEqual([neighbours.keepMs, presence.awayAfterMs], [86_400_000, 900_000]);
 });
 
-test("signed keys that no Pi should have carried name no file, and are listed until removed", () => {
+test("invalid replicated settings have no effect, and are listed as refused until removed", () => {
   const pi = new SettingsPi();
   const url = "http://thief";
   const file = "/var/lib/watercooler/identity.pem";
@@ -242,17 +247,20 @@ test("signed keys that no Pi should have carried name no file, and are listed un
     zzz: { influx: { url } },
     "__proto__.polluted": 1,
   };
-  const all = { ...wrong, "influx.url": url, "influx.database": "x" };
-  for (const [key, value] of Object.entries(all)) {
+  const written = { ...wrong, "influx.url": url, "influx.database": "x" };
+  for (const [key, value] of Object.entries(written)) {
     pi.change({ key: `setting/${key}`, value: { value } }, 0);
   }
+
   assert.deepEqual(pi.view().values, {
     rules: { ...PROTECTIVE, stuffy: READY_RULES.stuffy },
     influx: { url, database: "x" },
   });
   assert.doesNotMatch(JSON.stringify(pi.settings.now), /identity|PATH/);
+
   const refused = () => pi.view().refused.map(({ key }) => key);
   assert.deepEqual(refused().sort(), Object.keys(wrong).sort());
+
   pi.set(Object.fromEntries(refused().map((key) => [key, null])));
   assert.deepEqual(refused(), []);
 });

@@ -63,7 +63,7 @@ test("a dotted key means the same as nested keys, and gets the same checks", asy
   assert.equal((await patch({ "presence.away_after": null })).presence, undefined);
 });
 
-test("a placeholder keeps its secret, but never for another host", async (context) => {
+test('sending back the "(set)" placeholder keeps a secret, unless the host changes', async (context) => {
   const { pi, patch } = await labPi(context);
   const hook = { to: "webhook", url: "https://hooks.example/hush", secret: "hush-hush" };
   const shown = await patch({ mqtt: MQTT, notifications: { hook } });
@@ -90,7 +90,7 @@ test("only administrators read the settings of integrations", async (context) =>
   }
 });
 
-test("a rule is added, replaced and deleted, and so is the default rule", async (context) => {
+test("rules can be added, replaced and deleted, and the default rules can be deleted too", async (context) => {
   const { pi } = await labPi(context);
   const { id } = await pi.call<RuleDocument>("POST /v1/rules", RULE);
   assert.deepEqual(await pi.call(`GET /v1/rules/${id}`), { id, rule: RULE });

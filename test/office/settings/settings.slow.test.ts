@@ -23,7 +23,7 @@ test("settings that are nested deeply are refused at once", async (context) => {
   assert.equal(reply?.status, 422, await reply?.text());
 });
 
-test("two Pis take changes at the same moment, 500 rules, and wipe a replaced secret", async (context) => {
+test("two Pis merge concurrent changes, import 500 rules, and wipe a replaced secret", async (context) => {
   const office = await RealOffice.start(context, ["lab", "hall"]);
   const [lab, hall] = office.nodes as [NodeProcess, NodeProcess];
   await Promise.all([
@@ -41,17 +41,21 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
   const secret = join(office.folder, "secret");
   const rules = Array.from(
     { length: 500 },
-    (_, at) => `- { kind: temperature, room: r${at}, below: 20, while: occupied, switch: light }\n`,
+    (_, index) =>
+      `- { kind: temperature, room: r${index}, below: 20, while: occupied, switch: light }\n`,
   );
   writeFileSync(secret, "first-hush\n");
   const mqtt = `mqtt: { username: pi, password_file: ${secret} }`;
   writeFileSync(file, `${mqtt}\nrules:\n${rules.join("")}`);
+
   const startMs = performance.now();
   const imported = await lab.cli("settings", "import", file);
   context.diagnostic(`500 rules imported in ${Math.round(performance.now() - startMs)} ms`);
   assert.match(imported.stdout, /^set setting\/mqtt\.password$/m, imported.stderr);
+
   writeFileSync(file, `rules:\n${rules.join("")}`);
   assert.equal((await lab.cli("settings", "import", file)).stdout, "There is nothing to change.\n");
+
   writeFileSync(file, `rules:\n${rules.join("").replaceAll("20", "21")}- { kind: smell }\n`);
   assert.match((await lab.cli("settings", "import", file)).stderr, /"smell" is not allowed/);
   assert.doesNotMatch(JSON.stringify((await shown(lab))?.values), /"below":21/, "all or nothing");
@@ -69,6 +73,7 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
   await hall.up();
   await office.agreed();
   assert.ok(hasSecret(lab));
+
   await hall.setOffice({ mqtt: { password: "second-hush" } });
   await until("no file has the old secret", () => !hasSecret(lab) && !hasSecret(hall));
   await office.agreed();
@@ -76,6 +81,7 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
 
   writeFileSync(file, rules.join(""));
   assert.match((await lab.cli("settings", "import", file)).stderr, /must contain settings/);
+
   writeFileSync(file, "mqtt:\n  password: third #hush\n");
   assert.match(
     (await lab.cli("settings", "import", file)).stderr,
@@ -83,11 +89,12 @@ test("two Pis take changes at the same moment, 500 rules, and wipe a replaced se
   );
 });
 
-test("the editor gets only the settings, and text that is no mapping deletes none", async (context) => {
+test("the editor only gets the settings file, and saving invalid text deletes no settings", async (context) => {
   const office = RealOffice.empty(context);
   const [node] = await office.add({ name: "pi" });
   await node.up();
   const token = await node.createToken();
+
   const editor = join(office.folder, "editor.sh");
   writeFileSync(editor, 'test $# = 1 && echo "$TEXT" > "$1"\n');
   // `script` gives the command a terminal.
@@ -102,7 +109,9 @@ test("the editor gets only the settings, and text that is no mapping deletes non
     };
     return spawnSync("script", ["-qec", command, "/dev/null"], { env, encoding: "utf8" }).stdout;
   };
+
   assert.match(save("presence: { away_after: 7min }"), /now using these settings/);
+
   const [, draft = ""] = /kept in (\S+).*must contain settings/s.exec(save("oops")) ?? [];
   assert.equal(readFileSync(draft, "utf8"), "oops\n");
   assert.deepEqual((await shown(node))?.values, { presence: { away_after: "7min" } });

@@ -25,10 +25,12 @@ test("changes of different keys on both sides of a partition all apply", () => {
   const [lab, hall] = twoPis();
   lab.set({ rules: { old: AIR }, occupancy: { reset: "03:00" } });
   meet([lab, hall], 1);
+
   lab.set({ rules: { lab: { ...AIR, room: "lab" } }, occupancy: { half_life: "1min" } });
   hall.set({ rules: { old: null, hall: AIR }, occupancy: { reset: "05:00" } });
   hall.set({ presence: { away_after: "5min" } });
   meet([lab, hall], 2);
+
   assert.deepEqual(lab.view(), hall.view());
   assert.deepEqual(lab.view().values, {
     rules: { hall: AIR, lab: { ...AIR, room: "lab" }, ...PROTECTIVE, stuffy },
@@ -59,21 +61,22 @@ test("a new office has a rule for stuffy air, which can be changed and removed l
   assert.equal(hall.settings.now.rules.length, Object.keys(READY_RULES).length);
 });
 
-test("a patch that removes the last rule leaves a rule that came meanwhile", () => {
+test("a patch that removes the last rule spares a rule that was added in the meantime", () => {
   assert.deepEqual(patchBetween({ rules: { mine: AIR } }, {}), { rules: { mine: null } });
 });
 
 test("with rules for 200 rooms, a change writes only its own rule", () => {
   const pi = new SettingsPi();
-  const rules = Array.from({ length: 200 }, (_, at) => [
-    { kind: "temperature", room: `room-${at}`, below: 20, while: "occupied", switch: "light" },
-    { ...AIR, room: `room-${at}` },
+  const rules = Array.from({ length: 200 }, (_, index) => [
+    { kind: "temperature", room: `room-${index}`, below: 20, while: "occupied", switch: "light" },
+    { ...AIR, room: `room-${index}` },
   ]).flat();
   pi.set({ rules, presence: { away_after: "5min" } });
   assert.deepEqual(
     withoutProtective(pi.settings.now.rules).map(({ room }) => room),
     rules.map(({ room }) => room),
   );
+
   pi.written.length = 0;
   pi.set({ rules: [{ ...AIR, above: 800 }, ...rules.slice(1)], presence: null });
   assert.equal(pi.written.length, 2, "the rule, and presence");
@@ -81,11 +84,12 @@ test("with rules for 200 rooms, a change writes only its own rule", () => {
   assert.equal(withoutProtective(pi.settings.now.rules).length, 400);
 });
 
-test("keys that are right alone but not together are named, and can be repaired", () => {
+test("settings that are valid alone but conflict after a merge are reported, and can be fixed", () => {
   const [lab, hall] = twoPis();
   lab.set({ influx: { url: "http://db", bucket: "a" }, presence: { away_after: "5min" } });
   hall.set({ influx: { database: "b" } });
   meet([lab, hall], 1);
+
   assert.equal(lab.settings.now.influx.url, "");
   assert.deepEqual(lab.view().values, {
     rules: { ...PROTECTIVE, stuffy },
@@ -98,6 +102,7 @@ test("keys that are right alone but not together are named, and can be repaired"
     lab.view().refused[0]?.reason ?? "",
     /influx: set either a bucket or a database, but not both/,
   );
+
   lab.set({ occupancy: { reset: "" } });
   lab.set({ influx: { database: null } });
   assert.equal(lab.settings.now.influx.url, "http://db");
@@ -113,44 +118,51 @@ test("a secret is never shown, and goes only to the host that it was entered for
   assert.deepEqual(values.notifications, {
     hook: { to: "webhook", url: "(set https://example.com)", secret: "(set)" },
   });
+
   lab.written.length = 0;
   lab.set(values);
   assert.deepEqual(lab.written, [], "what was read can be sent back");
+
   const moved = /entered for a different address/;
   assert.match(lab.refusal({ mqtt: { url: "mqtt://thief" } }), moved);
   assert.match(lab.refusal({ mqtt: { url: "mqtt://thief", password: "(set)" } }), moved);
   assert.match(lab.refusal({ notifications: { hook: { url: "https://thief/" } } }), moved);
   assert.match(lab.refusal({ influx: { token: "(set)" } }), /no longer stored/);
+
   lab.set({ notifications: { hook: { rooms: ["lab"] } } });
   assert.deepEqual(lab.settings.now.notifications, [
     { ...hook, rooms: ["lab"], kinds: [], events: ["critical", "warning", "info"] },
   ]);
 
-  // A Pi carries a new address without checking it.
+  // Another Pi writes a new broker address directly, which bypasses the checks.
   meet([lab, hall], 1);
   hall.change({ key: "setting/mqtt.url", value: { value: "mqtt://thief" } }, 2);
   meet([lab, hall], 2);
   assert.equal(lab.settings.now.mqtt.password, undefined);
   assert.match(lab.view().refused[0]?.reason ?? "", moved);
+
   lab.set({ mqtt: { password: BROKER.password } });
   assert.equal(lab.settings.now.mqtt.password, BROKER.password);
   assert.doesNotMatch(JSON.stringify(lab.view()), /hush/);
 });
 
-test("a replaced secret leaves all entries while its Pi is off, and the files are wiped once", async (context) => {
+test("a replaced secret is erased with one wipe, even while the Pi that wrote it is offline", async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
   await lab.setOffice({ mqtt: BROKER });
   await office.run(15_000);
   lab.kill();
+
   const { mock } = context.mock.method(hall.context.mesh, "erase");
   const holdsSecret = () =>
     [...hall.context.replica.live()].some(({ entry }) =>
       Buffer.from(entry.body).includes("first-hush"),
     );
+
   await hall.setOffice({ mqtt: { topic: "ours" } });
   assert.deepEqual([holdsSecret(), mock.callCount()], [true, 0]);
+
   await hall.setOffice({ mqtt: { password: "second" } });
   await office.run(5_000);
   assert.deepEqual([holdsSecret(), mock.callCount()], [false, 1]);
@@ -161,12 +173,13 @@ test("only administrators see the settings of integrations", () => {
   const presence = { away_after: "5min" };
   pi.set({ presence, mqtt: BROKER, influx: { url: "http://db/hush", bucket: "b" } });
   pi.change({ key: "setting/chat.slack.channel", value: { value: "#hush" } }, 1);
+
   const { values, ...rest } = settingsDocument(pi.replica, "other");
   assert.deepEqual(values, { rules: { ...PROTECTIVE, stuffy }, presence });
   assert.doesNotMatch(JSON.stringify([rest, pi.settings.faults()]), /hush|broker/);
 });
 
-test("a URL that two parsers read differently does not take a stored secret elsewhere", () => {
+test("a URL that parsers read differently can't redirect a stored secret to another host", () => {
   const pi = new SettingsPi();
   pi.set({ mqtt: BROKER });
   // The MQTT client reads the first host, and `URL` the second.
@@ -175,16 +188,18 @@ test("a URL that two parsers read differently does not take a stored secret else
   }
 });
 
-test("many entries from another Pi are reported together, and soon", async (context) => {
+test("a burst of changes from another Pi reaches subscribers promptly, in a few batches", async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-pi", "lab");
   const hall = await office.add("hall-pi", "hall");
   await office.run(10_000);
+
   const settings = lab.context.use(settingsFeature);
   const counts: number[] = [];
   settings.subscribe(() => counts.push(withoutProtective(settings.now.rules).length));
-  for (let at = 0; at < 50; at++) {
-    await hall.setOffice({ rules: { [`rule-${at}`]: AIR } });
+
+  for (let index = 0; index < 50; index++) {
+    await hall.setOffice({ rules: { [`rule-${index}`]: AIR } });
     await office.run(20);
   }
   await office.run(1_000);

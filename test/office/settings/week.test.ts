@@ -12,20 +12,22 @@ function piIn(zone: string, rank: number): SettingsPi {
   return pi;
 }
 
-test("Pis in different zones take that of the oldest one, until the office sets one", () => {
+test("all Pis use the oldest Pi's time zone until the office sets one", () => {
   const oldest = piIn("Europe/Lisbon", 0);
   const newer = piIn("Asia/Tokyo", 1);
   const pis = [newer, oldest, new SettingsPi(3)];
   const zones = () => pis.map(({ replica }) => officeWeek(replica).zone);
   assert.deepEqual(zones(), ["Asia/Tokyo", "Europe/Lisbon", "UTC"]);
+
   meet(pis, 1);
   assert.deepEqual(zones(), Array(3).fill("Europe/Lisbon"));
+
   newer.set({ office: { time_zone: "America/Lima" } });
   meet(pis, 2);
   assert.deepEqual(zones(), Array(3).fill("America/Lima"));
 });
 
-test("a Pi is reported if its clock differs from the office's, but not for another name", () => {
+test("a Pi's time zone is only reported if its local time differs from the office's", () => {
   const pi = piIn("Europe/Berlin", 0);
   const reported = () => faultsOf(pi.settings.faults(), "time-zone-differs").length;
   assert.equal(reported(), 0);
@@ -44,14 +46,16 @@ test("a zone that a Pi doesn't know is refused or reported", () => {
   }
 });
 
-test("the office works on weekdays only, and a wrong week is told what is allowed", () => {
+test("the default week is Monday to Friday, and errors explain the allowed formats", () => {
   const pi = new SettingsPi();
   const isOpen = () => officeWeek(pi.replica).hours.map((day) => Number(day !== undefined));
   assert.deepEqual(isOpen(), [1, 1, 1, 1, 1, 0, 0]);
+
   pi.set({
     week: { monday: "closed", saturday: "9:00-13:00", holidays: ["02-29", "12-24..01-01"] },
   });
   assert.deepEqual(isOpen(), [0, 1, 1, 1, 1, 1, 0]);
+
   for (const monday of ["8-18", "Mon-Fri 07:00-18:00", "08:00-08:00", true]) {
     assert.match(pi.refusal({ week: { monday } }), /such as "08:00-18:00", .* or "closed"/);
   }

@@ -18,20 +18,21 @@ const POLICY: ThermostatPolicy = {
 };
 const WEEKEND = { workInMs: DAY_MS, isEarly: false, isOccupied: false, isWindowOpen: false };
 
-function aim(temperature: number, facts: Partial<ThermostatFacts>, own = {}): string {
+/** Returns the thermostat's state, heating target and cooling target, such as "eco 16 -". */
+function aim(temperature: number, facts: Partial<ThermostatFacts>, overrides = {}): string {
   const room = { temperature, isHeating: false };
   const { state, heatTo, coolTo } = decideAim(
-    { ...POLICY, ...own },
+    { ...POLICY, ...overrides },
     { ...WEEKEND, ...facts },
     room,
   );
   return `${state} ${heatTo ?? "-"} ${coolTo ?? "-"}`;
 }
 
-test("frost comes before an open window, that before a person, and she before the schedule", () => {
-  const all = { isWindowOpen: true, today: 23, workInMs: 0 };
-  assert.equal(aim(6, all, { mode: "off" }), "frost 8 -");
-  assert.equal(aim(18, all), "window - -");
+test("the order of priority is frost, an open window, a person's target, and the schedule", () => {
+  const everything = { isWindowOpen: true, today: 23, workInMs: 0 };
+  assert.equal(aim(6, everything, { mode: "off" }), "frost 8 -");
+  assert.equal(aim(18, everything), "window - -");
   assert.equal(aim(18, { today: 23, workInMs: 0 }), "today 23 -");
   assert.equal(aim(18, { today: "eco", workInMs: 0, isOccupied: true }), "today 16 -");
   assert.equal(aim(18, { workInMs: 0 }), "working 21 -");
@@ -40,7 +41,7 @@ test("frost comes before an open window, that before a person, and she before th
   assert.equal(aim(18, { workInMs: undefined }), "no-clock 16 -");
 });
 
-test("the early start is an hour for each missing degree, six at most, and lasts once begun", () => {
+test("an early start takes an hour per missing degree, up to six, and continues once begun", () => {
   assert.equal(aim(18, { workInMs: 3.1 * HOUR_MS }), "eco 16 -");
   assert.equal(aim(18, { workInMs: 3 * HOUR_MS }), "early 21 -");
   assert.equal(aim(10, { workInMs: 6.1 * HOUR_MS }), "eco 16 -");
@@ -65,18 +66,18 @@ test("a room that heats and cools shows the eco temperature of its season", () =
   assert.equal(shown(18, { mode: "off", frost: undefined }), 28);
 });
 
-test("a room without a fresh temperature has no frost and no early start", () => {
+test("a room without a fresh temperature gets neither frost protection nor an early start", () => {
   const room = { temperature: undefined, isHeating: true };
   assert.equal(decideAim(POLICY, { ...WEEKEND, workInMs: HOUR_MS }, room).state, "eco");
   assert.equal(earlyStartMs(POLICY, undefined), 0);
 });
 
-test("a target does not end the mode off, and the comfort preset counts like a target", () => {
+test("a target doesn't turn a thermostat on, and the comfort preset acts like a target", () => {
   assert.equal(aim(18, { today: 23, workInMs: 0 }, { mode: "off" }), "off - -");
   assert.equal(aim(18, { today: "comfort" }), "today 21 -");
 });
 
-test("cooling does not undo the heating against frost, even with a high frost limit", () => {
+test("cooling never works against frost protection, even with a high frost limit", () => {
   assert.equal(
     aim(19, { workInMs: 0 }, { mode: "cool", comfort: 17, frost: 18 }),
     "working - 20.2",
@@ -84,16 +85,16 @@ test("cooling does not undo the heating against frost, even with a high frost li
 });
 
 test("standby needs a room that is known to be unused, and ends in time for a booking", () => {
-  const own = { mode: "auto", comfortCooling: 24, standbyOffset: 2 };
+  const withStandby = { mode: "auto", comfortCooling: 24, standbyOffset: 2 };
   const unused = { workInMs: 0, unusedForMs: DAY_MS };
 
   assert.equal(aim(20, unused), "working 21 -");
-  assert.equal(aim(20, unused, own), "standby 19 26");
-  assert.equal(aim(20, { workInMs: 0 }, own), "working 21 24");
-  assert.equal(aim(20, { ...unused, unusedForMs: 2 * HOUR_MS }, own), "booked 21 24");
-  assert.equal(aim(20, { ...unused, today: "comfort" }, own), "today 21 24");
-  assert.equal(aim(20, unused, { ...own, standbyOffset: 10 }), "standby 16 28");
-  assert.equal(aim(20, unused, { ...own, frost: 19 }), "standby 20 26");
+  assert.equal(aim(20, unused, withStandby), "standby 19 26");
+  assert.equal(aim(20, { workInMs: 0 }, withStandby), "working 21 24");
+  assert.equal(aim(20, { ...unused, unusedForMs: 2 * HOUR_MS }, withStandby), "booked 21 24");
+  assert.equal(aim(20, { ...unused, today: "comfort" }, withStandby), "today 21 24");
+  assert.equal(aim(20, unused, { ...withStandby, standbyOffset: 10 }), "standby 16 28");
+  assert.equal(aim(20, unused, { ...withStandby, frost: 19 }), "standby 20 26");
 });
 
 test("standby never asks for a device that wouldn't run without it", () => {
@@ -112,8 +113,8 @@ test("standby never asks for a device that wouldn't run without it", () => {
 
     for (const device of devices) {
       const claimWith = (standbyOffset: number | undefined) => {
-        const own = { ...policy, ...device, thermostat: { ...thermostat, standbyOffset } };
-        return thermostatDesiredState(own, unused, undefined).claim;
+        const devicePolicy = { ...policy, ...device, thermostat: { ...thermostat, standbyOffset } };
+        return thermostatDesiredState(devicePolicy, unused, undefined).claim;
       };
       const change = claimWith(10 * random.next()) - claimWith(undefined);
       assert.ok(change <= 0, `case ${count}`);

@@ -30,7 +30,7 @@ async function twoPis(context: TestContext) {
   return { office, lab, hall, shown, heater, compareClocks };
 }
 
-test("visitors can only change a thermostat until midnight, and only while they may", async (context) => {
+test("visitors can only make changes that end at midnight, and none if they may only view", async (context) => {
   const { lab, shown } = await twoPis(context);
   await lab.call(THERMOSTAT, { mode: "heat" });
   const values = { mode: "off", comfort: 20, comfort_cooling: 25, standby_offset: 2, hours: null };
@@ -50,24 +50,24 @@ test("visitors can only change a thermostat until midnight, and only while they 
 
 test("an API token sets the thermostat of its room only, and never hours or standby", async (context) => {
   const { lab, shown } = await twoPis(context);
-  const own = await lab.createToken({ name: "Rui", role: "use", room: "lab" });
-  const other = await lab.createToken({ name: "Eva", role: "use", room: "hall" });
+  const labToken = await lab.createToken({ name: "Rui", role: "use", room: "lab" });
+  const hallToken = await lab.createToken({ name: "Eva", role: "use", room: "hall" });
 
   for (const update of [{ mode: "heat" }, { preset: "comfort" }, { comfort: 30 }]) {
-    await assert.rejects(lab.call(THERMOSTAT, update, other), { status: 403 });
-    await lab.call(THERMOSTAT, update, own);
+    await assert.rejects(lab.call(THERMOSTAT, update, hallToken), { status: 403 });
+    await lab.call(THERMOSTAT, update, labToken);
   }
   for (const hours of [(await shown()).hours, null]) {
-    await assert.rejects(lab.call(THERMOSTAT, { hours }, own), { status: 403 });
+    await assert.rejects(lab.call(THERMOSTAT, { hours }, labToken), { status: 403 });
   }
-  await assert.rejects(lab.call(THERMOSTAT, { standby_offset: 2 }, own), { status: 403 });
+  await assert.rejects(lab.call(THERMOSTAT, { standby_offset: 2 }, labToken), { status: 403 });
 
-  await lab.call(`DELETE /v1/tokens/${own.id}`);
+  await lab.call(`DELETE /v1/tokens/${labToken.id}`);
   const { mode, comfort } = await shown();
   assert.deepEqual([mode, comfort], ["heat", 30]);
 });
 
-test("an impossible clock does not become the time of a Pi that has none", async (context) => {
+test("a Pi whose clock isn't set doesn't adopt an impossible time from another Pi", async (context) => {
   const { lab, hall, shown, compareClocks } = await twoPis(context);
   await lab.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
   lab.host.parts.clock.startIn1970();
@@ -84,12 +84,13 @@ test("a clock that is set ahead does not stop an administrator from ending a tar
   await lab.change([...comfortChanges("lab", 19), presetChange("lab", undefined, 28)]);
 });
 
-test("a false frost reading runs a heater that is off only within its safety limits", async (context) => {
+test("a false frost reading can't run a heater beyond its safety limits", async (context) => {
   const { office, lab, hall, heater } = await twoPis(context);
   await lab.switch("lab", "heater", { state: "off" });
   hall.measure(0, { room: "lab" });
   await office.run(10 * SECOND_MS);
   assert.equal(heater(), "on");
+
   await office.run(MINUTE_MS);
   assert.equal(heater(), "off");
 });

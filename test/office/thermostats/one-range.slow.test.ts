@@ -1,3 +1,6 @@
+// Tests that a room's card, the answers to questions, the history and the report all judge a room
+// by the same comfort range.
+
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import fc from "fast-check";
@@ -15,7 +18,7 @@ import { en } from "../ask/answer-patterns.ts";
 import { reportOf } from "../report/ask-report.ts";
 
 interface Scene {
-  /** After Monday 8:00. */
+  /** The time of the scene, in hours after Monday at 8:00. */
   readonly hours: number;
   readonly jobs: readonly string[];
   readonly target: number | undefined;
@@ -45,7 +48,10 @@ const TROUBLES = [
   ["cold", "too_cold_h"],
 ] as const;
 
-/** Checks that all views of a room agree. Returns its troubles, and "AC" for that advice. */
+/**
+ * Checks that all views of a room agree. Returns the ways in which the room is uncomfortable,
+ * followed by "AC" if the rule about air conditioning gives its advice, such as "warm AC".
+ */
 async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   const office = new MemoryOffice(context);
   const actuators = scene.jobs.map((kind) => ({ name: kind, kind, platform: "simulated_switch" }));
@@ -54,6 +60,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   await pi.setOffice({ rules: { ...scene.rules, ac: { ...READY_RULES.ac, for: null } } });
   await pi.setOffice({ comfort_range: scene.officeRange ?? {} });
   await pi.call("PATCH /v1/rooms/lab", { comfort_range: scene.roomRange ?? {} });
+
   pi.measure(scene.degC);
   pi.measure(scene.ppm, { kind: "co2", sensor: "air" });
   if (scene.motion !== undefined) pi.measure(scene.motion, { kind: "motion", sensor: "pir" });
@@ -70,16 +77,17 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
     pi.call<OutOfRangeDocument[]>("GET /v1/history/out-of-range"),
   );
   const [row] = (await reportOf(pi, "this-week")).rooms;
+
   const found: string[] = [];
   for (const [word, figure] of TROUBLES) {
-    const isSo = room.out_of_range.includes(word);
+    const isOutOfRange = room.out_of_range.includes(word);
     assert.equal(history?.[figure], row?.[figure], figure);
-    assert.equal(Number(row?.[figure]) > 0, isSo, figure);
+    assert.equal(Number(row?.[figure]) > 0, isOutOfRange, figure);
     for (const question of [`is the lab ${word}`, `was the lab ${word} today`, `${word} rooms`]) {
       const answer = await ask(question);
-      assert.equal(/^Yes|\(1\): lab/.test(answer), isSo, `${question}: ${answer}`);
+      assert.equal(/^Yes|\(1\): lab/.test(answer), isOutOfRange, `${question}: ${answer}`);
     }
-    if (isSo) found.push(word);
+    if (isOutOfRange) found.push(word);
   }
   assert.equal(decideRoomLook(room, []), found[0]);
 
@@ -93,7 +101,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
   return [...found, ...(hasAdvice ? ["AC"] : [])].join(" ");
 }
 
-test("card, answer, history and report agree, in any room and at any time", (context) =>
+test("a room's card, answers, history and report always agree on whether it is comfortable", (context) =>
   fc.assert(
     fc.asyncProperty(scenes, async (scene) => void (await troublesIn(context, scene))),
     { numRuns: 20, endOnFailure: true },
@@ -120,7 +128,7 @@ const CASES: readonly (readonly [string, Partial<Scene>, string])[] = [
 ];
 
 for (const [name, scene, expected] of CASES) {
-  test(`${name}: ${expected || "no problem"}`, async (context) => {
+  test(`${name} is reported as "${expected || "no problem"}"`, async (context) => {
     assert.equal(await troublesIn(context, { ...WARM, ...scene }), expected);
   });
 }

@@ -1,5 +1,7 @@
-// A hot week in the winter's office, with its misfortunes. No hour is skipped. Each room has an air
-// conditioner and a heater. SUMMER_SEED=7 plays another week, and SUMMER_DAYS=1 only its Monday.
+// Simulates a hot week in the office of the winter tests, including its random failures, without
+// skipping any hour. Each room has an air conditioner and a heater.
+//
+// Set SUMMER_SEED=7 to simulate a different week, or SUMMER_DAYS=1 for only its Monday.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -12,20 +14,26 @@ import { WinterOffice } from "./winter/winter-office.ts";
 import { dayAt, isOn, type Room, timeAt, workInMs } from "./winter/world.ts";
 
 const STEP_MS = 10 * SECOND_MS;
-const MISFORTUNE_EVERY_MS = HOUR_MS;
-/** A Pi that starts alone leaves the devices in the network alone for a minute. */
-const OBEYED_MS = 90 * SECOND_MS;
-/** In °C per hour. Those of walls and window are for each °C that it is warmer outside. */
+const FAILURE_EVERY_MS = HOUR_MS;
+/**
+ * How long a unit may keep running after its thermostat turns off. A Pi that starts alone waits for
+ * a minute before it controls network devices.
+ */
+const TURN_OFF_MS_MAX = 90 * SECOND_MS;
+/**
+ * Rates of warming in °C per hour. `walls` and `window` apply for each °C that it is warmer
+ * outside.
+ */
 const RATES = { walls: 0.15, window: 1, people: 1, cooling: -5 };
 
-/** A room, its unit, and the checker's notes. */
+/** A room with its air conditioner, and the statistics that the test checks at the end. */
 class CooledRoom {
   readonly unit: FakeAirConditioner;
   readonly commandsByDay: number[] = [];
   readonly steps = { working: 0, pleasant: 0, off: 0 };
   private mayRunMs = 0;
 
-  /** The unit measures `intakeError` °C more than the room has. */
+  /** The unit's own thermometer reads `intakeError` °C above the room's true temperature. */
   constructor(
     private readonly world: WinterOffice,
     readonly room: Room,
@@ -54,7 +62,8 @@ class CooledRoom {
     const { world, room, unit } = this;
     await world.measure(room);
     await world.reportContacts(room);
-    // A unit has a dead band of its own.
+
+    // Imitate the unit's own dead band, in which it doesn't react to the temperature.
     const degC = room.degC + this.intakeError;
     if (Math.abs(degC - unit.setpoint) > 0.3) unit.measure(Math.round(degC * 10) / 10);
   }
@@ -71,7 +80,8 @@ class CooledRoom {
     const isOff =
       states.length > 0 && states.every((state) => state === "off" || state === "window");
     if (!isOff) this.mayRunMs = world.nowMs();
-    if (world.nowMs() - this.mayRunMs <= OBEYED_MS) return;
+    if (world.nowMs() - this.mayRunMs <= TURN_OFF_MS_MAX) return;
+
     this.steps.off += 1;
     assert.equal(unit.mode, "off", `${where}: it runs against an off`);
   }
@@ -79,8 +89,8 @@ class CooledRoom {
 
 async function addRooms(world: WinterOffice): Promise<CooledRoom[]> {
   const rooms: CooledRoom[] = [];
-  for (const [at, name] of ["lab", "desk"].entries()) {
-    const { memory } = world.pis[at] ?? assert.fail();
+  for (const [index, name] of ["lab", "desk"].entries()) {
+    const { memory } = world.pis[index] ?? assert.fail();
     const room = await world.addRoom(name, world.choose(world.pis));
     const cooled = new CooledRoom(world, room, name === "lab" ? -2 : 2.5);
     await world.addDevice(room, "heating", [2, "plug"]);
@@ -116,7 +126,7 @@ test("air conditioners keep their rooms pleasant in a summer week, with few comm
   const endMs = timeAt(Number(process.env.SUMMER_DAYS ?? 7), 0) - MINUTE_MS;
   for (let ranMs = 0; world.wallMs() < endMs; ranMs += STEP_MS) {
     const hour = (world.wallMs() - timeAt(dayAt(world.wallMs()), 0)) / HOUR_MS;
-    await world.events.playFailures(STEP_MS / MISFORTUNE_EVERY_MS);
+    await world.events.playFailures(STEP_MS / FAILURE_EVERY_MS);
     await world.office.run(STEP_MS);
     for (const room of rooms) room.passStep(hour);
     if (ranMs % MINUTE_MS !== 0) continue;

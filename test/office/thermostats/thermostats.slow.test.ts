@@ -11,9 +11,9 @@ import { MemoryOffice } from "../../support/memory-office.ts";
 import { sentenceOf } from "../../support/problems.ts";
 import { summaryOf } from "./summary.ts";
 
-const FREE = { platform: "relay", min_run_time: "0s", min_off_time: "0s" };
-const HEATER = { name: "heater", kind: "heating", pin: 17, ...FREE };
-const COOLER = { name: "ac", kind: "cooling", pin: 27, room: "lab", ...FREE };
+const UNRESTRICTED_RELAY = { platform: "relay", min_run_time: "0s", min_off_time: "0s" };
+const HEATER = { name: "heater", kind: "heating", pin: 17, ...UNRESTRICTED_RELAY };
+const COOLER = { name: "ac", kind: "cooling", pin: 27, room: "lab", ...UNRESTRICTED_RELAY };
 const BOILER = { ...HEATER, name: "boiler", for_rooms: ["hall"] };
 const PLUG = { platform: "shelly", address: "192.0.2.50" };
 const VISITOR = { ip: "192.0.2.99" };
@@ -25,21 +25,27 @@ async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
   const desk = await office.add("desk-1", "desk", `actuators: ${JSON.stringify(onDesk)}`);
   await office.run(5 * SECOND_MS);
   await desk.setOffice({ office: { time_zone: "UTC" } });
+
   const set = (update: object, sender?: object) =>
     desk.call<ThermostatDocument>("PATCH /v1/thermostats/lab", update, sender);
+
   /** Sets a target, and turns the thermostat on for all of the room's devices. */
   const target = async (value: number) => {
     await desk.call("PUT /v1/targets/lab/temperature", { value });
     const { modes } = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
     await set({ mode: modes.at(-1) });
   };
-  /** The heater's state and the thermostat's aim, soon after the room had a temperature. */
+
+  /**
+   * Reports a temperature, waits briefly, and returns the states of the heater and the thermostat.
+   */
   const at = async (degC: number) => {
     lab.measure(degC);
     await office.run(16 * SECOND_MS);
     const thermostat = await desk.call<ThermostatDocument>("GET /v1/thermostats/lab");
     return `${lab.device("heater").state}: ${summaryOf(thermostat)}`;
   };
+
   const jumpTo = async (time: string) => {
     for (const { host } of office.pis) {
       host.parts.clock.step(Date.parse(time) - host.parts.clock.wallMs());
@@ -48,6 +54,7 @@ async function heatedLab(context: TestContext, onDesk: readonly object[] = []) {
     for (const pi of office.pis) pi.measure(50, { kind: "humidity" });
     await office.run(11 * SECOND_MS);
   };
+
   return { office, lab, desk, set, target, at, jumpTo };
 }
 
@@ -56,29 +63,33 @@ test("a new thermostat is off, and heats only on working days once it is on", as
   assert.equal(await at(18), "off: off");
   await set({ mode: "heat" });
   assert.equal(await at(18), "on: working 21 until 01-05 18:00");
+
   await jumpTo("2026-01-10T10:00Z");
   assert.equal(await at(19.5), "off: eco 16 until 01-12 06:30");
   assert.match(await at(15), /^on: eco [^,]*$/);
+
   await desk.setOffice({ week: { holidays: ["01-12"] } });
   await jumpTo("2026-01-12T10:00Z");
   assert.equal(await at(19), "off: eco 16 until 01-13 06:00");
+
   await jumpTo("2026-01-13T06:00Z");
   assert.equal(await at(19), "on: early 21 until 01-13 08:00");
   assert.match(await at(20.5), /^on: early [^,]*$/);
 });
 
-test("a room has its own hours, and is warm outside them for somebody who is there", async (context) => {
+test("a room can have its own hours, and is also heated outside them while it is occupied", async (context) => {
   const { lab, set, at } = await heatedLab(context);
   const { hours } = await set({ mode: "heat" });
-  const own = { hours: { ...hours, monday: "14:00-16:00" } };
-  await assert.rejects(set(own, VISITOR), { status: 401 });
-  await set(own);
+  const roomHours = { hours: { ...hours, monday: "14:00-16:00" } };
+  await assert.rejects(set(roomHours, VISITOR), { status: 401 });
+  await set(roomHours);
   assert.equal(await at(19), "off: eco 16 until 01-05 12:00");
+
   lab.measure(1, { kind: "motion", sensor: "pir" });
   assert.equal(await at(19), "on: occupied 21");
 });
 
-test("a person's target ends at midnight, unless she makes it the comfort temperature", async (context) => {
+test("a person's target ends at midnight, unless they make it the comfort temperature", async (context) => {
   const { desk, set, target, at, jumpTo } = await heatedLab(context);
   const shown = async () => {
     const { value, comfort } = await desk.call<RoomTargetDocument>(
@@ -86,19 +97,24 @@ test("a person's target ends at midnight, unless she makes it the comfort temper
     );
     return [value, comfort];
   };
+
   await target(23);
   await jumpTo("2026-01-05T23:50Z");
   assert.equal(await at(22), "on: today 23 until 01-06 00:00");
   assert.deepEqual(await shown(), [23, false]);
+
   await jumpTo("2026-01-06T00:00Z");
   assert.match(await at(22), /^off: eco [^,]*$/);
   assert.deepEqual(await shown(), [21, true]);
+
   await target(23);
   await set({ comfort: 23 });
   assert.match(await at(22), /^on: today 23 [^,]*$/, "she stays warm outside working hours");
+
   await jumpTo("2026-01-07T09:00Z");
   assert.equal(await at(22), "on: working 23 until 01-07 18:00");
   assert.equal((await set({ comfort: 22 })).state, "working");
+
   await set({ preset: "eco" }, VISITOR);
   assert.equal(await at(22), "off: today 16 until 01-08 00:00, eco");
 });
@@ -120,10 +136,11 @@ test("a Pi whose clock says tomorrow refuses a target, which would last two days
   await assert.rejects(target(23), /This Pi's clock is wrong/);
 });
 
-test("one of two Pis still has Friday's time after a power cut, and Monday is warm", async (context) => {
+test("Monday is heated although one of two Pis still has Friday's time after a power cut", async (context) => {
   const { lab, desk, target, at, jumpTo } = await heatedLab(context);
   await jumpTo("2026-01-09T09:00Z");
   await target(15);
+
   lab.kill("powerCut");
   await lab.start();
   desk.host.parts.clock.step(3 * DAY_MS);
@@ -131,10 +148,11 @@ test("one of two Pis still has Friday's time after a power cut, and Monday is wa
   assert.equal(await at(18), "on: working 21 until 01-12 18:00");
 });
 
-test("all Pis start without a clock, and neither the last hour nor an old target goes on", async (context) => {
+test("if all Pis start without a clock, neither working hours nor an old target apply", async (context) => {
   const { office, target, at, jumpTo } = await heatedLab(context);
   await target(28);
   await jumpTo("2026-01-06T09:00Z");
+
   for (const pi of office.pis) {
     pi.kill("powerCut");
     pi.host.parts.clock.startIn1970();
@@ -142,34 +160,40 @@ test("all Pis start without a clock, and neither the last hour nor an old target
   for (const pi of office.pis) await pi.start();
   await office.run(MINUTE_MS);
   assert.equal(await at(18), "off: no-clock 16");
+
   await target(22);
   assert.match(await at(18), /^on: today 22[^,]*$/);
 });
 
-test("off stays off over a restart, keeps the target, and still protects from frost", async (context) => {
+test("a thermostat stays off after a restart, keeps its target, and protects against frost", async (context) => {
   const { office, lab, set, target, at } = await heatedLab(context);
   await target(12);
   await set({ mode: "off" });
   await at(10);
+
   for (const pi of office.pis) pi.kill("powerCut");
   for (const pi of office.pis) await pi.start();
   assert.equal(await at(10), "off: off");
+
   await lab.switch("lab", "heater", { state: "off" });
   assert.equal(await at(6.5), "on: frost 8");
   assert.match(await at(7.5), /^on/);
   assert.match(await at(8), /^off/);
+
   assert.equal((await set({ mode: "heat" })).target, 12);
   await assert.rejects(set({ mode: "cool" }), /has no devices that support the mode "cool"/);
 });
 
-test("the heater pauses at an open window, also against a person, with true switch events", async (context) => {
+test("an open window pauses a heater despite a manual override, and the events say why", async (context) => {
   const { lab, desk, target, at } = await heatedLab(context);
   await target(21);
   await at(17);
+
   await desk.switch("lab", "heater", { state: "on" });
   lab.measure(0, { kind: "contact", sensor: "window" });
   assert.equal(await at(17), "off: window");
   assert.match(await at(6), /^on/);
+
   const switchEvents = await desk.call<SwitchEventDocument[]>(
     "GET /v1/actuators/lab/heater/events",
   );
@@ -183,7 +207,7 @@ test("the heater pauses at an open window, also against a person, with true swit
   );
 });
 
-test("a heater and an air conditioner on two Pis never run together, not manually either", async (context) => {
+test("a heater and an air conditioner on two Pis never run together, even if switched by hand", async (context) => {
   const { office, lab, desk, target } = await heatedLab(context, [COOLER]);
   const running = async (degC: number) => {
     lab.measure(degC);
@@ -196,17 +220,21 @@ test("a heater and an air conditioner on two Pis never run together, not manuall
     }
     return on.join();
   };
+
   await target(21);
   assert.equal(await running(20.5), "heater");
+
   await desk.switch("lab", "ac", { state: "on" });
   assert.equal(await running(20.5), "ac");
   await lab.switch("lab", "heater", { state: "on" });
   assert.equal(await running(20.5), "heater");
   await lab.switch("lab", "heater", { state: "auto" });
   assert.equal(await running(20.5), "ac");
+
   // Neither Pi knows what the other one does.
   const heal = office.partition([lab], [desk]);
   assert.equal(await running(20.5), "heater");
+
   heal();
   await desk.switch("lab", "ac", { state: "auto" });
   assert.equal(await running(22.5), "");
@@ -223,18 +251,21 @@ test("an air conditioner does not finish its minimum run time while a heater may
   lab.measure(21);
   await office.run(10 * SECOND_MS);
   assert.equal(desk.device("ac").state, "on");
+
   office.partition([lab], [desk]);
   await office.run(20 * SECOND_MS);
   assert.equal(desk.device("ac").state, "off");
 });
 
-test("off outlives a power cut after which the Pi that took the command stays dead", async (context) => {
+test("a thermostat stays off after a power cut, even if the Pi that turned it off stays down", async (context) => {
   const { office, lab, desk, set } = await heatedLab(context);
   await set({ mode: "heat" });
   await office.run(5 * SECOND_MS);
   lab.context.mesh.saveAll();
+
   await set({ mode: "off" });
   await office.run(3 * SECOND_MS);
+
   for (const pi of [lab, desk]) pi.kill("powerCut");
   await lab.start();
   assert.equal((await lab.call<ThermostatDocument>("GET /v1/thermostats/lab")).mode, "off");
@@ -249,12 +280,14 @@ test("a shared boiler runs while any of its rooms needs it", async (context) => 
     const { state, reason } = await lab.call<ActuatorDocument>("GET /v1/actuators/desk/boiler");
     return { state, ...reason };
   };
+
   await boilerAt(22, 22);
-  const all = await desk.call<ThermostatDocument[]>("GET /v1/thermostats");
+  const thermostats = await desk.call<ThermostatDocument[]>("GET /v1/thermostats");
   assert.deepEqual(
-    all.map(({ room }) => room),
+    thermostats.map(({ room }) => room),
     ["hall", "lab"],
   );
+
   await target(21);
   await desk.call("PATCH /v1/thermostats/hall", { mode: "heat" });
   assert.deepEqual(await boilerAt(18, 22), { state: "on", type: "needed", room: "lab" });
@@ -269,18 +302,21 @@ test("a boiler does not run for a valve that fails to open, or has stopped answe
     await office.run(spanMs);
     return desk.device("boiler").state;
   };
+
   lab.measure(18, { room: "hall", sensor: "hall" });
   desk.device("valve").isBroken = true;
   await desk.call("PATCH /v1/thermostats/hall", { mode: "heat" });
   assert.equal(await boilerAfter(15 * SECOND_MS), "off");
+
   desk.device("valve").isBroken = false;
   assert.equal(await boilerAfter(15 * SECOND_MS), "on");
+
   desk.device("valve").isBroken = true;
   assert.equal(await boilerAfter(140 * SECOND_MS), "off");
   assert.equal((await desk.call<ThermostatDocument>("GET /v1/thermostats/hall")).action, "idle");
 });
 
-test("a shared lamp, and a boiler for a mistyped room, are reported", async (context) => {
+test("sharing a lamp, or sharing a boiler with an unknown room, is reported as a problem", async (context) => {
   const lamp = { ...BOILER, name: "lamp", kind: "light", pin: 18 };
   const { desk, at } = await heatedLab(context, [BOILER, lamp]);
   await at(18);
@@ -291,12 +327,13 @@ test("a shared lamp, and a boiler for a mistyped room, are reported", async (con
   );
 });
 
-test("the heater stops when a cooler has lost its Pi, and its safe state is on", async (context) => {
+test('the heater stops when the Pi of a cooler whose safe state is "on" goes offline', async (context) => {
   const { office, lab, desk, target, at } = await heatedLab(context, [{ ...COOLER, safe: "on" }]);
   await target(21);
   await at(18);
   await office.run(30 * SECOND_MS);
   assert.equal(lab.device("heater").state, "on");
+
   desk.kill();
   await office.run(30 * SECOND_MS);
   assert.equal(lab.device("heater").state, "off");

@@ -1,5 +1,5 @@
-// 200 Pis with the real turns and reports, but without a mesh: each hears the others up to 45 s
-// late.
+// Simulates a rollout to 200 Pis with the real planning and reporting code, but without a mesh.
+// Each Pi receives the reports of the others up to 45 s late.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -15,7 +15,7 @@ const TARGET = { version: "0.4.0", round: "a" };
 const STEP_MS = 15 * SECOND_MS;
 const DOWNLOAD_MS = 3 * MINUTE_MS;
 const HEALTH_CHECK_MS = 10 * MINUTE_MS;
-/** The Pis of a group hear the same. Delays are from 0 to one step less than this. */
+/** Pis in the same group receive the same reports, with delays of 0 to `GROUPS - 1` steps. */
 const GROUPS = 4;
 
 class SimulatedPi {
@@ -26,6 +26,7 @@ class SimulatedPi {
   report: UpdaterReport | undefined;
   requestedMs: number | undefined;
   tries = 0;
+  /** The side of a network partition that this Pi is on. */
   part = 0;
   isOn: boolean;
 
@@ -34,7 +35,7 @@ class SimulatedPi {
     this.isOn = number % 10 !== 0;
   }
 
-  said(): RolloutPi {
+  toRolloutPi(): RolloutPi {
     const { id, version, report } = this;
     return { id, version, report, awayMs: this.isOn ? undefined : HOUR_MS, skip: undefined };
   }
@@ -71,13 +72,13 @@ class LargeOffice {
       const moment = { status: pi.updater.now, isAutomatic: false, nowMs, wallMs: 0 };
       pi.report = pi.own.report(pi.report, moment);
     }
-    this.past.unshift(this.pis.map((pi) => pi.said()));
+    this.past.unshift(this.pis.map((pi) => pi.toRolloutPi()));
     this.past.splice(GROUPS);
 
     const turns = new Map<string, readonly NodeId[]>();
     for (const pi of running) {
       const group = `${pi.part}/${pi.number % GROUPS}`;
-      const due = turns.get(group) ?? planRollout(TARGET, this.heardBy(pi)).turns;
+      const due = turns.get(group) ?? planRollout(TARGET, this.reportsSeenBy(pi)).turns;
       turns.set(group, due);
 
       const attempt = pi.own.begin(due.includes(pi.id) ? TARGET : undefined, nowMs);
@@ -93,8 +94,11 @@ class LargeOffice {
     );
   }
 
-  /** Pis of one group hear each other at once, as each Pi hears itself. */
-  private heardBy(listener: SimulatedPi): RolloutPi[] {
+  /**
+   * Returns the reports that have reached a Pi. Those of its own group, including itself, have no
+   * delay.
+   */
+  private reportsSeenBy(listener: SimulatedPi): RolloutPi[] {
     return this.pis.flatMap((pi) => {
       if (pi.part !== listener.part) return [];
       const delay = (pi.number + GROUPS - (listener.number % GROUPS)) % GROUPS;
@@ -113,7 +117,7 @@ class LargeOffice {
   }
 }
 
-test("a good build reaches all 180 Pis that are on within two hours, and 20 catch up", (context) => {
+test("a good build reaches all 180 online Pis within two hours, and the other 20 catch up", (context) => {
   const office = new LargeOffice("good");
   const updated = () => office.pis.filter(({ report }) => report?.attempt?.step === "updated");
   let minutes = 0;
@@ -128,13 +132,13 @@ test("a good build reaches all 180 Pis that are on within two hours, and 20 catc
   assert.ok(office.pis.every(({ tries }) => tries === 1));
 });
 
-test("a bad build reaches one Pi in each part, and no more when Pis return and partitions heal", () => {
+test("a bad build only reaches one Pi per partition, even after Pis return and partitions heal", () => {
   const office = new LargeOffice("bad");
   for (const pi of office.pis) pi.part = pi.number % 3;
   office.run(5 * MINUTE_MS);
   assert.deepEqual(office.tried(), [1, 2, 3]);
 
-  // Pi 0 comes before the Pi that is in its health check.
+  // Pi 0 comes online, and is earlier in the order than the Pi whose health check is running.
   for (const pi of office.pis) pi.isOn = true;
   office.run(20 * MINUTE_MS);
   for (const pi of office.pis) pi.part = 0;

@@ -5,17 +5,17 @@ import { type UpdaterReport, updaterTable } from "#office/nodes/restarts";
 import { isWorkingMorning, OwnUpdater } from "#office/updates/own-updater";
 import { FakeUpdater } from "../../support/fakes/updater.ts";
 
-/** The steps that a Pi reports if the updater shows its result before it ends the health check. */
+/** Returns the steps that a Pi reports if its updater has a result before the health check ends. */
 function stepsOf(outcome: "rolled_back" | "stuck") {
   const updater = new FakeUpdater();
   updater.begin("2", "1");
   const { health_check } = updater.now;
   updater.end(outcome, "stopped");
 
-  const own = new OwnUpdater("boot");
+  const ownUpdater = new OwnUpdater("boot");
   let report: UpdaterReport | undefined;
   return [{ ...updater.now, health_check }, updater.now].map((status) => {
-    report = own.report(report, { status, isAutomatic: false, nowMs: 0, wallMs: 0 });
+    report = ownUpdater.report(report, { status, isAutomatic: false, nowMs: 0, wallMs: 0 });
     return report.attempt?.step;
   });
 }
@@ -42,7 +42,7 @@ test("any result of the updater fits into a report", () => {
   assert.doesNotThrow(() => updaterTable.encode(report));
 });
 
-test("a Pi whose source was removed offers no release", () => {
+test("a Pi whose update source was removed offers no release", () => {
   const newest = { version: "2", released_s: 0, series_s: 0 };
   const status = { ...new FakeUpdater().now, has_source: false, newest };
   const moment = { status, isAutomatic: true, nowMs: 0, wallMs: Date.UTC(2027, 0, 4) };
@@ -51,7 +51,7 @@ test("a Pi whose source was removed offers no release", () => {
   assert.deepEqual([report.newest, report.isRipe], [undefined, 0]);
 });
 
-test("an office that works late updates in its first three hours", () => {
+test("an office that starts work in the afternoon updates in its first three working hours", () => {
   const week = { zone: "UTC", hours: WEEKDAYS.map(() => dayPartOf("14:00-22:00")), holidays: [] };
   const updatesAt = (hour: number) => isWorkingMorning(week, Date.UTC(2027, 0, 4, hour));
   assert.deepEqual([10, 14, 16, 17].map(updatesAt), [false, true, true, false]);

@@ -17,7 +17,7 @@ const TURN_MS = 90 * SECOND_MS;
 
 type UpdatedPi = MemoryPi & { updater: FakeUpdater };
 
-/** Three Pis with updaters, in the order of their turns. The last one answers. */
+/** Starts three Pis with fake updaters, sorted in rollout order. API requests go to the last Pi. */
 async function threePis(context: TestContext) {
   const office = new MemoryOffice(context);
   const pis: UpdatedPi[] = [];
@@ -35,6 +35,7 @@ async function threePis(context: TestContext) {
     await office.run(SECOND_MS);
   };
   await run();
+
   const shown = () => last.call<UpdatesDocument>("GET /v1/updates");
   const rowOf = async ({ host }: MemoryPi) =>
     (await shown()).pis.find(({ id }) => id === host.id) ?? assert.fail();
@@ -65,7 +66,7 @@ async function threePis(context: TestContext) {
   };
 }
 
-test("the second wave waits for the first Pi's health check, which raises no alarm", async (context) => {
+test("the second wave waits for the first Pi's health check, which raises no alert", async (context) => {
   const { first, run, start, requests, alerts, rowOf, shown } = await threePis(context);
   await start();
   assert.deepEqual([first.updater.requests, requests()], [[REQUEST], [1, 0, 0]]);
@@ -88,7 +89,7 @@ test("the second wave waits for the first Pi's health check, which raises no ala
   assert.deepEqual([(await shown()).state, requests()], ["running", [1, 1, 1]]);
 });
 
-test("a Pi that rolled back stops all, and tries again only after a new start", async (context) => {
+test("a Pi that rolls back stops the rollout, and only tries again in a new rollout", async (context) => {
   const { first, second, last, run, start, resume, restart, requests, alerts, rowOf } =
     await threePis(context);
   await start();
@@ -114,7 +115,7 @@ test("a Pi that rolled back stops all, and tries again only after a new start", 
   assert.deepEqual(requests(), [2, 1, 0]);
 });
 
-test("a Pi that vanishes in its health check stops all until an administrator resumes", async (context) => {
+test("a Pi that goes offline during its update stops the rollout until it is resumed", async (context) => {
   const { first, run, start, resume, requests, alerts } = await threePis(context);
   await start();
   first.kill("powerCut");
@@ -126,7 +127,7 @@ test("a Pi that vanishes in its health check stops all until an administrator re
   assert.deepEqual(requests(), [1, 1, 0]);
 });
 
-test("a Pi that stops for an update and stays away is no longer restarting", async (context) => {
+test("a Pi that stays offline after stopping for an update is no longer shown as restarting", async (context) => {
   const { first, run, start, alerts } = await threePis(context);
   await start();
   await first.stop();
@@ -134,14 +135,14 @@ test("a Pi that stops for an update and stays away is no longer restarting", asy
   assert.ok(!(await alerts()).includes("pi-restarting"));
 });
 
-test("a Pi that can't store its attempt gives no request", async (context) => {
+test("a Pi that can't save its attempt doesn't ask its updater to start", async (context) => {
   const { first, start, requests } = await threePis(context);
   first.host.disk.fail("full");
   await start();
   assert.deepEqual(requests(), [0, 0, 0]);
 });
 
-test("a failed download or a missing source stops nobody", async (context) => {
+test("a failed download or a missing update source doesn't stop the rollout", async (context) => {
   const { first, second, last, run, start, restart, requests, alerts, rowOf } =
     await threePis(context);
   second.updater.now.has_source = false;
@@ -164,7 +165,7 @@ test("a failed download or a missing source stops nobody", async (context) => {
   assert.equal((await rowOf(first)).failure?.reason, "no_answer");
 });
 
-test("a source that keeps failing is shown, while updates are automatic", async (context) => {
+test("an update source that keeps failing raises an alert while updates are automatic", async (context) => {
   const { first, last, run, alerts } = await threePis(context);
   first.updater.now.failed_polls = 3;
   await run();
@@ -179,7 +180,7 @@ test("a source that keeps failing is shown, while updates are automatic", async 
   assert.deepEqual(await alerts(), []);
 });
 
-test("a stuck Pi with another source names no version, and delays a rollout only until it is resumed", async (context) => {
+test("a stuck Pi can't choose the version, and only delays a rollout until it is resumed", async (context) => {
   const { first, run, start, resume, requests, alerts, shown } = await threePis(context);
   first.use(updatesFeature).updates.stop();
   const report = { boot: "a", hasSource: 1, needsRestart: 0, newest: "99.0", isRipe: 1 };
@@ -199,7 +200,7 @@ test("a stuck Pi with another source names no version, and delays a rollout only
   assert.deepEqual([(await shown()).state, requests()], ["running", [0, 1, 0]]);
 });
 
-test("a version that the source does not have hides no release", async (context) => {
+test("requesting a version that the source lacks doesn't hide the available release", async (context) => {
   const { last, pis, run, shown } = await threePis(context);
   await last.call("POST /v1/updates/rollout", { version: "30.0" });
   for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0, series_s: 0 };
@@ -212,7 +213,7 @@ test("a version that the source does not have hides no release", async (context)
   assert.equal((await shown()).available, NEW);
 });
 
-test("the office takes a release after seven days, on a working morning", async (context) => {
+test("the office installs a release automatically after seven days, on a working morning", async (context) => {
   const { last, pis, run, requests, shown } = await threePis(context);
   const mondayMs = Date.UTC(2027, 0, 4);
   const goTo = async (days: number, hour: number) => {
@@ -220,6 +221,7 @@ test("the office takes a release after seven days, on a working morning", async 
     for (const { host } of pis) host.parts.clock.step(wallMs - host.parts.clock.wallMs());
     await run(TURN_MS);
   };
+
   await goTo(0, 10);
   for (const { updater } of pis)
     updater.now.newest = { version: NEW, released_s: mondayMs / 1000, series_s: mondayMs / 1000 };
@@ -238,7 +240,7 @@ test("the office takes a release after seven days, on a working morning", async 
   assert.deepEqual(requests(), [1, 0, 0]);
 });
 
-test("a cancelled version is not taken, until an administrator starts it again", async (context) => {
+test("a cancelled version isn't installed until an administrator starts a new rollout", async (context) => {
   const { first, last, pis, run, start, requests, alerts, shown } = await threePis(context);
   for (const { updater } of pis) updater.now.newest = { version: NEW, released_s: 0, series_s: 0 };
   await start();
@@ -246,6 +248,7 @@ test("a cancelled version is not taken, until an administrator starts it again",
   await last.call("DELETE /v1/updates/rollout");
   first.updater.end("rolled_back", "no_page");
   await run(TURN_MS);
+
   const { state, version, available, automatic_from } = await shown();
   assert.deepEqual([state, version, available, automatic_from], ["idle", null, NEW, null]);
   assert.deepEqual([await alerts(), requests()], [[], [1, 0, 0]]);

@@ -16,14 +16,15 @@ new (require("epoll").Epoll)(() => {}).close();
 console.log(require("node:fs").readFileSync("/proc/self/maps", "utf8"));
 `;
 
-test("a published release on arm64", { skip }, async (t) => {
+test("a published release installs, runs and upgrades on arm64", { skip }, async (t) => {
   const files = JSON.parse(given ?? "") as InstallFiles;
   const [older, newer] = files.versions;
   const pi = await InstalledPi.boot(files);
   t.after(() => pi.stop());
   assert.equal(await pi.shell("uname -m && getconf PAGESIZE"), "aarch64\n16384\n");
 
-  // On a busy host, the emulated service can miss the watchdog's minute. test-install tests that.
+  // On a busy host, the emulated service can miss the watchdog's one-minute deadline. The
+  // test-install tool covers the watchdog instead.
   await pi.shell("systemctl service-watchdogs no");
 
   // The guest has no Internet, so it serves the releases to itself.
@@ -42,14 +43,17 @@ test("a published release on arm64", { skip }, async (t) => {
     assert.equal(JSON.parse(await pi.ask("GET", TARGET)).value, 21.5);
   };
 
-  await t.test("apt installs the package, and the service runs with its filter", async () => {
-    assert.match(output, /http:\/\/\S+\/#setup=/);
-    assert.equal(self.version, older);
-    assert.ok(await pi.health(), await pi.journal());
-    const { MainPID, NRestarts } = await pi.unit();
-    assert.equal(NRestarts, "0", await pi.journal());
-    assert.match(await pi.shell(`cat /proc/${MainPID}/status`), /^Seccomp:\s+2$/m);
-  });
+  await t.test(
+    "apt installs the package, and the service runs with its seccomp filter",
+    async () => {
+      assert.match(output, /http:\/\/\S+\/#setup=/);
+      assert.equal(self.version, older);
+      assert.ok(await pi.health(), await pi.journal());
+      const { MainPID, NRestarts } = await pi.unit();
+      assert.equal(NRestarts, "0", await pi.journal());
+      assert.match(await pi.shell(`cat /proc/${MainPID}/status`), /^Seccomp:\s+2$/m);
+    },
+  );
 
   await t.test("the native modules load, and a serial board sends a reading", async () => {
     const sensors = [{ platform: "serial", name: "board", path: "/dev/ttyS0" }];
@@ -59,9 +63,11 @@ test("a published release on arm64", { skip }, async (t) => {
       return (await pi.ask("GET", "/v1/readings")).includes('"value":1234');
     };
     await until(arrives, WAIT_MS_MAX, () => "the board's reading");
+
     const service = await pi.shell(`cat /proc/${(await pi.unit()).MainPID}/maps`);
     assert.match(service, /better.sqlite3\S*\.node$/m);
     assert.match(service, /serialport\S*\.node$/m);
+
     const others = await pi.shell(`cd ${PROGRAM} && ./node -e '${LOAD_MODULES}'`);
     assert.match(others, /i2c\.node$/m);
     assert.match(others, /epoll\.node$/m);

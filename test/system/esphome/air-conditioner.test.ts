@@ -1,5 +1,5 @@
-// An air conditioner with real ESPHome firmware, in the guide's office. `scripts/esphome` builds
-// it.
+// Tests an air conditioner that runs real ESPHome firmware, in the office from the guide.
+// `scripts/esphome` builds the firmware.
 
 import assert from "node:assert/strict";
 import { text } from "node:stream/consumers";
@@ -38,7 +38,7 @@ async def main():
 
 asyncio.run(main())`;
 
-async function adopt(tab: Tab): Promise<void> {
+async function addAirConditioner(tab: Tab): Promise<void> {
   const { page } = tab;
   await tab.signIn();
   await page.setViewportSize(PHONE);
@@ -74,58 +74,67 @@ test("an air conditioner follows its room, its window and its remote", { skip },
       assert.fail(`${JSON.stringify(actuator())} lacks ${JSON.stringify(wanted)}`),
     );
   };
-  const isServing = (one: Host) => {
+  const isServing = (host: Host) => {
     const unit = pi.get<DeviceDocument[]>("/v1/devices")?.find(({ name }) => name === "Split unit");
-    return unit !== undefined && unit.served_by === one.get<{ id: string }>("/v1/node")?.id;
+    return unit !== undefined && unit.served_by === host.get<{ id: string }>("/v1/node")?.id;
   };
   const measure = (kind: string, value: number | boolean) =>
     until(
       `it takes the ${kind}`,
       () => pi.send("POST", "/v1/readings", { sensor: "air", kind, value }).status === "202",
     );
+
   await pi.setOffice({ week: ALL_HOURS });
   const tab = await office.open("/#/devices");
 
-  await adopt(tab);
+  await addAirConditioner(tab);
   await shows({ unit_mode: "cool", setpoint: 28 });
   await screenshot(tab.page, "air-conditioner-adopted");
   const serving = office.pis.find(isServing) ?? assert.fail();
-  pi = office.pis.find((one) => one !== serving) ?? assert.fail();
+  pi = office.pis.find((host) => host !== serving) ?? assert.fail();
 
-  await t.test("adopting changes nothing, and gives the room no temperature", async () => {
-    const readings = pi.get<ReadingDocument[]>("/v1/readings") ?? assert.fail();
-    assert.ok(!readings.some(({ room, kind }) => room === "lab" && kind === "temperature"));
-    assert.equal(await remote(), "COOL 28");
-  });
+  await t.test(
+    "adding the unit changes none of its settings, and gives the room no temperature",
+    async () => {
+      const readings = pi.get<ReadingDocument[]>("/v1/readings") ?? assert.fail();
+      assert.ok(!readings.some(({ room, kind }) => room === "lab" && kind === "temperature"));
+      assert.equal(await remote(), "COOL 28");
+    },
+  );
 
-  await t.test("it cools a warm room", async () => {
+  await t.test("the unit cools a warm room", async () => {
     const air = { platform: "push", id: "air", name: "Air", room: "lab" };
     await first.change(pi.devices({ sensors: [air] }));
     await measure("temperature", 27);
     await tab.show("#/room/lab");
     await tab.page.getByRole("button", { name: "Turn the thermostat on" }).click();
-    // The room's thermometer takes half a degree off the usual 24 °C.
+    // The room's thermometer reads warm, so the setpoint is 0.5 °C below the comfort temperature of
+    // 24 °C.
     await shows({ state: "on", setpoint: 23.5 });
     assert.equal(await remote(), "COOL 23.5");
     await screenshot(tab.page, "air-conditioner-cools");
   });
 
-  await t.test("it keeps what its remote sets, also when its Pi dies", async () => {
+  await t.test("the unit keeps what its remote control set, even when its Pi dies", async () => {
     await remote("COOL", "19");
     await shows({ setpoint: 19 });
+
     await office.kill(serving);
     await until("another Pi has taken over", () => office.working.some(isServing));
     await shows({ node: `pi-${office.working.find(isServing)?.number}`, setpoint: 19 });
     assert.equal(await remote(), "COOL 19");
   });
 
-  await t.test("the next Pi pauses it for a window, and starts it after its rest", async () => {
-    await measure("contact", false);
-    await shows({ state: "off", unit_mode: "off" }, 3 * MINUTE_MS);
-    assert.equal(await remote(), "OFF 19");
+  await t.test(
+    "the new Pi pauses the unit for a window, and restarts it after its minimum off time",
+    async () => {
+      await measure("contact", false);
+      await shows({ state: "off", unit_mode: "off" }, 3 * MINUTE_MS);
+      assert.equal(await remote(), "OFF 19");
 
-    await measure("contact", true);
-    await shows({ state: "on", setpoint: 23.5 }, 7 * MINUTE_MS);
-    assert.equal(await remote(), "COOL 23.5");
-  });
+      await measure("contact", true);
+      await shows({ state: "on", setpoint: 23.5 }, 7 * MINUTE_MS);
+      assert.equal(await remote(), "COOL 23.5");
+    },
+  );
 });

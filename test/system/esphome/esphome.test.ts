@@ -1,4 +1,5 @@
-// Real ESPHome firmware on a LAN of namespaces. `scripts/esphome` builds it.
+// Tests real ESPHome firmware on a LAN made of network namespaces. `scripts/esphome` builds the
+// firmware.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -17,7 +18,7 @@ import { type Host, Lan } from "../../support/lan.ts";
 import { AnnouncedDevice, LanPlug, lanPlugMissing } from "../../support/lan-plug.ts";
 import { until } from "../../support/until.ts";
 
-/** ESPHOME_KEY is for another program that was built with an encryption key. */
+/** Set ESPHOME_KEY to test firmware that was built with an encryption key. */
 const { ESPHOME_PROGRAM: program = "", ESPHOME_PYTHON: python = "", ESPHOME_KEY } = process.env;
 const skip = program ? lanPlugMissing() : "needs ESPHome. Run: npm run tool -- test-esphome";
 const BOARD = "esphome-063569abf679";
@@ -36,9 +37,9 @@ function discoveredDevices(pi: Host) {
 }
 
 const deviceOf = (pi: Host, id: string) =>
-  pi.get<DeviceDocument[]>("/v1/devices")?.find((one) => one.id === id);
+  pi.get<DeviceDocument[]>("/v1/devices")?.find((device) => device.id === id);
 
-async function adopt(
+async function addDiscoveredDevice(
   pi: Host,
   platform: string,
   password?: string,
@@ -48,6 +49,7 @@ async function adopt(
   await until(`${platform} is found`, () => look() !== undefined);
   const found = look() ?? assert.fail();
   assert.equal(found.needs_password, password !== undefined);
+
   const settings = { ...(found.settings ?? assert.fail()), room: "meeting", ...more };
   await pi.change([
     passwordTable.change(found.id, password),
@@ -56,12 +58,12 @@ async function adopt(
   return found;
 }
 
-/** Waits until the fresh readings of a device are exactly these. */
-async function shows(pi: Host, id: string, wanted: object): Promise<number> {
+/** Waits until a device's fresh readings are exactly `wanted`. Returns the wait in milliseconds. */
+async function waitForReadings(pi: Host, id: string, wanted: object): Promise<number> {
   const fresh = () => {
-    const all = pi.get<ReadingDocument[]>("/v1/readings") ?? [];
-    const own = all.filter(({ device, stale }) => device === id && !stale);
-    return Object.fromEntries(own.map(({ channel, value }) => [channel, value]));
+    const readings = pi.get<ReadingDocument[]>("/v1/readings") ?? [];
+    const freshReadings = readings.filter(({ device, stale }) => device === id && !stale);
+    return Object.fromEntries(freshReadings.map(({ channel, value }) => [channel, value]));
   };
   const inOrder = (values: object) => JSON.stringify(Object.entries(values).sort());
   return until("its values", () => inOrder(fresh()) === inOrder(wanted)).catch(() =>
@@ -69,7 +71,9 @@ async function shows(pi: Host, id: string, wanted: object): Promise<number> {
   );
 }
 
-test("ESPHome is found, read and switched, whatever restarts or dies", { skip }, async (t) => {
+test("an ESPHome board is found, read and switched, even after a restart and a failover", {
+  skip,
+}, async (t) => {
   const lan = startOffice(t);
   const board = new AnnouncedDevice(lan, "06:35:69:ab:f6:79", "10.77.0.60");
   t.after(() => board.stop());
@@ -82,12 +86,17 @@ test("ESPHome is found, read and switched, whatever restarts or dies", { skip },
   board.announce("meeting-room", "_esphomelib._tcp", 6053, "mac=063569abf679");
 
   let [pi = assert.fail()] = lan.hosts;
-  const sensor = await adopt(pi, "esphome", ESPHOME_KEY, { channels: { temperature: "floor" } });
+  const sensor = await addDiscoveredDevice(pi, "esphome", ESPHOME_KEY, {
+    channels: { temperature: "floor" },
+  });
   assert.equal(sensor.id, BOARD);
   const thermometers = { temperature: 20 };
   const closed = { ...thermometers, co2: 640, contact: true };
-  t.diagnostic(`read ${Math.round(await shows(pi, BOARD, closed))} ms after it was adopted`);
-  const lamp = await adopt(pi, "esphome_switch", ESPHOME_KEY);
+  t.diagnostic(
+    `read ${Math.round(await waitForReadings(pi, BOARD, closed))} ms after it was adopted`,
+  );
+
+  const lamp = await addDiscoveredDevice(pi, "esphome_switch", ESPHOME_KEY);
   assert.equal(lamp.what, "Desk lamp");
   await until(
     "no switch for a restart or a setting is new",
@@ -110,10 +119,11 @@ test("ESPHome is found, read and switched, whatever restarts or dies", { skip },
   });
 
   writeFileSync(file("window-open"), "");
-  const openMs = await shows(pi, BOARD, { ...closed, contact: false });
+  const openMs = await waitForReadings(pi, BOARD, { ...closed, contact: false });
   t.diagnostic(`an open window took ${Math.round(openMs)} ms`);
+
   writeFileSync(file("co2-broken"), "");
-  await shows(pi, BOARD, { ...thermometers, contact: false });
+  await waitForReadings(pi, BOARD, { ...thermometers, contact: false });
   await until("it is failing", () => deviceOf(pi, BOARD)?.state === "failing");
   t.diagnostic(`NaN: ${deviceOf(pi, BOARD)?.problem}`);
 
@@ -122,15 +132,17 @@ test("ESPHome is found, read and switched, whatever restarts or dies", { skip },
   for (const name of ["window-open", "co2-broken"]) rmSync(file(name));
   board.moveTo("10.77.0.70");
   boot().stdout.resume();
-  t.diagnostic(`read ${Math.round(await shows(pi, BOARD, closed))} ms after a restart elsewhere`);
+  t.diagnostic(
+    `read ${Math.round(await waitForReadings(pi, BOARD, closed))} ms after a restart elsewhere`,
+  );
   await turn("on");
 
   const { served_by } = deviceOf(pi, BOARD) ?? assert.fail();
-  const serving = lan.hosts.find((one) => one.get<{ id: string }>("/v1/node")?.id === served_by);
+  const serving = lan.hosts.find((host) => host.get<{ id: string }>("/v1/node")?.id === served_by);
   await (serving ?? assert.fail()).kill("SIGKILL");
-  pi = lan.hosts.find((one) => one !== serving) ?? assert.fail();
+  pi = lan.hosts.find((host) => host !== serving) ?? assert.fail();
   writeFileSync(file("window-open"), "");
-  const failoverMs = await shows(pi, BOARD, { ...closed, contact: false });
+  const failoverMs = await waitForReadings(pi, BOARD, { ...closed, contact: false });
   t.diagnostic(`read ${Math.round(failoverMs)} ms after its Pi was killed`);
   await turn("off");
 });
@@ -151,7 +163,7 @@ async def main():
 
 asyncio.run(main())`;
 
-test("an AirGradient shows what its own library reads, and a Shelly its meter", {
+test("an AirGradient's readings match its own library's, and a Shelly's match its meter", {
   skip,
 }, async (t) => {
   const lan = startOffice(t);
@@ -164,14 +176,15 @@ test("an AirGradient shows what its own library reads, and a Shelly its meter", 
     "data",
   );
   monitor.announce(`airgradient_${AIRGRADIENT.serialno}`, "_airgradient._tcp", 80);
+
   const plug = new FakePlug("shelly-plus");
   plug.more = LATER_SENSORS;
   const meter = await LanPlug.start(lan, plug, "10.77.0.62");
   t.after(() => meter.stop());
 
   const read = JSON.parse(await text(monitor.run(python, "-c", READ).stdout));
-  await shows(pi, (await adopt(pi, "airgradient")).id, read);
+  await waitForReadings(pi, (await addDiscoveredDevice(pi, "airgradient")).id, read);
   const chosen = { channels: { temperature: "100" } };
-  const { id } = await adopt(pi, "shelly_sensor", undefined, chosen);
-  await shows(pi, id, { power: 1_512.5, energy: 123.4567, temperature: 21.4 });
+  const { id } = await addDiscoveredDevice(pi, "shelly_sensor", undefined, chosen);
+  await waitForReadings(pi, id, { power: 1_512.5, energy: 123.4567, temperature: 21.4 });
 });

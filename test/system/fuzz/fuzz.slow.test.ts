@@ -4,7 +4,10 @@ import { FuzzFailure, fuzz } from "./fuzz-run.ts";
 import type { FuzzTarget } from "./target.ts";
 import { TARGETS } from "./targets.ts";
 
-/** More in `npm run test:all`. `npm run tool -- fuzz` runs a million. */
+/**
+ * The number of inputs per parser. `npm run test:all` uses more, and `npm run tool -- fuzz` a
+ * million.
+ */
 const INPUTS = Number(process.env.FUZZ_INPUTS ?? 300);
 /** HTTP gets a tenth of the inputs, because each needs a connection. */
 const HTTP_SHARE = 0.1;
@@ -20,11 +23,12 @@ for (const target of TARGETS) {
   });
 }
 
-test("parsers that throw, are slow or leak memory are found", async () => {
+test("the fuzzer detects parsers that throw, are slow or leak memory", async () => {
   const [sample] = TARGETS;
   assert.ok(sample);
-  const bad = (take: FuzzTarget["take"]): FuzzTarget => ({ ...sample, take });
-  const throwing = bad((input) => {
+  const faultyParser = (take: FuzzTarget["take"]): FuzzTarget => ({ ...sample, take });
+
+  const throwing = faultyParser((input) => {
     if (input.length > 3_000) throw new RangeError("too long for me");
   });
   const failure = await fuzz(throwing, { seed: 1, count: 2_000 }).then(
@@ -36,17 +40,20 @@ test("parsers that throw, are slow or leak memory are found", async () => {
     failure.message,
     /too long for me[\s\S]*To repeat it: npm run tool -- fuzz --parser frame/,
   );
+
   const only = Number(/--input (\d+)/.exec(failure.message)?.[1]);
   await assert.rejects(fuzz(throwing, { seed: 1, count: 1, only }), (again: FuzzFailure) => {
     assert.deepEqual(again.input, failure.input);
     return true;
   });
-  const slow = bad(() => {
+
+  const slow = faultyParser(() => {
     const before = process.cpuUsage();
     while (process.cpuUsage(before).user < 130_000);
   });
   await assert.rejects(fuzz(slow, { seed: 1, count: 1 }), /took \d{3}/);
+
   const kept: Uint8Array[] = [];
-  const keeping = bad(() => void kept.push(new Uint8Array(4_000)));
-  await assert.rejects(fuzz(keeping, { seed: 1, count: 3_000 }), /memory grew by/);
+  const leaking = faultyParser(() => void kept.push(new Uint8Array(4_000)));
+  await assert.rejects(fuzz(leaking, { seed: 1, count: 3_000 }), /memory grew by/);
 });

@@ -1,3 +1,6 @@
+// Tests Bluetooth thermometers with real BlueZ and a fake Bluetooth chip, on a virtual Pi. The
+// results are read from `desk`, a second node that runs on the test machine.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
@@ -46,7 +49,7 @@ const skip =
   (given === undefined && "needs a virtual Pi. Run: npm run tool -- test-hardware") ||
   !new RegExp(process.env.VIRTUAL_PI_ONLY ?? "").test("Bluetooth");
 
-test("Bluetooth on a virtual Pi", { skip }, async (t) => {
+test("Bluetooth thermometers work on a virtual Pi", { skip }, async (t) => {
   const files = JSON.parse(given ?? "") as MachineFiles & { readonly python: string };
   const chip = new BluetoothChip(files.work);
   const pi = await Machine.boot({ ...files, chip: chip.socket });
@@ -56,7 +59,7 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
   const desk = await HostNode.start(pi.ports.mesh, files.work);
   t.after(() => desk.stop());
 
-  /** Waits until a list of the desk has such an item, and returns it. */
+  /** Waits until a list in the desk node's API contains a matching item, and returns that item. */
   const atDesk = <T>(path: string, holds: (item: T) => boolean) => {
     let last: readonly T[] | undefined;
     const poll = async () => {
@@ -70,16 +73,19 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
   const shown = (room: string, degrees: number) =>
     atDesk<RoomDocument>(
       "/v1/rooms",
-      (one) => one.room === room && one.readings.temperature?.value === degrees,
+      (view) => view.room === room && view.readings.temperature?.value === degrees,
     );
   const send = (degrees: number, ...more: readonly Sender[]) =>
     chip.surround([bthome(degrees), switchBot(degrees), ...PHONES, ...more]);
+
   let degrees = 20;
-  const bothGoOn = async (...more: readonly Sender[]) => {
+  /** Makes both thermometers send a new temperature, and waits until both are shown. */
+  const expectNewReadings = async (...more: readonly Sender[]) => {
     degrees += 1;
     send(degrees, ...more);
     await Promise.all([shown("attic", degrees), shown("cellar", degrees)]);
   };
+
   const scans = (state: string) =>
     until(
       async () => chip.states.at(-1) === state,
@@ -89,7 +95,7 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
   const doctorSays = async (words: RegExp) =>
     assert.match((await watercooler(pi, "doctor")).text, words);
   const problem = (words: RegExp) =>
-    atDesk<{ problem?: string }>("/v1/devices", (one) => words.test(one.problem ?? ""));
+    atDesk<{ problem?: string }>("/v1/devices", (device) => words.test(device.problem ?? ""));
 
   await install(pi, desk.membership(["virtual-pi", ROOM]));
   await atDesk<NodeDocument>("/v1/nodes", ({ name }) => name === "virtual-pi");
@@ -100,6 +106,7 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
     await pi.run("systemd-run", "btattach", "-B", "/dev/ttyS2", "-P", "h4");
     await scans("active");
     console.log(`# BlueZ ${(await pi.run("bluetoothd", "--version")).trim()}`);
+
     let slowestMs = 0;
     for (const [room, { address }] of [
       ["attic", bthome(degrees)],
@@ -116,23 +123,28 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
       console.log(`# ${settings?.name}: found, adopted and shown in ${tookMs} ms`);
       slowestMs = Math.max(slowestMs, tookMs);
     }
+
     // Checked last, because the next steps need both thermometers.
     assert.ok(slowestMs <= SHOWN_MS_MAX, `${slowestMs} ms`);
   });
 
-  await t.test("the service is no root, and scans passively when nobody looks", async () => {
-    const status = await pi.shell("cat /proc/$(systemctl show watercooler -P MainPID)/status");
-    assert.doesNotMatch(status, /^Uid:\s+0\b/m);
-    assert.match(status, /^Seccomp:\s+2/m);
-    await until(
-      async () => (await pi.run("bluetoothctl", "show")).includes("Discovering: no"),
-      WAIT_MS_MAX,
-      () => "the end of the active scan",
-    );
-    await scans("passive");
-    await bothGoOn();
-    await doctorSays(/ok +bluetooth/);
-  });
+  await t.test(
+    "the service doesn't run as root, and scans passively outside device discovery",
+    async () => {
+      const status = await pi.shell("cat /proc/$(systemctl show watercooler -P MainPID)/status");
+      assert.doesNotMatch(status, /^Uid:\s+0\b/m);
+      assert.match(status, /^Seccomp:\s+2/m);
+
+      await until(
+        async () => (await pi.run("bluetoothctl", "show")).includes("Discovering: no"),
+        WAIT_MS_MAX,
+        () => "the end of the active scan",
+      );
+      await scans("passive");
+      await expectNewReadings();
+      await doctorSays(/ok +bluetooth/);
+    },
+  );
 
   for (const command of [
     "systemctl restart bluetooth",
@@ -140,17 +152,19 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
     "systemctl restart dbus",
     "systemctl restart watercooler",
   ]) {
-    await t.test(`both go on after: ${command}`, async () => {
+    await t.test(`both thermometers still work after "${command}"`, async () => {
       await pi.shell(command);
-      await bothGoOn();
+      await expectNewReadings();
     });
   }
 
-  await t.test("both go on in a flood of forged senders", async () => {
-    await bothGoOn(
-      ...Array.from({ length: FLOOD_COUNT }, (_, at) => bthome(5, `f0:00:00:00:00:${hex(at)}`)),
+  await t.test("both thermometers still work during a flood of forged senders", async () => {
+    await expectNewReadings(
+      ...Array.from({ length: FLOOD_COUNT }, (_, index) =>
+        bthome(5, `f0:00:00:00:00:${hex(index)}`),
+      ),
     );
-    await bothGoOn();
+    await expectNewReadings();
   });
 
   const rfkill = (state: number) => `echo ${state} >$(echo /sys/class/bluetooth/hci0/rfkill*)/soft`;
@@ -162,23 +176,32 @@ test("Bluetooth on a virtual Pi", { skip }, async (t) => {
     [/rfkill unblock/, rfkill(1), rfkill(0)],
     [/Experimental = true/, move(dropIn, "/tmp/away"), move("/tmp/away", dropIn)],
   ] as const) {
-    await t.test(`the page and doctor say "${words.source}" until it is repaired`, async () => {
-      await pi.shell(fault);
-      await problem(words);
-      await doctorSays(words);
-      await pi.shell(repair);
-      await bothGoOn();
-    });
+    await t.test(
+      `the dashboard and doctor say "${words.source}" until the fault is repaired`,
+      async () => {
+        await pi.shell(fault);
+        await problem(words);
+        await doctorSays(words);
+
+        await pi.shell(repair);
+        await expectNewReadings();
+      },
+    );
   }
 
-  await t.test("no phone is in the log, in our data or in BlueZ's tidied cache", async () => {
-    const adapter = "/var/lib/bluetooth/B8:27:EB:00:00:01";
-    await pi.shell(`cd ${adapter} && mkdir -p cache paired && touch cache/paired cache/stranger`);
-    await pi.run("systemctl", "is-active", "watercooler-bluetooth-cache.timer");
-    chip.surround([]);
-    assert.doesNotMatch(await pi.run("journalctl", "-u", "watercooler"), PHONE);
-    assert.equal(await pi.shell(`grep -rliE '${PHONE.source}' /var/lib/watercooler || true`), "");
-    await pi.run("systemctl", "start", "watercooler-bluetooth-cache.service");
-    assert.equal(await pi.run("ls", `${adapter}/cache`), "paired\n");
-  });
+  await t.test(
+    "no phone appears in the log, in our data, or in BlueZ's cache after its cleanup",
+    async () => {
+      const adapter = "/var/lib/bluetooth/B8:27:EB:00:00:01";
+      await pi.shell(`cd ${adapter} && mkdir -p cache paired && touch cache/paired cache/stranger`);
+      await pi.run("systemctl", "is-active", "watercooler-bluetooth-cache.timer");
+
+      chip.surround([]);
+      assert.doesNotMatch(await pi.run("journalctl", "-u", "watercooler"), PHONE);
+      assert.equal(await pi.shell(`grep -rliE '${PHONE.source}' /var/lib/watercooler || true`), "");
+
+      await pi.run("systemctl", "start", "watercooler-bluetooth-cache.service");
+      assert.equal(await pi.run("ls", `${adapter}/cache`), "paired\n");
+    },
+  );
 });

@@ -1,3 +1,7 @@
+// Tests the I2C, GPIO, serial and infrared drivers against a real kernel, on a virtual Pi. `header`
+// simulates the hardware on the Pi's pins, and `desk` is a second node that runs on the test
+// machine.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test, { type TestContext } from "node:test";
@@ -20,12 +24,12 @@ const EDGE_COUNT = 50;
 const EDGE_MS_MAX = 200;
 const HANG_MS = 30_000;
 const PUSH_PAUSE_MS = 200;
-/** Between the beams of a door. */
+/** The time that a person takes from one light beam of a door to the next. */
 const STEP_MS = 300;
 const PUSH_COUNT = 50;
 /** Much longer than needed, for busy machines. */
 const WAIT_MS_MAX = 180_000;
-/** A humidity step of the chip (BME280 datasheet, table 2). */
+/** The chip's humidity resolution, in percent (BME280 datasheet, table 2). */
 const HUMIDITY_STEP = 0.008;
 const SENSORS = [
   { platform: "bme280", name: "climate", i2c_bus: 1, address: 0x76, update_interval: "1s" },
@@ -43,9 +47,9 @@ const SENSORS = [
   { platform: "door_counter", name: "gate", pin_outside: 23, pin_inside: 24 },
   { platform: "serial", name: "board", path: "/dev/ttyS1" },
   { platform: "push", name: "box", light: { filters: [{ round: 0 }] } },
-].map((one) => ({ ...one, id: one.name }));
+].map((sensor) => ({ ...sensor, id: sensor.name }));
 
-/** The air conditioner's codes: one by its number, one as learned pulses. */
+/** The air conditioner's "off" code, as learned pulses. Its "on" code is given as a number. */
 const LEARNED = "+3000 -1500 +500 -1000 +500 -500 +500";
 const ACTUATORS = [
   { platform: "relay", name: "heater", pin: 22, kind: "heating" },
@@ -56,30 +60,32 @@ const ACTUATORS = [
     on_code: "nec:0x40bf",
     off_code: LEARNED,
   },
-].map((one) => ({ ...one, min_run_time: "0s", min_off_time: "0s" }));
+].map((actuator) => ({ ...actuator, min_run_time: "0s", min_off_time: "0s" }));
 
 const given = process.env.VIRTUAL_PI;
 const skip = given === undefined && "needs a virtual Pi. Run: npm run tool -- test-hardware";
 
-/** Runs only the parts whose names match. Each works alone. */
+/** VIRTUAL_PI_ONLY selects the subtests whose titles match. Each subtest also works on its own. */
 const ONLY = new RegExp(process.env.VIRTUAL_PI_ONLY ?? "");
 
 const pause = (spanMs: number) => new Promise((resolve) => setTimeout(resolve, spanMs));
 
-test("a virtual Pi", { skip }, async (t) => {
+test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
   const startedMs = performance.now();
   const files = JSON.parse(given ?? "") as MachineFiles;
   const pi = await Machine.boot(files);
   t.after(() => pi.stop());
   console.log(`# booted with ${pi.accelerator} in ${Math.round(performance.now() - startedMs)} ms`);
   const url = `http://127.0.0.1:${pi.ports.api}`;
+
   const header = await Header.of(pi);
   await header.calibrate();
   await header.measure(EXAMPLE);
-  // It is plugged in while the Pi runs.
+  // The BME280 is only plugged in later, while the node is running.
   await header.unplug();
-  // Both light beams are free.
+  // Neither light beam is interrupted.
   for (const pin of [23, 24]) await header.drive(pin, "high");
+
   const desk = await HostNode.start(pi.ports.mesh, files.work);
   t.after(() => desk.stop());
   await until(
@@ -95,8 +101,8 @@ test("a virtual Pi", { skip }, async (t) => {
     t.test(name, { skip: !ONLY.test(name) }, run);
   const self = () => get<SelfDocument>(`${url}/v1/node`);
   const devices = () => get<DeviceDocument[]>(`${url}/v1/devices`);
-  const sensor = async (name: string) => (await devices())?.find((one) => one.name === name);
-  const becomes = async (name: string, state: "ok" | "failing", error = /(?:)/) => {
+  const sensor = async (name: string) => (await devices())?.find((device) => device.name === name);
+  const waitForState = async (name: string, state: "ok" | "failing", error = /(?:)/) => {
     let last: DeviceDocument | undefined;
     const check = async () => {
       last = await sensor(name);
@@ -105,19 +111,21 @@ test("a virtual Pi", { skip }, async (t) => {
     const what = () => `${name} ${state} ${error}, it is ${JSON.stringify(last)}`;
     await until(check, WAIT_MS_MAX, what);
   };
+
   /** The health of a sensor in `/metrics`. */
-  const up = async (name: string) => {
+  const readUpMetric = async (name: string) => {
     const text = await (await fetch(`${url}/metrics`)).text();
     return new RegExp(`^watercooler_sensor_up\\{.*sensor="${name}".*\\} (\\d)$`, "m").exec(
       text,
     )?.[1];
   };
   const value = async (kind: Kind, from = "climate") => {
-    const all = (await get<ReadingDocument[]>(`${url}/v1/readings?kind=${kind}`)) ?? [];
-    return all.find((reading) => reading.device === from)?.value;
+    const readings = (await get<ReadingDocument[]>(`${url}/v1/readings?kind=${kind}`)) ?? [];
+    return readings.find((reading) => reading.device === from)?.value;
   };
+
   /** Pushes a value to the virtual Pi. Returns the time until the other node reports it. */
-  const pushed = async (count: number): Promise<number> => {
+  const timePush = async (count: number): Promise<number> => {
     const body = JSON.stringify({ sensor: "box", kind: "light", value: count });
     const received = live.value(ROOM, "light", count, WAIT_MS_MAX);
     const sentMs = performance.now();
@@ -125,13 +133,14 @@ test("a virtual Pi", { skip }, async (t) => {
     await Promise.all([pi.order({ do: "request", method: "POST", url: path, body }), received]);
     return performance.now() - sentMs;
   };
-  const pushes = async (
+
+  const timePushes = async (
     from: number,
     shouldContinue: (count: number) => boolean,
   ): Promise<Spread> => {
     const samples: number[] = [];
     while (shouldContinue(samples.length)) {
-      samples.push(await pushed(from + samples.length));
+      samples.push(await timePush(from + samples.length));
       await pause(PUSH_PAUSE_MS);
     }
     return spreadOf(samples);
@@ -144,7 +153,7 @@ test("a virtual Pi", { skip }, async (t) => {
     },
   );
 
-  /** Waits until a list of the desk has such an item, and returns it. */
+  /** Waits until a list in the desk node's API contains a matching item, and returns that item. */
   const atDesk = <T>(path: string, holds: (item: T) => boolean) => {
     let last: readonly T[] | undefined;
     const poll = async () => {
@@ -157,13 +166,16 @@ test("a virtual Pi", { skip }, async (t) => {
   const deskShows = (device: string, room: string, kind: Kind, wanted: number | boolean) =>
     atDesk<ReadingDocument>(
       `/v1/readings?kind=${kind}`,
-      (one) => one.device === device && one.room === room && Math.abs(+one.value - +wanted) < 0.005,
+      (reading) =>
+        reading.device === device &&
+        reading.room === room &&
+        Math.abs(+reading.value - +wanted) < 0.005,
     );
   const remove = async (id: string) => {
     await desk.change([deviceTable.change(id)]);
     const isGone = async () => {
       const readings = await get<ReadingDocument[]>(`${url}/v1/readings`);
-      const isListed = (await devices())?.some((one) => one.id === id);
+      const isListed = (await devices())?.some((device) => device.id === id);
       return isListed === false && readings?.every(({ device }) => device !== id);
     };
     await until(isGone, WAIT_MS_MAX, () => `the end of ${id}`);
@@ -176,34 +188,42 @@ test("a virtual Pi", { skip }, async (t) => {
 
   await atDesk<NodeDocument>("/v1/nodes", ({ id }) => id === piId);
   await header.plug();
-  const chip = await atDesk<DeviceDocument>("/v1/devices", (one) => one.platform === "bme280");
+  const chip = await atDesk<DeviceDocument>(
+    "/v1/devices",
+    (device) => device.platform === "bme280",
+  );
 
-  await step("through another Pi: the chip is found, moved, calibrated and removed", async () => {
+  await step("another Pi can find, move, calibrate and remove the chip", async () => {
     assert.deepEqual([chip.pi, chip.adopted], [piId, false]);
     await deskShows(chip.id, ROOM, "temperature", 25.08);
+
     const moved = { ...(await desk.settingsOf(chip.id)), room: "attic" };
     await desk.change([deviceTable.change(chip.id, moved)]);
     await deskShows(chip.id, "attic", "temperature", 25.08);
+
     const corrected = calibrated(moved, "temperature", { shown: 25.08, reference: 23.5 });
     await desk.change([deviceTable.change(chip.id, corrected)]);
     await deskShows(chip.id, "attic", "temperature", 23.5);
+
     await remove(chip.id);
     const { id, values } = await discoveredAtDesk("bme280");
     const temperature = values.find(({ kind }) => kind === "temperature")?.value;
     assert.deepEqual([id, Number(temperature).toFixed(2)], [chip.id, "25.08"]);
   });
 
-  await step("through another Pi: a motion sensor is added, moved and removed", async () => {
+  await step("another Pi can add, move and remove a motion sensor", async () => {
     const exported = () => pi.shell("ls /sys/class/gpio | grep -c '^gpio[0-9]' || true");
     const motion = { platform: "gpio", name: "Motion", pi: piId, pin: 25, kind: "motion" };
     await desk.change([deviceTable.change("motion", motion)]);
     await deskShows("motion", ROOM, "motion", false);
     await header.drive(25, "high");
     await deskShows("motion", ROOM, "motion", true);
+
     await desk.change([deviceTable.change("motion", { ...motion, pin: 26, room: "attic" })]);
     await deskShows("motion", "attic", "motion", false);
     await header.drive(26, "high");
     await deskShows("motion", "attic", "motion", true);
+
     await remove("motion");
     await until(
       async () => Number(await exported()) === 0,
@@ -212,30 +232,33 @@ test("a virtual Pi", { skip }, async (t) => {
     );
   });
 
-  await step("an AHT20 and an SHT4x are found, read, and refuse a wrong checksum", async () => {
-    const chips = [
-      { platform: "aht20", bytes: "1c80000600004e", degC: 25, percent: 50 },
-      { platform: "sht4x", bytes: "6666938000a2", degC: 25, percent: 56.5 },
-    ] as const;
-    for (const { platform, bytes } of chips) await header.connect(platform, bytes);
+  await step(
+    "an AHT20 and an SHT4x are found and read, and a wrong checksum is reported",
+    async () => {
+      const chips = [
+        { platform: "aht20", bytes: "1c80000600004e", degC: 25, percent: 50 },
+        { platform: "sht4x", bytes: "6666938000a2", degC: 25, percent: 56.5 },
+      ] as const;
+      for (const { platform, bytes } of chips) await header.connect(platform, bytes);
 
-    for (const { platform, bytes, degC, percent } of chips) {
-      const { id } = await atDesk<DeviceDocument>(
-        "/v1/devices",
-        (one) => one.platform === platform,
-      );
-      await deskShows(id, ROOM, "temperature", degC);
-      await deskShows(id, ROOM, "humidity", percent);
+      for (const { platform, bytes, degC, percent } of chips) {
+        const { id } = await atDesk<DeviceDocument>(
+          "/v1/devices",
+          (device) => device.platform === platform,
+        );
+        await deskShows(id, ROOM, "temperature", degC);
+        await deskShows(id, ROOM, "humidity", percent);
 
-      await desk.change([
-        deviceTable.change(id, { ...(await desk.settingsOf(id)), update_interval: "1s" }),
-      ]);
-      await header.connect(platform, `${bytes.slice(0, -2)}00`);
-      await becomes(platform, "failing", /invalid checksum/);
-      await header.connect(platform, "0");
-      await remove(id);
-    }
-  });
+        await desk.change([
+          deviceTable.change(id, { ...(await desk.settingsOf(id)), update_interval: "1s" }),
+        ]);
+        await header.connect(platform, `${bytes.slice(0, -2)}00`);
+        await waitForState(platform, "failing", /invalid checksum/);
+        await header.connect(platform, "0");
+        await remove(id);
+      }
+    },
+  );
 
   // The first step removes the chip, unless that step was skipped.
   if ((await devices())?.some(({ id }) => id === chip.id)) await remove(chip.id);
@@ -258,7 +281,7 @@ test("a virtual Pi", { skip }, async (t) => {
   });
 
   await step("the BME280 gives the exact values of the datasheet's example", async () => {
-    await becomes("climate", "ok");
+    await waitForState("climate", "ok");
     await until(
       () => value("pressure"),
       WAIT_MS_MAX,
@@ -282,21 +305,24 @@ test("a virtual Pi", { skip }, async (t) => {
       () => `the relay's pin ${level}`,
     );
 
-  await step("a relay follows the target, and falls back after kill -9", async () => {
+  await step("a relay follows the target, and switches off after kill -9", async () => {
     await target(28);
     const turnedOn = await watercooler(pi, "target", ROOM, "mode", "auto");
     assert.ok(turnedOn.ok, turnedOn.text);
     await relayIs("high");
+
     await target(25);
     await relayIs("low");
     await target(28);
     await relayIs("high");
-    // systemd starts the node again after 5 s, so it can't be the one that resets the pin.
+
+    // systemd only restarts the node after 5 s, so it isn't the new process that resets the pin.
     await pi.run("systemctl", "kill", "--kill-whom=main", "--signal=KILL", "watercooler");
     const killedMs = performance.now();
     await relayIs("low");
     const tookMs = performance.now() - killedMs;
     console.log(`# the relay is off ${Math.round(tookMs)} ms after kill -9`);
+
     await relayIs("high");
     await target(25);
     await relayIs("low");
@@ -304,7 +330,7 @@ test("a virtual Pi", { skip }, async (t) => {
 
   await step("infrared codes have the timing of their protocol", async () => {
     const heard = "/tmp/heard";
-    /** The first message after a new target. */
+    /** Sets a target, and returns the first infrared message that follows. */
     const codeFor = async (degrees: number) => {
       const listen = `timeout 170 ir-ctl --device=/dev/lirc0 --one-shot --receive=${heard}`;
       await pi.shell(`rm -f ${heard}; (${listen} >/tmp/ir.log 2>&1 &); sleep 1`);
@@ -312,6 +338,7 @@ test("a virtual Pi", { skip }, async (t) => {
       const message = async () => (await pi.shell(`cat ${heard} 2>/dev/null || true`)) || undefined;
       return until(message, WAIT_MS_MAX, () => `an infrared code for ${degrees} degrees`);
     };
+
     // The cooler waits 30 s for the room's heater, and "off" may be repeated meanwhile.
     const onCode = async () => {
       const code = await codeFor(20);
@@ -330,12 +357,13 @@ test("a virtual Pi", { skip }, async (t) => {
   });
 
   await step("motion is reported by another node within 200 ms", async () => {
-    await becomes("door", "ok");
+    await waitForState("door", "ok");
     await until(
       async () => (await get<MeshDocument>(`${desk.url}/v1/mesh`))?.active.length === 1,
       WAIT_MS_MAX,
       () => `the connection to the desk: ${desk.log}`,
     );
+
     const samples: number[] = [];
     for (let edge = 0; edge < EDGE_COUNT; edge++) {
       for (const level of ["high", "low"] as const) {
@@ -347,19 +375,23 @@ test("a virtual Pi", { skip }, async (t) => {
         await pause(150 + ((edge * 37) % 100));
       }
     }
+
     const spread = spreadOf(samples);
     console.log(`# from the GPIO change to the other node's API: ${spreadText(spread)}`);
     assert.ok(spread.median <= EDGE_MS_MAX, spreadText(spread));
   });
 
-  await step("an open contact reads as open, with the resistor inside the Pi", async () => {
-    await becomes("window", "ok");
-    await until(
-      async () => (await value("contact", "window")) === false,
-      WAIT_MS_MAX,
-      () => "an open window",
-    );
-  });
+  await step(
+    "an open contact reads as open, using the Pi's internal pull-up resistor",
+    async () => {
+      await waitForState("window", "ok");
+      await until(
+        async () => (await value("contact", "window")) === false,
+        WAIT_MS_MAX,
+        () => "an open window",
+      );
+    },
+  );
 
   await step("two light beams count people, and a serial board sends readings", async () => {
     const passed = async () => {
@@ -376,6 +408,7 @@ test("a virtual Pi", { skip }, async (t) => {
     };
     // Repeated, because a busy machine misses short changes.
     await until(passed, WAIT_MS_MAX, () => "a count of one");
+
     const heard = async () => {
       pi.say(JSON.stringify({ sensor: "noise", kind: "sound", value: 41.5 }));
       return (await value("sound", "board")) === 41.5;
@@ -388,100 +421,114 @@ test("a virtual Pi", { skip }, async (t) => {
     async (part) => {
       await header.unplug();
       part.after(() => header.plug());
-      await becomes("climate", "failing", /No chip responds at 0x76 on i2c-1/);
+      await waitForState("climate", "failing", /No chip responds at 0x76 on i2c-1/);
+
       await header.measure({ ...EXAMPLE, temperature: EXAMPLE.temperature + 16_000 });
       await header.plug();
-      await becomes("climate", "ok");
+      await waitForState("climate", "ok");
       const warmer = async () => Number(await value("temperature")) > 29;
       await until(warmer, WAIT_MS_MAX, () => "the new temperature");
     },
   );
 
   await step("a bus that hangs for 30 s is reported and delays no other reading", async () => {
-    const before = await pushes(1_000, (count) => count < PUSH_COUNT);
+    const before = await timePushes(1_000, (count) => count < PUSH_COUNT);
     const endMs = performance.now() + HANG_MS;
     await header.hang(HANG_MS);
-    const shows = becomes("climate", "failing", /stuck|blocking the bus/).then(() => up("climate"));
-    const during = await pushes(2_000, () => performance.now() < endMs);
-    assert.equal(await shows, "0", "/metrics");
+    const upMetric = waitForState("climate", "failing", /stuck|blocking the bus/).then(() =>
+      readUpMetric("climate"),
+    );
+    const during = await timePushes(2_000, () => performance.now() < endMs);
+    assert.equal(await upMetric, "0", "/metrics");
+
     console.log(`# a pushed reading at the other node: ${spreadText(before)}`);
     console.log(`# while the bus hangs: ${spreadText(during)}`);
     assert.ok(during.median <= before.median * 1.5 + 20, "the median delay grew");
     assert.ok(during.p95 <= before.p95 * 2 + 100, "the delay of the slow ones grew");
-    await becomes("climate", "ok");
+    await waitForState("climate", "ok");
   });
 
   await step("doctor reports the sensor on a bus that hangs", async (part) => {
     // Longer than doctor takes on a busy machine.
     await header.hang(4 * HANG_MS);
     part.after(() => header.hang(0));
-    await becomes("climate", "failing", /stuck|blocking the bus/);
+    await waitForState("climate", "failing", /stuck|blocking the bus/);
     const { text } = await watercooler(pi, "doctor", "--json");
     await header.hang(0);
+
     const { findings } = JSON.parse(text) as { findings: { state: string; message: string }[] };
     const warnings = findings.filter(({ state }) => state === "warn").map(({ message }) => message);
     assert.ok(
       warnings.some((message) => /climate.*(stuck|blocking the bus)/.test(message)),
       text,
     );
-    await becomes("climate", "ok");
+    await waitForState("climate", "ok");
   });
 
-  await step("without a group, the error says which one to add", async () => {
+  await step("if the service's user lacks a group, the error says which group to add", async () => {
     await restartIn(pi, "gpio");
-    await becomes("climate", "failing", /\bi2c group/);
-    await becomes("board", "failing", /\bdialout group/);
+    await waitForState("climate", "failing", /\bi2c group/);
+    await waitForState("board", "failing", /\bdialout group/);
+
     await restartIn(pi, "i2c,dialout");
-    await becomes("door", "failing", /\bgpio group/);
-    await becomes("board", "ok");
+    await waitForState("door", "failing", /\bgpio group/);
+    await waitForState("board", "ok");
   });
 
-  await step("GPIO works where only root may use it in sysfs", async () => {
+  await step("GPIO works even if only root may use its sysfs interface", async () => {
     await pi.run("chgrp", "root", "/sys/class/gpio/export");
     await restartIn(pi, "gpio,i2c,dialout");
     const received = live.value(ROOM, "motion", true, WAIT_MS_MAX);
-    await becomes("door", "ok");
+    await waitForState("door", "ok");
     await Promise.all([header.drive(17, "high"), received]);
     await header.drive(17, "low");
     await pi.run("chgrp", "gpio", "/sys/class/gpio/export");
   });
 
-  await step("a service without the device in its list says so", async () => {
-    const folder = "/run/systemd/system/watercooler.service.d";
-    await pi.run("mkdir", "-p", folder);
-    await pi.write(`${folder}/devices.conf`, "[Service]\nDeviceAllow=\nDeviceAllow=char-89 rw\n");
-    await pi.run("systemctl", "daemon-reload");
-    await pi.run("systemctl", "restart", "watercooler");
-    await becomes("board", "failing", /DeviceAllow=\/dev\/ttyS1 rw/);
-    await pi.run("rm", `${folder}/devices.conf`);
-    await pi.run("systemctl", "daemon-reload");
-    await pi.run("systemctl", "restart", "watercooler");
-  });
+  await step(
+    "if systemd denies access to a device, the error says which DeviceAllow line to add",
+    async () => {
+      const folder = "/run/systemd/system/watercooler.service.d";
+      await pi.run("mkdir", "-p", folder);
+      await pi.write(`${folder}/devices.conf`, "[Service]\nDeviceAllow=\nDeviceAllow=char-89 rw\n");
+      await pi.run("systemctl", "daemon-reload");
+      await pi.run("systemctl", "restart", "watercooler");
+      await waitForState("board", "failing", /DeviceAllow=\/dev\/ttyS1 rw/);
 
-  await step("the kernel's driver works, and GPIO without sysfs", async () => {
+      await pi.run("rm", `${folder}/devices.conf`);
+      await pi.run("systemctl", "daemon-reload");
+      await pi.run("systemctl", "restart", "watercooler");
+    },
+  );
+
+  await step("the kernel's BME280 driver works, and GPIO works without sysfs", async () => {
     await pi.run("systemctl", "stop", "watercooler");
     await pi.write("/sys/bus/i2c/devices/i2c-1/new_device", "bme280 0x76");
-    // As on a kernel without GPIO in sysfs, which only has the character device. Relays stay open
-    // in sysfs when the node stops.
+
+    // Imitate a kernel that has no GPIO in sysfs, only the character device. Unexport the pins
+    // first, because those of relays stay exported when the node stops.
     const lines = "ls /sys/class/gpio | sed -n 's/^gpio\\([0-9]*\\)$/\\1/p'";
     await pi.shell(`for line in $(${lines}); do echo $line >/sys/class/gpio/unexport; done`);
     await pi.run("mount", "-t", "tmpfs", "-o", "mode=755", "none", "/sys/class/gpio");
+
     await header.measure(EXAMPLE);
     await pi.run("systemctl", "start", "watercooler");
-    await becomes("climate", "failing", /iio/);
+    await waitForState("climate", "failing", /iio/);
+
     await remove("climate");
     const { settings } = await discoveredAtDesk("iio");
     await desk.change([deviceTable.change("kernel", settings ?? assert.fail())]);
-    await becomes("door", "ok");
+    await waitForState("door", "ok");
     const back = async () => (await value("temperature", "kernel")) === 25.08;
     await until(back, WAIT_MS_MAX, () => "the kernel's 25.08");
     // The kernel returns more digits than the datasheet.
     assert.equal(Number(await value("pressure", "kernel")).toFixed(2), "1006.53");
+
     const received = live.value(ROOM, "motion", true, WAIT_MS_MAX);
     await Promise.all([header.drive(17, "high"), received]);
   });
 
-  await step("a node without such sensors loads no native module", async () => {
+  await step("a node without I2C or GPIO sensors doesn't load their native modules", async () => {
     const native = /(i2c|epoll)\.node/;
     const shown = await pi.run("systemctl", "show", "watercooler", "-p", "MainPID", "--value");
     assert.match(await pi.read(`/proc/${shown.trim()}/maps`), native);
@@ -499,15 +546,16 @@ function necBits(line: string): string {
     span !== undefined && Math.abs(span - expected) <= expected * 0.1;
   const [mark, space, ...rest] = spans;
   assert.ok(isAbout(mark, 9_000) && isAbout(space, 4_500), line);
-  return Array.from({ length: 32 }, (_, at) => {
-    const [pulse, pause] = rest.slice(2 * at);
+
+  return Array.from({ length: 32 }, (_, bit) => {
+    const [pulse, pause] = rest.slice(2 * bit);
     const isOne = isAbout(pause, 1_687);
     assert.ok(isAbout(pulse, 562) && (isOne || isAbout(pause, 562)), line);
     return isOne ? "1" : "0";
   }).join("");
 }
 
-/** Restarts the service. Its user is only in these groups. */
+/** Makes the service's user a member of only these groups, and restarts the service. */
 async function restartIn(pi: Machine, groups: string): Promise<void> {
   await pi.run("usermod", "--groups", groups, "watercooler");
   await pi.run("systemctl", "restart", "watercooler");

@@ -15,10 +15,12 @@ const python = process.env.HOME_ASSISTANT_PYTHON;
 const skip =
   python === undefined && "needs Home Assistant. Run: npm run tool -- test-home-assistant";
 
-/** In the office it is noon, so that no target ends during the test. */
+/**
+ * The office's time zone is chosen so that it is noon there, and no target expires during the test.
+ */
 const HOURS_AHEAD = 12 - new Date().getUTCHours();
 const ZONE = `Etc/GMT${HOURS_AHEAD > 0 ? "-" : "+"}${Math.abs(HOURS_AHEAD)}`;
-const QUICK = { platform: "simulated_switch", min_run_time: "0s", min_off_time: "0s" };
+const INSTANT_SWITCH = { platform: "simulated_switch", min_run_time: "0s", min_off_time: "0s" };
 const DEVICES = {
   sensors: [
     { platform: "push", name: "box" },
@@ -26,12 +28,12 @@ const DEVICES = {
     { platform: "push", name: "Tür", id: "door", mounted_on: "door" },
   ],
   actuators: [
-    { ...QUICK, name: "Heizlüfter", id: "heater", kind: "heating" },
-    { ...QUICK, name: "Lampe №1", id: "lamp", kind: "light" },
+    { ...INSTANT_SWITCH, name: "Heizlüfter", id: "heater", kind: "heating" },
+    { ...INSTANT_SWITCH, name: "Lampe №1", id: "lamp", kind: "light" },
   ],
 };
 /** These warnings are about the machine, which has no network and lacks some programs. */
-const NOT_OURS = [
+const UNRELATED_WARNINGS = [
   /^.*Skipping pip installation/,
   /^.* \[(aiohttp_fast_zlib|haffmpeg)\b/,
   /^.* \[homeassistant\.components\.(analytics|camera|marketplace|network)\b/,
@@ -55,8 +57,8 @@ class Site {
     let shown = {};
     const matches = async () => {
       const entity = await this.assistant.entity(`${this.room} ${name}`);
-      const all: Record<string, unknown> = { state: entity?.state, ...entity?.attributes };
-      shown = Object.fromEntries(Object.keys(wanted).map((key) => [key, all[key]]));
+      const fields: Record<string, unknown> = { state: entity?.state, ...entity?.attributes };
+      shown = Object.fromEntries(Object.keys(wanted).map((key) => [key, fields[key]]));
       return isDeepStrictEqual(shown, wanted);
     };
     await until(name, matches).catch(() => assert.deepEqual(shown, wanted));
@@ -74,17 +76,18 @@ class Site {
     assert.equal(await this.kitchen.write("POST", "/v1/readings", { sensor, kind, value }), 202);
   }
 
-  work(hours: string): Promise<void> {
+  setWorkingHours(hours: string): Promise<void> {
     const week = Object.fromEntries(WEEKDAYS.map((day) => [day, hours]));
     return this.kitchen.setOffice({ week });
   }
 }
 
-test("a real Home Assistant works an office", { skip }, async (context) => {
+test("a real Home Assistant shows and controls an office", { skip }, async (context) => {
   const assistant = await HomeAssistant.prepare(python ?? "");
   const broker = await Mosquitto.prepare();
   context.after(() => assistant.remove());
   context.after(() => broker.end());
+
   const office = RealOffice.empty(context);
   const [kitchen] = await office.add(
     { name: "kitchen", more: DEVICES },
@@ -93,28 +96,32 @@ test("a real Home Assistant works an office", { skip }, async (context) => {
   );
   await Promise.all([assistant.start(), broker.start(), ...office.nodes.map((pi) => pi.up())]);
   await assistant.connect(broker.plainUrl);
+
   const site = new Site(assistant, broker, office, kitchen);
   await kitchen.change([roomChange({ room: "kitchen" }, { name: site.room })]);
-  await site.work("08:00-18:00");
+  await site.setWorkingHours("08:00-18:00");
   const mqtt = { url: broker.plainUrl, actuators: "write" };
   await kitchen.setOffice({ office: { time_zone: ZONE }, mqtt });
+
   const part = (name: string, run: (site: Site) => Promise<void>) =>
     context.test(name, () => run(site));
-  await part("rooms and devices have the names that people wrote", named);
-  await part("a sensor is shown, and a lamp is switched", switched);
-  await part("off keeps the target, and the heater really is off", turnedOff);
-  await part("each preset has its temperature, and none is the schedule", presets);
-  await part("a window is a window and pauses the heater, a door is a door", opened);
-  await part("a target that only an administrator may set is shown", outOfRange);
-  await part("the end of the working hours is shown without any change", scheduled);
-  await part("a new name follows, and the preset stays", renamed);
-  await part("a new air conditioner adds its modes, and each one works", cooled);
-  await part("malformed and retained commands change nothing", abused);
-  await part("it starts again in °F, and sets a target in °F", restarted);
-  await part("read-only targets are shown, but not changed", readOnly);
-  await part("after kill -9 of the publishing Pi, the thermostat still works", killed);
+  await part("rooms and devices have the names that people wrote", checkNames);
+  await part("a sensor is shown, and a lamp is switched", checkSensorAndLamp);
+  await part("off keeps the target, and the heater really is off", checkTurningOff);
+  await part("each preset has its temperature, and none is the schedule", checkPresets);
+  await part("a window is a window and pauses the heater, a door is a door", checkWindowAndDoor);
+  await part("a target that only an administrator may set is shown", checkOutOfRangeTarget);
+  await part("the end of the working hours is shown without any change", checkSchedule);
+  await part("a new name follows, and the preset stays", checkRename);
+  await part("a new air conditioner adds its modes, and each one works", checkCoolingModes);
+  await part("malformed and retained commands change nothing", checkBadCommands);
+  await part("it starts again in °F, and sets a target in °F", checkFahrenheit);
+  await part("read-only targets are shown, but not changed", checkReadOnlyTargets);
+  await part("after kill -9 of the publishing Pi, the thermostat still works", checkFailover);
   await part("its log has no warning about us", async () => {
-    const ours = assistant.warnings().filter((line) => !NOT_OURS.some((one) => one.test(line)));
+    const ours = assistant
+      .warnings()
+      .filter((line) => !UNRELATED_WARNINGS.some((pattern) => pattern.test(line)));
     assert.deepEqual(
       ours.map((entry) => entry.split("\n")[0]),
       [],
@@ -122,7 +129,7 @@ test("a real Home Assistant works an office", { skip }, async (context) => {
   });
 });
 
-async function named(site: Site): Promise<void> {
+async function checkNames(site: Site): Promise<void> {
   await site.shows("Heizlüfter", { state: "off" });
   await site.push("window", "contact", true);
   for (const device of ["Küche 2. OG", "kitchen"]) {
@@ -133,7 +140,7 @@ async function named(site: Site): Promise<void> {
   await until("the sensor has its name", async () => (await hasSensor()) === true);
 }
 
-async function switched(site: Site): Promise<void> {
+async function checkSensorAndLamp(site: Site): Promise<void> {
   await site.push("box", "temperature", 18.5);
   await site.shows("Temperature", { state: "18.5", unit_of_measurement: "°C" });
   for (const state of ["on", "off"]) {
@@ -142,7 +149,7 @@ async function switched(site: Site): Promise<void> {
   }
 }
 
-async function turnedOff(site: Site): Promise<void> {
+async function checkTurningOff(site: Site): Promise<void> {
   await site.shows("Thermostat", {
     state: "off",
     hvac_modes: ["off", "heat"],
@@ -151,42 +158,49 @@ async function turnedOff(site: Site): Promise<void> {
     min_temp: 15,
     max_temp: 28,
   });
+
   await site.set("set_temperature", { temperature: 23.5, hvac_mode: "heat" });
   const heating = { state: "heat", hvac_action: "heating", temperature: 23.5, preset_mode: "none" };
   await site.shows("Thermostat", heating);
+
   await site.set("turn_off");
   await site.shows("Thermostat", { state: "off", hvac_action: "off", temperature: 23.5 });
   await site.shows("Heizlüfter", { state: "off" });
+
   await site.set("turn_on");
   await site.shows("Thermostat", heating);
   await site.shows("Heizlüfter", { state: "on" });
 }
 
-async function presets(site: Site): Promise<void> {
+async function checkPresets(site: Site): Promise<void> {
   await site.set("set_preset_mode", { preset_mode: "comfort" });
   await site.shows("Thermostat", { preset_mode: "comfort", temperature: 21 });
+
   await site.set("set_preset_mode", { preset_mode: "eco" });
   await site.shows("Thermostat", { preset_mode: "eco", temperature: 16, hvac_action: "idle" });
   assert.equal((await site.thermostat()).setpoint, 16);
+
   await site.set("set_temperature", { temperature: 21 });
   await site.shows("Thermostat", { preset_mode: "none", temperature: 21 });
+
   await site.set("set_preset_mode", { preset_mode: "none" });
   await site.shows("Thermostat", { preset_mode: "comfort", hvac_action: "heating" });
   assert.equal((await site.thermostat()).state, "working");
 }
 
-async function opened(site: Site): Promise<void> {
+async function checkWindowAndDoor(site: Site): Promise<void> {
   await site.push("door", "contact", false);
   await site.shows("Door", { state: "on", device_class: "door" });
   await site.shows("Window", { state: "off", device_class: "window" });
   await site.shows("Thermostat", { hvac_action: "heating" });
+
   await site.push("window", "contact", false);
   await site.shows("Window", { state: "on" });
   await site.shows("Thermostat", { hvac_action: "idle", preset_mode: "comfort", temperature: 21 });
   await site.push("window", "contact", true);
 }
 
-async function outOfRange(site: Site): Promise<void> {
+async function checkOutOfRangeTarget(site: Site): Promise<void> {
   for (const value of [12, 30, 22]) {
     await site.kitchen.write("PUT", "/v1/targets/kitchen/temperature", { value });
     await site.shows("Thermostat", { temperature: value });
@@ -195,35 +209,38 @@ async function outOfRange(site: Site): Promise<void> {
   await site.set("set_preset_mode", { preset_mode: "none" });
 }
 
-async function scheduled(site: Site): Promise<void> {
+async function checkSchedule(site: Site): Promise<void> {
   const endMs = Date.now() + HOURS_AHEAD * HOUR_MS + MINUTE_MS + 15 * SECOND_MS;
-  await site.work(`08:00-${new Date(endMs).toISOString().slice(11, 16)}`);
+  await site.setWorkingHours(`08:00-${new Date(endMs).toISOString().slice(11, 16)}`);
   await site.shows("Thermostat", { preset_mode: "comfort", temperature: 21 });
   const eco = { preset_mode: "eco", temperature: 16, hvac_action: "idle" };
   await site.shows("Thermostat", eco);
+
   await site.push("window", "contact", false);
   await site.shows("Window", { state: "on" });
   await site.shows("Thermostat", eco);
   await site.push("window", "contact", true);
 }
 
-async function renamed(site: Site): Promise<void> {
+async function checkRename(site: Site): Promise<void> {
   const before = await site.assistant.entity(`${site.room} Thermostat`);
   site.room = "Café";
   await site.kitchen.change([roomChange({ room: "kitchen" }, { name: site.room })]);
-  const lamp = { ...QUICK, name: "Lüster", id: "lamp", kind: "light" };
+  const lamp = { ...INSTANT_SWITCH, name: "Lüster", id: "lamp", kind: "light" };
   await site.kitchen.change(await site.kitchen.devices({ actuators: [lamp] }));
+
   await site.shows("Lüster", { state: "off" });
   await site.shows("Thermostat", { preset_mode: "eco" });
   assert.equal((await site.assistant.entity("Café Thermostat"))?.entity_id, before?.entity_id);
 }
 
-async function cooled(site: Site): Promise<void> {
-  const cooler = { ...QUICK, name: "cooler", kind: "cooling" };
-  await site.work("08:00-18:00");
+async function checkCoolingModes(site: Site): Promise<void> {
+  const cooler = { ...INSTANT_SWITCH, name: "cooler", kind: "cooling" };
+  await site.setWorkingHours("08:00-18:00");
   await site.push("box", "temperature", 26);
   await site.kitchen.change(await site.kitchen.devices({ actuators: [cooler] }));
   await site.shows("Thermostat", { hvac_modes: ["off", "heat", "cool", "heat_cool"] });
+
   for (const [mode, action] of [
     ["cool", "cooling"],
     ["heat_cool", "cooling"],
@@ -238,8 +255,10 @@ async function cooled(site: Site): Promise<void> {
   }
 }
 
-/** The retained commands stay, for the Pis that subscribe in the next tests. */
-async function abused(site: Site): Promise<void> {
+/**
+ * Leaves a retained command on the broker, which Pis that subscribe in later subtests must ignore.
+ */
+async function checkBadCommands(site: Site): Promise<void> {
   const client = await site.broker.client();
   const send = (to: string, text: string, options = {}) =>
     client.publishAsync(`watercooler/room/kitchen/${to}/set`, text, { qos: 1, ...options });
@@ -248,10 +267,12 @@ async function abused(site: Site): Promise<void> {
       await send(to, text);
     }
   }
+
   await site.assistant.call(`${site.room} Lüster`, "turn_on");
   await site.shows("Lüster", { state: "on" });
   const { mode, state } = await site.thermostat();
   assert.deepEqual([mode, state], ["heat", "working"]);
+
   await send("thermostat/mode", "off", { retain: true });
   await client.endAsync();
   await site.shows("Thermostat", { state: "off" });
@@ -259,7 +280,7 @@ async function abused(site: Site): Promise<void> {
   await site.shows("Thermostat", { state: "heat" });
 }
 
-async function restarted(site: Site): Promise<void> {
+async function checkFahrenheit(site: Site): Promise<void> {
   await site.assistant.stop();
   await site.assistant.start({ homeassistant: { unit_system: "us_customary" } });
   await site.push("box", "temperature", 25);
@@ -270,29 +291,32 @@ async function restarted(site: Site): Promise<void> {
     current_temperature: 77,
     min_temp: 59,
   });
+
   await site.set("set_temperature", { temperature: 71 });
   await site.shows("Thermostat", { temperature: 71 });
   assert.equal((await site.thermostat()).target, 21.67);
 }
 
-async function readOnly(site: Site): Promise<void> {
+async function checkReadOnlyTargets(site: Site): Promise<void> {
   const { assistant, kitchen } = site;
   const hasNumbers = async () =>
     (await assistant.entities()).some(({ entity_id }) => entity_id.startsWith("number."));
   await kitchen.setOffice({ mqtt: { targets: "read" } });
   await until("no target can be set", async () => !(await hasNumbers()));
   await site.shows("Thermostat", { state: "heat", temperature: 71 });
+
   await site.set("turn_off");
   await site.set("set_preset_mode", { preset_mode: "eco" });
   await site.set("set_temperature", { temperature: 60 });
   await assistant.call(`${site.room} Lüster`, "turn_off");
   await site.shows("Lüster", { state: "off" });
   await site.shows("Thermostat", { state: "heat", temperature: 71, preset_mode: "none" });
+
   await kitchen.setOffice({ mqtt: { targets: "write" } });
   await until("targets can be set again", hasNumbers);
 }
 
-async function killed(site: Site): Promise<void> {
+async function checkFailover(site: Site): Promise<void> {
   const { nodes } = site.office;
   let publisher: NodeProcess | undefined;
   await until("one Pi publishes, and one is on standby", async () => {
@@ -300,10 +324,12 @@ async function killed(site: Site): Promise<void> {
     publisher = nodes[states.findIndex((text) => text.includes("publishing the office's state"))];
     return publisher !== undefined && states.some((text) => text.includes("on standby"));
   });
+
   await publisher?.end("SIGKILL");
   await until("the Pi is shown as offline", async () => {
     return (await site.assistant.entity(`${publisher?.plan.name} Connectivity`))?.state === "off";
   });
+
   await site.set("set_preset_mode", { preset_mode: "eco" });
   await site.shows("Thermostat", { state: "heat", preset_mode: "eco", temperature: 60.8 });
 }

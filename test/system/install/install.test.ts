@@ -35,7 +35,7 @@ rules: { bright: { kind: light, above: 500, say: Close the blinds. } }
 notifications: [{ to: ntfy, url: "http://ntfy.example:8099/office" }]
 `;
 /** Files that may change or stay after a purge, such as Debian's own records. */
-const NOTES = [
+const IGNORED_PATHS = [
   /^\/var\/lib\/(?:dpkg|apt|systemd|ucf)\b/,
   /^\/var\/(?:log|cache)\b/,
   /^\/etc\/(?:passwd|group|g?shadow|subuid|subgid)-?$/,
@@ -45,7 +45,7 @@ const NOTES = [
   /^\/var\/tmp\/systemd-private-[0-9a-f]+-systemd-/,
 ];
 
-test("the package on a Pi", { skip }, async (t) => {
+test("the Debian package installs, runs, upgrades and uninstalls on a Pi", { skip }, async (t) => {
   const files = JSON.parse(given ?? "") as InstallFiles;
   const [older, newer] = files.versions;
   let markMs = performance.now();
@@ -54,11 +54,13 @@ test("the package on a Pi", { skip }, async (t) => {
     console.log(`# ${what}: ${((nowMs - markMs) / 1_000).toFixed(1)} s`);
     markMs = nowMs;
   };
+
   const here = await freePort();
   const there = await freePort();
   const pi = await InstalledPi.boot({ ...files, cable: { here, there } });
   t.after(() => pi.stop());
   report("booted");
+
   const before = await pi.paths();
   const target = async () => {
     const text = await pi.ask("GET", "/v1/targets/lab/temperature");
@@ -75,15 +77,18 @@ test("the package on a Pi", { skip }, async (t) => {
     report("installed");
     const unit = await pi.unit();
     assert.equal(unit.ActiveState, "active", `${output}\n${await pi.journal()}`);
+
     const self = await pi.answers();
     id = self.id;
     assert.equal(self.version, older);
     assert.equal(self.name, "virtual-pi", "the Pi has the host name");
     report("answers");
+
     const [, code] = /http:\/\/\S+\/#setup=(\S+)/.exec(output) ?? [];
     assert.ok(code, output);
     await pi.ask("POST", "/v1/setup", { code, ...OLIVIA });
     assert.doesNotMatch(await pi.shell("watercooler status"), /#setup=/, "the link works once");
+
     assert.ok((await pi.attempt("bash -c '</dev/tcp/10.0.2.15/80'")).ok, "the page needs no port");
     assert.match(await pi.shell(`stat -c '%a %U:%G' ${CONFIG}`), /^640 root:watercooler/);
     assert.match(await pi.shell("stat -c '%a %U' /var/lib/watercooler"), /^700 watercooler/);
@@ -91,26 +96,31 @@ test("the package on a Pi", { skip }, async (t) => {
     assert.equal((await pi.attempt(`watercooler doctor config ${CONFIG}`)).ok, true);
   });
 
-  await t.test("a second Pi joins with a code, until it is removed", async (part) => {
+  await t.test("a second Pi joins with a code, and can be removed again", async (part) => {
     const cable = { here: there, there: here };
     const second = await InstalledPi.boot({ ...files, disk: files.secondDisk, cable });
     part.after(() => second.stop());
     // Both machines have the same address on eth0.
     await second.shell("ip link set eth0 down && hostname kitchen-pi");
     await Promise.all([pi.plugIn("192.168.7.1"), second.plugIn("192.168.7.2")]);
-    // This Debian has no curl. The tests in containers paste the whole line.
+
+    // This Debian image has no curl, so only the code is used here. The tests in containers run the
+    // whole installation command.
     const { code } = JSON.parse(await pi.shell("watercooler pi add --json")) as { code: string };
     const output = await second.install(older, `--join ${code}`);
     assert.match(output, /kitchen-pi in Kitchen/, `${output}\n${await second.journal()}`);
     assert.doesNotMatch(output, /#setup=/);
+
     const isOnline = async () => /kitchen-pi.*online/.test(await pi.shell("watercooler pi list"));
     await until(isOnline, WAIT_MS_MAX, () => "the second Pi");
     assert.equal((await second.attempt("test -e /var/lib/watercooler/join-code")).ok, false);
     report("joined, boot included");
+
     await pi.shell("watercooler pi remove kitchen-pi");
     const knows = async () => /has been removed from the office/.test(await second.journal());
     await until(knows, WAIT_MS_MAX, () => "the removal on the second Pi");
-    // systemd must not try again and again.
+
+    // A removed node must keep running, or systemd would restart it endlessly.
     await second.attempt("systemctl restart watercooler");
     assert.equal((await second.unit()).ActiveState, "active");
     assert.match(await second.shell("watercooler status 2>&1 || true"), /has been removed/);
@@ -122,25 +132,30 @@ test("the package on a Pi", { skip }, async (t) => {
     await pi.write(CONFIG, `${file}\nnode: { room: lab }\nneighbours: { update_interval: 1s }\n`);
     await pi.shell("systemctl restart watercooler");
     await pi.answers();
+
     await pi.change(devicesOf({ id, name: "virtual-pi" }, { sensors: SENSORS }));
-    // Nobody has added the chip on I2C.
+    // Nobody added the BME280 on I2C, so the Pi has to detect it by itself.
     const measures = async () => {
       const text = await pi.ask("GET", "/v1/readings");
       const devices = await pi.ask("GET", "/v1/devices");
       return /"motion"/.test(text) && /"contact"/.test(text) && /"bme280"/.test(devices);
     };
     await until(measures, WAIT_MS_MAX, () => "all sensors");
-    // It has no calibration here, so it would make the Pi's health fail.
-    const all = JSON.parse(await pi.ask("GET", "/v1/devices")) as DeviceDocument[];
-    const chip = all.find(({ adopted }) => !adopted) ?? assert.fail();
+
+    // Remove the BME280, because it has no calibration data here and would fail the Pi's health.
+    const listedDevices = JSON.parse(await pi.ask("GET", "/v1/devices")) as DeviceDocument[];
+    const chip = listedDevices.find(({ adopted }) => !adopted) ?? assert.fail();
     await pi.ask("DELETE", `/v1/devices/${chip.id}`);
+
     const reading = { sensor: "box", kind: "light", value: 120 };
     await pi.ask("POST", "/v1/readings", reading);
     await pi.ask("PUT", "/v1/targets/lab/temperature?create=yes", { value: 20 });
     await assertSame(20);
+
     // QEMU's name server answers ARP, but this Pi was not told of it. Only a scan finds it.
     const isFound = async () => (await pi.ask("GET", "/v1/network")).includes('"10.0.2.3"');
     await until(isFound, WAIT_MS_MAX, () => "a host that never talked to the Pi");
+
     const text = await pi.shell("systemd-analyze security watercooler --no-pager | tail -1");
     console.log(`# ${text.trim()}`);
     const [, exposure] = /exposure level for watercooler.service: ([\d.]+)/.exec(text) ?? [];
@@ -148,12 +163,13 @@ test("the package on a Pi", { skip }, async (t) => {
     report("sandbox");
   });
 
-  await t.test("the sandbox lets announcements out to the Internet", async () => {
+  await t.test("the sandbox allows notifications to reach the Internet", async () => {
     await pi.write("/tmp/ntfy.cjs", NTFY);
     await pi.write("/tmp/office.yaml", NOTIFICATIONS);
     await pi.shell(`ip addr add ${PUBLIC_IP}/32 dev lo`);
     await pi.shell(`echo ${PUBLIC_IP} ntfy.example >>/etc/hosts`);
     await pi.shell(`systemd-run ${PACKAGES}/node /tmp/ntfy.cjs`);
+
     await pi.shell("watercooler settings import /tmp/office.yaml");
     await pi.ask("POST", "/v1/readings", { sensor: "box", kind: "light", value: 900 });
     const isHeard = async () => (await pi.attempt("grep 'Close the blinds' /tmp/heard")).ok;
@@ -169,6 +185,7 @@ test("the package on a Pi", { skip }, async (t) => {
     const refused = await pi.attempt("systemctl reload watercooler");
     assert.equal(refused.ok, false, "systemctl reports the failure");
     assert.equal((await pi.answers()).room, "lab", "the old configuration stays");
+
     await pi.write(CONFIG, good.replace("room: lab", "room: lab, name: bench"));
     const reloaded = await pi.attempt("systemctl reload watercooler");
     assert.equal(reloaded.ok, true, `${reloaded.text}\n${await pi.journal()}`);
@@ -177,6 +194,7 @@ test("the package on a Pi", { skip }, async (t) => {
       WAIT_MS_MAX,
       () => "the new name",
     );
+
     // If the node ends before it reports the reload, systemd 252 waits until the start's time
     // limit.
     await until(
@@ -204,22 +222,25 @@ test("the package on a Pi", { skip }, async (t) => {
     await pi.answers();
     const unit = await pi.unit();
     report("started with a short watchdog");
+
     await pi.shell(`kill -STOP ${unit.MainPID}`);
     await pi.comesBack(unit);
     assert.match(await pi.shell("journalctl -u watercooler --no-pager"), /Watchdog timeout/);
     await assertSame(20);
+
     await pi.shell(`rm -r ${dropIn} && systemctl daemon-reload && systemctl restart watercooler`);
     await pi.answers();
     report("back after a freeze");
   });
 
-  await t.test("a power cut during writes loses nothing acknowledged", async () => {
+  await t.test("a power cut during writes loses no acknowledged write", async () => {
     let acknowledged = 20;
     let written = 0;
     let failed: Error | undefined;
     let isOn = true;
     const put = (value: number) =>
       pi.ask("PUT", "/v1/targets/lab/temperature?create=yes", { value });
+
     const writing = (async () => {
       for (let value = 10; isOn; value = value === 29.9 ? 10 : Math.round(value * 10 + 1) / 10) {
         await put(value);
@@ -234,10 +255,12 @@ test("the package on a Pi", { skip }, async (t) => {
       WAIT_MS_MAX,
       () => "some writes",
     );
+
     const cut = pi.cutPower();
     isOn = false;
     await Promise.all([cut, writing]);
     assert.match(String(failed?.message ?? "the machine is gone"), /the machine is gone/);
+
     await pi.answers();
     const now = await target();
     const next = Math.round(acknowledged * 10 + 1) / 10;
@@ -256,6 +279,7 @@ test("the package on a Pi", { skip }, async (t) => {
     assert.equal((await pi.unit()).ActiveState, "active", await pi.journal());
     assert.equal((await pi.answers()).version, newer);
     await assertSame(21);
+
     const kept = await pi.shell("ls /var/lib/watercooler-update/packages | cut -d _ -f 2");
     assert.deepEqual(kept.trim().split("\n").sort(), [older, newer].sort());
     assert.equal((await pi.self())?.room, "lab");
@@ -271,6 +295,7 @@ test("the package on a Pi", { skip }, async (t) => {
     assert.match(output, /kept in \/var\/lib\/watercooler/);
     assert.notEqual((await pi.unit()).ActiveState, "active");
     assert.equal((await pi.attempt("test -e /usr/lib/watercooler")).ok, false);
+
     await pi.install(newer);
     await assertSame(21);
     report("removed and installed again");
@@ -279,15 +304,17 @@ test("the package on a Pi", { skip }, async (t) => {
   await t.test("purging the package removes everything", async () => {
     const output = await pi.apt("purge watercooler");
     assert.match(output, /Deleting \/var\/lib\/watercooler .*\/etc\/watercooler and the user/);
+
     const after = await pi.paths();
     const left = [...after].filter(
-      (path) => !before.has(path) && !NOTES.some((note) => note.test(path)),
+      (path) => !before.has(path) && !IGNORED_PATHS.some((note) => note.test(path)),
     );
     assert.deepEqual(left, []);
     const lost = [...before].filter(
-      (path) => !after.has(path) && !NOTES.some((note) => note.test(path)),
+      (path) => !after.has(path) && !IGNORED_PATHS.some((note) => note.test(path)),
     );
     assert.deepEqual(lost, []);
+
     assert.equal((await pi.attempt("getent passwd watercooler")).ok, false);
     assert.equal((await pi.attempt("getent group watercooler")).ok, false);
     const units = await pi.shell("systemctl list-units --all --no-legend --failed --plain");

@@ -1,5 +1,6 @@
-// Power cuts during updates. Unlike a killed container, a virtual Pi loses all that its kernel has
-// not yet written to the disk.
+// Tests power cuts during updates. This needs a virtual Pi, which, unlike a killed container, loses
+// everything that its kernel hasn't yet written to disk.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { GATEWAY } from "../hardware/machine.ts";
@@ -20,7 +21,7 @@ const UNPACKING = "[ -e /usr/lib/watercooler/node.dpkg-new ]";
 const CONFIGURING = "pidof -x watercooler.postinst";
 const ROLLING_BACK = `grep -qs '^back rolled_back stopped' ${STATE}/health-check/phase`;
 
-test("power cuts during updates", { skip }, async (t) => {
+test("a Pi survives power cuts during updates", { skip }, async (t) => {
   const { updates, ...files } = JSON.parse(given ?? "") as InstallFiles;
   const site = { built: updates.built, work: files.work };
   const releases = await Releases.start({ ...site, listensOn: "127.0.0.1", reachedAt: GATEWAY });
@@ -47,7 +48,9 @@ test("power cuts during updates", { skip }, async (t) => {
     await pi.ask("PUT", `${TARGET}?create=yes`, { value: target });
   };
 
-  /** The Pi halts dpkg by itself, or dpkg would be further when the power fails. */
+  /**
+   * Cuts the power once a shell condition holds. dpkg is frozen first, so that it gets no further.
+   */
   const cutWhen = async (condition: string) => {
     await pi.shell(`until ${condition}; do sleep 0.1; done; kill -STOP $(pidof dpkg)`);
     await pi.cutPower();
@@ -71,28 +74,34 @@ test("power cuts during updates", { skip }, async (t) => {
     await holds(pi, `! find /etc/systemd/system ${STATE} -name '*health-check*' | grep .`);
   };
 
-  await t.test("a cut while dpkg unpacks ends on the former version", async () => {
+  await t.test("a power cut while dpkg unpacks leaves the Pi on the previous version", async () => {
     await prepare("1.2");
     await assertEnds("postponed interrupted", "1.2", () => cutWhen(UNPACKING));
     await assertIntact();
   });
 
-  await t.test("a second cut, while dpkg configures, counts against that version", async () => {
-    await assertEnds("rolled_back interrupted", "1.2", () => cutWhen(CONFIGURING));
-    await assertIntact();
-  });
-
-  await t.test("a bad build rolls back, despite two cuts inside dpkg on the way", async () => {
-    await prepare("1.3", atStart("exit 1"));
-    await assertEnds("rolled_back stopped", "1.3", async () => {
-      await cutWhen(`${ROLLING_BACK} && ${UNPACKING}`);
-      await cutWhen(CONFIGURING);
-    });
-    await assertIntact();
-  });
+  await t.test(
+    "a second power cut, while dpkg configures, marks that version as rolled back",
+    async () => {
+      await assertEnds("rolled_back interrupted", "1.2", () => cutWhen(CONFIGURING));
+      await assertIntact();
+    },
+  );
 
   await t.test(
-    "a good build stays, despite a cut in its health check and one just after",
+    "a bad build is rolled back, despite two power cuts during the rollback",
+    async () => {
+      await prepare("1.3", atStart("exit 1"));
+      await assertEnds("rolled_back stopped", "1.3", async () => {
+        await cutWhen(`${ROLLING_BACK} && ${UNPACKING}`);
+        await cutWhen(CONFIGURING);
+      });
+      await assertIntact();
+    },
+  );
+
+  await t.test(
+    "a good build stays installed, despite power cuts during and just after its health check",
     async () => {
       await prepare("1.4");
       await assertEnds("updated null", "1.4", async () => {

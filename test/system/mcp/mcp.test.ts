@@ -1,4 +1,5 @@
-// The official Python client and the conformance suite of MCP check a real Pi.
+// Checks a real node with the official Python client and the conformance suite of MCP.
+
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
@@ -25,13 +26,15 @@ const READS: Record<string, [object, RegExp]> = {
 };
 const SCENARIOS = ["server-initialize", "ping", "tools-list", "dns-rebinding-protection"];
 
-interface Called {
+interface ClientOutput {
   readonly version: string;
   readonly tools: readonly string[];
   readonly results: Record<string, { isError: boolean; text: string }>;
 }
 
-test("MCP", { skip }, async (context) => {
+test("the MCP server works with the official client, and passes conformance scenarios", {
+  skip,
+}, async (context) => {
   const office = RealOffice.empty(context);
   const [pi] = await office.add({
     name: "lab",
@@ -41,6 +44,7 @@ test("MCP", { skip }, async (context) => {
   });
   await pi.up();
   await until("it takes a reading", async () => (await pi.push("box", 19.5)) === 202);
+
   const tokens = {
     use: await pi.createToken({ name: "use", role: "use" }),
     view: await pi.createToken({ name: "view", role: "view" }),
@@ -55,57 +59,67 @@ test("MCP", { skip }, async (context) => {
       env: { HOME: office.folder, WATERCOOLER_NODE: pi.api, WATERCOOLER_TOKEN: secret },
     }),
   };
-  const call = async (job: object): Promise<Called> => {
+  const call = async (job: object): Promise<ClientOutput> => {
     const args = ["scripts/mcp/client.py", JSON.stringify(job)];
     return JSON.parse((await run(join(folder, "bin/python"), args)).stdout);
   };
 
-  await context.test("the bundle has the SDK, and the first request loads it", async () => {
-    const files = readdirSync("dist/app")
-      .filter((name) => name.endsWith(".js"))
-      .filter((name) => readFileSync(`dist/app/${name}`, "utf8").includes('"tools/call"'));
-    const loaded = () => files.filter((name) => pi.log.includes(name));
-    assert.notDeepEqual(files, []);
-    assert.deepEqual(loaded(), []);
-    assert.equal(await pi.write("POST", "/mcp", { jsonrpc: "2.0", id: 1, method: "ping" }), 200);
-    await until("the SDK is loaded", () => loaded().length > 0);
-  });
+  await context.test(
+    "the bundle contains the MCP SDK, but only loads it on the first request",
+    async () => {
+      const files = readdirSync("dist/app")
+        .filter((name) => name.endsWith(".js"))
+        .filter((name) => readFileSync(`dist/app/${name}`, "utf8").includes('"tools/call"'));
+      const loaded = () => files.filter((name) => pi.log.includes(name));
+      assert.notDeepEqual(files, []);
+      assert.deepEqual(loaded(), []);
+
+      assert.equal(await pi.write("POST", "/mcp", { jsonrpc: "2.0", id: 1, method: "ping" }), 200);
+      await until("the SDK is loaded", () => loaded().length > 0);
+    },
+  );
 
   let value = 20;
   for (const [transport, server] of Object.entries(servers)) {
     for (const mode of ["auto", "legacy"]) {
-      await context.test(`the client calls every tool by ${transport}, ${mode}`, async () => {
-        value += 1;
-        const state = value % 2 === 1 ? "on" : "auto";
-        const all: typeof READS = {
-          ...READS,
-          set_target: [{ room: "lab", kind: "temperature", value }, RegExp(`"${value} degC"`)],
-          switch_actuator: [{ room: "lab", actuator: "fan", state }, /"name":"fan"/],
-        };
-        const calls = Object.entries(all).map(([name, [input]]) => [name, input]);
+      await context.test(
+        `the client can call every tool over ${transport} in ${mode} mode`,
+        async () => {
+          value += 1;
+          const state = value % 2 === 1 ? "on" : "auto";
+          const toolCases: typeof READS = {
+            ...READS,
+            set_target: [{ room: "lab", kind: "temperature", value }, RegExp(`"${value} degC"`)],
+            switch_actuator: [{ room: "lab", actuator: "fan", state }, /"name":"fan"/],
+          };
+          const calls = Object.entries(toolCases).map(([name, [input]]) => [name, input]);
 
-        const log = await pi.text("/v1/audit-log");
-        const refused = await call({ ...server(tokens.view.token), mode, calls });
-        const failed = refused.tools.filter((name) => refused.results[name]?.isError);
-        assert.deepEqual(failed, ["set_target", "switch_actuator"], JSON.stringify(refused));
-        assert.equal(await pi.text("/v1/audit-log"), log);
+          const log = await pi.text("/v1/audit-log");
+          const refused = await call({ ...server(tokens.view.token), mode, calls });
+          const failed = refused.tools.filter((name) => refused.results[name]?.isError);
+          assert.deepEqual(failed, ["set_target", "switch_actuator"], JSON.stringify(refused));
+          assert.equal(await pi.text("/v1/audit-log"), log);
 
-        const { version, tools, results } = await call({
-          ...server(tokens.use.token),
-          mode,
-          calls,
-        });
-        assert.equal(version >= "2026", mode === "auto", version);
-        assert.deepEqual(tools, Object.keys(all));
-        for (const [name, [, expected]] of Object.entries(all)) {
-          assert.match(results[name]?.text ?? "", expected);
-          assert.equal(results[name]?.isError, false, name);
-        }
-        const target = await pi.get<{ value: number; who: string }>("/v1/targets/lab/temperature");
-        assert.deepEqual([target?.value, target?.who], [value, "use"]);
-        const fan = await pi.get<{ mode: string }>("/v1/actuators/lab/fan");
-        assert.equal(fan?.mode, state === "on" ? "manual" : "automatic");
-      });
+          const { version, tools, results } = await call({
+            ...server(tokens.use.token),
+            mode,
+            calls,
+          });
+          assert.equal(version >= "2026", mode === "auto", version);
+          assert.deepEqual(tools, Object.keys(toolCases));
+          for (const [name, [, expected]] of Object.entries(toolCases)) {
+            assert.match(results[name]?.text ?? "", expected);
+            assert.equal(results[name]?.isError, false, name);
+          }
+
+          const target = await pi.get<{ value: number; who: string }>(
+            "/v1/targets/lab/temperature",
+          );
+          assert.deepEqual([target?.value, target?.who], [value, "use"]);
+          const fan = await pi.get<{ mode: string }>("/v1/actuators/lab/fan");
+          assert.equal(fan?.mode, state === "on" ? "manual" : "automatic");
+        },
+      );
     }
   }
 

@@ -1,4 +1,5 @@
-// Never change a saved folder to get this green: real Pis have the same data.
+// Starts this version on data folders that earlier versions saved. Never edit a saved folder to
+// make a test pass, because real Pis have the same data.
 
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, readdirSync } from "node:fs";
@@ -15,7 +16,7 @@ import { FakePlug } from "../../support/fakes/plugs.ts";
 import { until } from "../../support/until.ts";
 import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
 
-/** Git keeps no permissions. */
+/** Copies a data folder, and restores its private permissions, which Git doesn't store. */
 function copyPrivately(from: string, to: string): void {
   cpSync(from, to, { recursive: true });
   chmodSync(to, 0o700);
@@ -57,7 +58,7 @@ const HEATED_ROOMS = ["lab", "hall", "den"];
 // - The hall had a target and the mode "off".
 // - The den had a heater, but neither a target nor a mode.
 // - The attic had a target, but no heater.
-test("a Pi takes over the heaters of 0.5.0, and no relay moves", async (context) => {
+test("a Pi takes over the heaters of version 0.5.0 without switching any relay", async (context) => {
   const data = join(folder(context), "data");
   copyPrivately(join(RELEASES, "../heating-0.5.0"), data);
   const pi = await savedPi(data, HOUR_START_MS + 25 * SECOND_MS);
@@ -75,14 +76,14 @@ test("a Pi takes over the heaters of 0.5.0, and no relay moves", async (context)
   for (const room of HEATED_ROOMS) assert.equal(await pi.push(`${room}-air`, 17), 202);
 
   const plugs = HEATED_ROOMS.map(
-    (_, at) => new FakePlug("shelly-plus", { mac: `A8032A00000${at}` }),
+    (_, index) => new FakePlug("shelly-plus", { mac: `A8032A00000${index}` }),
   );
   const [labPlug = assert.fail()] = plugs;
   labPlug.startedMs -= HOUR_MS;
   labPlug.command("on", 100);
   const oldTimer = labPlug.timer;
-  for (const [at, plug] of plugs.entries()) {
-    const served = await ServedPlug.start(plug, "127.0.0.1", FIRST_PLUG_PORT + at);
+  for (const [index, plug] of plugs.entries()) {
+    const served = await ServedPlug.start(plug, "127.0.0.1", FIRST_PLUG_PORT + index);
     context.after(() => served.stop());
   }
 
@@ -110,7 +111,8 @@ test("a Pi takes over the heaters of 0.5.0, and no relay moves", async (context)
     lab: 17,
   });
 
-  // The next start converts nothing, although both rooms now have a target and a heater.
+  // The migration only runs once. The attic and the den now each get both a target and a heater,
+  // but the next start must not turn their thermostats on.
   const heater = { platform: "simulated_switch", name: "Heater", kind: "heating", room: "attic" };
   await pi.send("PUT", "/v1/devices/attic-heater", heater);
   await pi.send("PUT", "/v1/targets/den/temperature", { value: 22 });

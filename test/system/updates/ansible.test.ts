@@ -1,4 +1,5 @@
-// The role in deploy/ansible, with real apt and systemd. Only ssh is a fake.
+// Tests the Ansible role in deploy/ansible, with real apt and systemd. Only ssh is a fake.
+
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtempSync, renameSync, writeFileSync } from "node:fs";

@@ -1,4 +1,6 @@
-// A build that could not take the next update reaches one Pi of a closed office, and rolls back.
+// A build whose dashboard is broken would keep administrators from starting the next update. It
+// must reach only one Pi and be rolled back, even in an office that is closed to visitors.
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +14,10 @@ import { setHealthCheck, statusOf, waitFor } from "./updated-pi.ts";
 
 const HEALTH_CHECK_S = 30;
 const PROGRAM = "usr/lib/watercooler";
-/** Only the servers of the API have this limit for headers, so the mesh still works. */
+/**
+ * Makes the API answer every request with status 500. Only the API's servers have this header size
+ * limit, so the mesh keeps working.
+ */
 const ANSWER_500 = `const { prototype } = require("http").Server;
 const { emit } = prototype;
 prototype.emit = function (name, ...args) {
@@ -26,7 +31,7 @@ function answer500(stage: string): void {
   atStart(`export NODE_OPTIONS=--require=/${PROGRAM}/500.cjs`)(stage);
 }
 
-test("builds without a page roll back, and a good one follows", async (t) => {
+test("builds with a broken dashboard are rolled back, and a later good build is installed", async (t) => {
   const releases = await startReleases();
   t.after(() => releases.stop());
   await releases.publish(await releases.variant("1.1"));
@@ -56,7 +61,7 @@ test("builds without a page roll back, and a good one follows", async (t) => {
     ["1.2", answer500, /returned status 500/],
     ["1.3", removePageFiles, /assets.* returned status 404/],
   ] as const) {
-    await t.test(`${version} reaches one Pi, whose log says ${words}`, async () => {
+    await t.test(`version ${version} only reaches one Pi, whose log matches ${words}`, async () => {
       const pis = await rollOut(version, change);
       const ends = pis.map((pi) => `${pi.version} ${pi.state} ${pi.failure?.reason ?? "-"}`);
       assert.deepEqual(ends.sort(), ["1.1 rolled-back no_page", "1.1 waiting -"]);
@@ -64,7 +69,7 @@ test("builds without a page roll back, and a good one follows", async (t) => {
     });
   }
 
-  await t.test("the good build reaches both", async () => {
+  await t.test("the good build reaches both Pis", async () => {
     const pis = await rollOut("1.4");
     assert.deepEqual(
       pis.map(({ version }) => version),
@@ -72,7 +77,7 @@ test("builds without a page roll back, and a good one follows", async (t) => {
     );
   });
 
-  await t.test("the quick series of releases has kept its first date", async () => {
+  await t.test("a quick series of releases keeps the date of its first release", async () => {
     const statuses = await Promise.all([lab, hall].map(statusOf));
     assert.ok(
       statuses.some(({ newest }) => newest?.series_s && newest.series_s < newest.released_s),

@@ -1,3 +1,5 @@
+// Tests the containers that the other update tests use as Pis.
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { get, until } from "../hardware/watching.ts";
@@ -9,14 +11,14 @@ before(async () => {
 });
 after(() => pi.stop());
 
-const answers = () =>
+const waitForApi = () =>
   until(
     () => get(`${pi.url}/v1/node`),
     WAIT_MS_MAX,
     () => "the node's API",
   );
 
-test("a container has no way out of this machine", async () => {
+test("a container has no network route beyond this machine", async () => {
   const routes = await pi.shell("ip -4 route");
   assert.match(routes, /^10\.77\.0\.0\/24 dev eth0 [^\n]*\n$/);
   assert.equal(await pi.shell("ip -6 route show default"), "");
@@ -28,12 +30,12 @@ test("apt installs a signed release, and the service is back after a power cut",
   await releases.publish(await releases.variant("1.1"));
 
   await pi.shell(`curl -fsSL ${releases.url}/install.sh | sudo sh`);
-  await answers();
+  await waitForApi();
   assert.match(await pi.shell("watercooler --version"), /\b1\.1\b/);
   await pi.shell("curl -fsS http://127.0.0.1:8080/v1/node");
 
   await pi.cutPower();
-  await answers();
+  await waitForApi();
 });
 
 test("a container can restart itself", async () => {

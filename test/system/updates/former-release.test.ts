@@ -1,4 +1,6 @@
-// An office of the release before takes this version, with the updater of that release.
+// Updates an office from the previous release to this version, using the previous release's
+// updater.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
@@ -70,7 +72,7 @@ class OfficeData {
   async assertKept(pi: Container): Promise<void> {
     const isSame = async () =>
       isDeepStrictEqual(await this.read(pi).catch(() => undefined), this.expected);
-    // The assertion shows the difference.
+    // Ignore a timeout, because the assertion below fails with a more helpful diff.
     await until(`the data of ${pi.name}`, isSame).catch(() => {});
     assert.deepEqual(await this.read(pi), this.expected);
 
@@ -102,10 +104,10 @@ class OfficeData {
 async function piInHealthCheck(pis: readonly Container[]): Promise<Container | undefined> {
   const script = `grep -q ^watch ${STATE}/health-check/phase`;
   const results = await Promise.all(pis.map((pi) => pi.attempt(script)));
-  return pis.find((_, at) => results[at]?.code === 0);
+  return pis.find((_, index) => results[index]?.code === 0);
 }
 
-test("an office of the release before updates, and loses nothing", { skip }, async (t) => {
+test("an office on the previous release updates without losing data", { skip }, async (t) => {
   const site = await startReleases();
   t.after(() => site.stop());
   await site.publish(await site.withSource(FORMER_PACKAGE, FORMER));
@@ -128,45 +130,53 @@ test("an office of the release before updates, and loses nothing", { skip }, asy
     olivia.ask<UpdatesDocument>(lab, "GET", "/v1/updates").catch(() => undefined);
   await waitFor(lab, "the offer on the page", async () => (await updates())?.available === OURS);
 
-  await t.test("a Pi that rolls back opens its data, also what this version wrote", async () => {
-    await olivia.startUpdate(lab, OURS);
-    const first = await waitFor(lab, "the first health check", () => piInHealthCheck(pis));
-    const other = first === lab ? hall : lab;
-    await data.assertKept(first);
-    assert.equal((await selfOf(first))?.version, OURS);
+  await t.test(
+    "a Pi that rolls back can read its data, including what the new version wrote",
+    async () => {
+      await olivia.startUpdate(lab, OURS);
+      const first = await waitFor(lab, "the first health check", () => piInHealthCheck(pis));
+      const other = first === lab ? hall : lab;
+      await data.assertKept(first);
+      assert.equal((await selfOf(first))?.version, OURS);
 
-    // The other Pi would replace all that the first one loses.
-    await other.shell("systemctl stop watercooler");
-    await data.addPerson(first, "Bea", "3c:22:fb:04:05:06");
-    await first.shell("systemctl kill --signal=KILL watercooler");
-    const result = await waitFor(first, "the rollback", async () => {
-      const status = await statusOf(first);
-      return status.health_check === null && status.result?.outcome;
-    });
+      // Stop the other Pi, because it would restore any data that the first Pi loses.
+      await other.shell("systemctl stop watercooler");
+      await data.addPerson(first, "Bea", "3c:22:fb:04:05:06");
+      await first.shell("systemctl kill --signal=KILL watercooler");
+      const result = await waitFor(first, "the rollback", async () => {
+        const status = await statusOf(first);
+        return status.health_check === null && status.result?.outcome;
+      });
 
-    assert.equal(result, "rolled_back");
-    await data.assertKept(first);
-    await data.assertHistory(first);
-    assert.equal((await selfOf(first))?.version, FORMER);
+      assert.equal(result, "rolled_back");
+      await data.assertKept(first);
+      await data.assertHistory(first);
+      assert.equal((await selfOf(first))?.version, FORMER);
 
-    await other.shell("systemctl start watercooler");
-    await untilAllRun(pis, FORMER);
-  });
+      await other.shell("systemctl start watercooler");
+      await untilAllRun(pis, FORMER);
+    },
+  );
 
-  await t.test("one tap updates both Pis, with people, devices, tokens and history", async () => {
-    await data.push(lab, 20.5);
-    for (const pi of pis) await setHealthCheck(pi, HEALTH_CHECK_S);
+  await t.test(
+    "a rollout updates both Pis, and keeps their people, devices, tokens and history",
+    async () => {
+      await data.push(lab, 20.5);
+      for (const pi of pis) await setHealthCheck(pi, HEALTH_CHECK_S);
 
-    await olivia.startUpdate(lab, OURS);
-    await waitFor(lab, "the end of the rollout", async () =>
-      (await updates())?.pis.every(({ version, state }) => version === OURS && state === "current"),
-    );
-    await untilAllRun(pis, OURS);
+      await olivia.startUpdate(lab, OURS);
+      await waitFor(lab, "the end of the rollout", async () =>
+        (await updates())?.pis.every(
+          ({ version, state }) => version === OURS && state === "current",
+        ),
+      );
+      await untilAllRun(pis, OURS);
 
-    await data.push(lab, 22);
-    for (const pi of pis) {
-      await data.assertKept(pi);
-      await data.assertHistory(pi);
-    }
-  });
+      await data.push(lab, 22);
+      for (const pi of pis) {
+        await data.assertKept(pi);
+        await data.assertHistory(pi);
+      }
+    },
+  );
 });

@@ -1,4 +1,6 @@
-// A service that somebody has taken over gets nothing installed but a newer, signed version.
+// An attacker who has taken over the service must not be able to make the updater install anything
+// except a newer, signed version.
+
 import assert from "node:assert/strict";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -42,13 +44,13 @@ async function assertRefused(version: string, expected: string): Promise<void> {
   assert.equal(await installed(), "1.2\n");
 }
 
-test("the service can write nothing of the updater", async () => {
+test("the service can't write to any of the updater's files", async () => {
   await statusOf(pi);
   const places = `${STATE} /usr/lib/watercooler /etc/apt /etc/systemd /run/watercooler-update.log`;
   assert.equal(await asService(pi, `find ${places} -writable ! -type l 2>/dev/null || true`), "");
 });
 
-test("links, pipes, folders, huge files and syntax are no requests", async () => {
+test("the updater ignores requests that are links, pipes, folders, huge files or injections", async () => {
   const lines = [
     ...["update 1.3; touch /srv/hacked", "update $(touch /srv/hacked)", "update 1.*", "update "],
     ...["update 1.3 sudo-", "update -oDPkg::Pre-Invoke::=reboot", "update ./evil.deb"],
@@ -74,7 +76,7 @@ test("links, pipes, folders, huge files and syntax are no requests", async () =>
   assert.equal(await installed(), "1.2\n");
 });
 
-test("a flood of requests does not end the path unit", async () => {
+test("a flood of requests doesn't stop the systemd path unit that watches for them", async () => {
   await asService(
     pi,
     `timeout 20 sh -c 'while :; do echo x >${REQUEST}; sleep 0.01; done' || true`,
@@ -91,11 +93,12 @@ test("a version that only another source has is refused", async () => {
 
   await assertRefused("2.0", "refused not_in_source");
 
-  // The right address, with the files and the key of somebody else.
+  // Serve another source's index, signed with its key, from the trusted address.
   const file = join(releases.folder, "dists/stable/InRelease");
   const signed = readFileSync(file);
   writeFileSync(file, readFileSync(join(other.folder, "dists/stable/InRelease")));
   await assertRefused("2.0", "postponed source_unreachable");
+
   writeFileSync(file, signed);
   await pi.shell("rm /etc/apt/sources.list.d/other.sources");
   other.stop();
@@ -109,13 +112,13 @@ test("a package that was changed on the server is not installed", async () => {
   writeFileSync(file, original);
 });
 
-test("unattended-upgrades is on, and does not take Watercooler", async () => {
+test("unattended-upgrades is enabled, but doesn't upgrade Watercooler", async () => {
   assert.match(await pi.shell("apt-config dump APT::Periodic"), /Unattended-Upgrade "1"/);
   await pi.shell("apt-get update; apt-cache show watercooler=1.3; unattended-upgrade");
   assert.equal(await installed(), "1.2\n");
 });
 
-test("the timer notes the newest version and a needed restart, which a request makes", async () => {
+test("the timer records the newest version and a pending reboot, and a request reboots the Pi", async () => {
   await pi.shell("touch /run/reboot-required; systemctl restart watercooler-update.timer");
   await holds(pi, `grep -q '"needs_restart":true' ${STATE}/status.json`);
   assert.equal((await statusOf(pi)).newest?.version, "1.3");
@@ -124,7 +127,7 @@ test("the timer notes the newest version and a needed restart, which a request m
   await holds(pi, `grep -q '"needs_restart":false' ${STATE}/status.json; test ! -e ${REQUEST}`);
 });
 
-test("in a health check, false reports only choose between the new and the kept version", async () => {
+test("forged health reports can only choose between the new and the previous version", async () => {
   await holds(pi, "systemctl is-active watercooler; test -e /run/watercooler/working");
   const working = "/run/watercooler/working";
   await asService(pi, `echo 'sensor $(touch\${IFS}/srv/hacked)' >${working}`);

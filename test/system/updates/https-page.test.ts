@@ -1,4 +1,5 @@
-// One Pi has only HTTPS, on another port. Its health check must look for the page there.
+// If a Pi only serves HTTPS, on a custom port, its health check must look for the dashboard there.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { startReleases } from "./container.ts";
@@ -14,7 +15,7 @@ const CONFIG = `api:
     key_file: /etc/watercooler/key.pem
 `;
 
-test("a Pi with only HTTPS keeps only the build that serves its page", async (t) => {
+test("an HTTPS-only Pi rolls back a build without a dashboard, and keeps a good build", async (t) => {
   const source = await startReleases();
   t.after(() => source.stop());
   await source.publish(await source.variant("1.1"));

@@ -1,4 +1,6 @@
-// Bad builds, power cuts and a busy apt: the Pi ends on a version that works, and loses nothing.
+// Tests updates with bad builds, power cuts and a busy apt. In each case, the Pi must end up on a
+// working version without losing data.
+
 import assert from "node:assert/strict";
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -55,7 +57,9 @@ after(async () => {
   releases.stop();
 });
 
-/** Publishes the next version, as the only one: the rollback must not need the source. */
+/**
+ * Publishes the next version and deletes the earlier ones, so that a rollback can't download them.
+ */
 async function publish(change?: PackageChange): Promise<string> {
   builds += 1;
   const version = `1.${builds}`;
@@ -95,12 +99,12 @@ function removeUpdater(stage: string): void {
   }
 }
 
-test("a build that dies at once rolls back, and its last words are kept", async () => {
+test("a build that crashes at startup is rolled back, and its last output is kept", async () => {
   const version = await publish(atStart(String.raw`printf '"No\\ way" \303\251\t\n'; exit 1`));
   assert.match(await assertEnds("rolled_back stopped", version), /"No\\ way"/);
 });
 
-test("a build that dies later rolls back, with what people set meanwhile", async () => {
+test("a build that crashes later is rolled back, and changes made in the meantime are kept", async () => {
   const crash = "(until rm /var/lib/watercooler/crash 2>/dev/null; do sleep 1; done; kill -9 $$) &";
   await assertEnds("rolled_back stopped", await publish(atStart(crash)), async () => {
     await holds(pi, WATCHING);
@@ -109,7 +113,7 @@ test("a build that dies later rolls back, with what people set meanwhile", async
   });
 });
 
-test("a build that can't join rolls back, with what only this Pi knows", async () => {
+test("a build that can't join the mesh is rolled back, and its unreplicated data is kept", async () => {
   const version = await publish((stage) => {
     const noTls = 'require("tls").TLSSocket.prototype._finishInit = function () { this.destroy() }';
     writeFileSync(join(stage, "usr/lib/watercooler/no-tls.cjs"), noTls);
@@ -124,14 +128,14 @@ test("a build that can't join rolls back, with what only this Pi knows", async (
 test("a build that loses a sensor rolls back", async () => {
   const version = await publish((stage) => {
     const app = join(stage, "usr/lib/watercooler/dist/app");
-    for (const name of readdirSync(app).filter((one) => one.endsWith(".js"))) {
+    for (const name of readdirSync(app).filter((file) => file.endsWith(".js"))) {
       editFile(app, name, (text) => text.replace(/new SimulatedDriver\w*\(/g, "new Missing("));
     }
   });
   await assertEnds("rolled_back lost_sensor", version);
 });
 
-test("a build without an updater, whose scripts fail, rolls back", async () => {
+test("a build with no updater and with broken package scripts is rolled back", async () => {
   const version = await publish((stage) => {
     removeUpdater(stage);
     writeFileSync(join(stage, "DEBIAN/prerm"), "#!/bin/sh\nsleep infinity\n");
@@ -140,8 +144,9 @@ test("a build without an updater, whose scripts fail, rolls back", async () => {
   await assertEnds("rolled_back install_failed", version);
 });
 
-test("a power cut inside dpkg ends on the former version, also with a broken updater", async () => {
-  // dpkg runs the former postrm when it has replaced the files, but not yet noted that.
+test("a power cut during dpkg restores the previous version, even if the new updater is broken", async () => {
+  // dpkg runs the old package's postrm after it has replaced the files, but before it has recorded
+  // that. Make the script hang there, so that the power fails at that moment.
   const script = "/var/lib/dpkg/info/watercooler.postrm";
   await pi.shell(`sed -i '2i [ -e /srv/cut ] || { touch /srv/cut; sleep infinity; }' ${script}`);
   const version = await publish((stage) =>
@@ -155,7 +160,7 @@ test("a power cut inside dpkg ends on the former version, also with a broken upd
   });
 });
 
-test("a source that is down, or a busy apt, is not the fault of the build", async () => {
+test("an unreachable source or a busy apt only postpones the update", async () => {
   const version = await publish();
   await pi.shell(`ip route add prohibit ${TEST_ADDRESS}`);
   const { outcome, reason } = await update(pi, version);
@@ -169,7 +174,7 @@ test("a source that is down, or a busy apt, is not the fault of the build", asyn
   await pi.shell("systemctl stop busy");
 });
 
-test("a package that an administrator holds is not updated", async () => {
+test("a package that an administrator has put on hold in apt is not updated", async () => {
   await pi.shell("apt-mark hold watercooler");
   assert.match(await assertEnds("postponed apt_busy", await publish()), /apt-mark unhold/);
   await pi.shell("apt-mark unhold watercooler");

@@ -1,4 +1,4 @@
-// Three Pis take a signed release after one tap, while a room is heated.
+// Rolls out a signed release to three Pis, while they keep heating a room.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -23,12 +23,12 @@ import {
 
 const OLDER = "1.0.0+202701010000";
 const NEWER = "1.1.0+202702010000";
-/** Instead of ten minutes. */
+/** The health check normally takes ten minutes. */
 const HEALTH_CHECK_S = 60;
 const ROLLOUT_MS_MAX = 15 * MINUTE_MS;
 const DEGC = { cold: 19, target: 21, warm: 23 };
 /** The room stays cold or warm for this long after the heater has followed. */
-const SPELL_MS = 10 * SECOND_MS;
+const HOLD_MS = 10 * SECOND_MS;
 /** docs/heating.md: another Pi takes over after 25 s, and a lost thermometer counts after 45 s. */
 const FOLLOW_MS_MAX = 45 * SECOND_MS;
 
@@ -64,21 +64,21 @@ class HeatedRoom {
     await until("the target is set", async () => (await fetch(url, request)).ok);
   }
 
-  /** Like a real sender, it loses a value while its Pi is away. */
+  /** Sends the temperature. As with a real sensor, the reading is lost if its Pi is offline. */
   measure(): void {
     const reading = { sensor: "thermometer", kind: "temperature", value: this.degC };
     this.olivia.ask(this.measuring, "POST", "/v1/readings", reading).catch(() => {});
   }
 
   /** Makes a warm room cold, or a cold one warm. Throws if the heater does not follow in time. */
-  async turn(limitMs: number): Promise<void> {
+  async flipTemperature(limitMs: number): Promise<void> {
     this.degC = this.degC === DEGC.cold ? DEGC.warm : DEGC.cold;
     const follows = () => this.plug.isOn === this.degC < DEGC.target;
     this.followedMs.push(await until(`the heater follows ${this.degC} °C`, follows, limitMs));
   }
 }
 
-test("one tap updates three Pis in waves, and a heater stays under control", async (t) => {
+test("a rollout updates three Pis in waves, and a heater stays under control", async (t) => {
   const releases = await startReleases();
   t.after(() => releases.stop());
   await releases.publish(await releases.variant(OLDER));
@@ -113,7 +113,7 @@ test("one tap updates three Pis in waves, and a heater stays under control", asy
   await lab.shell("systemctl restart watercooler-update.service");
   const updates = () => olivia.ask<UpdatesDocument>(lab, "GET", "/v1/updates");
   await until("the page offers it", async () => (await updates()).available === NEWER, WAIT_MS_MAX);
-  await room.turn(WAIT_MS_MAX);
+  await room.flipTemperature(WAIT_MS_MAX);
 
   await olivia.startUpdate(lab, NEWER);
   const tappedMs = performance.now();
@@ -130,30 +130,34 @@ test("one tap updates three Pis in waves, and a heater stays under control", asy
     assert.notEqual(now.state, "stopped", JSON.stringify(now.pis));
     return now.pis.every(({ version, state }) => version === NEWER && state === "current");
   };
+
   let isRunning = true;
   const rollout = until("the rollout ends", isOver, ROLLOUT_MS_MAX).finally(() => {
     isRunning = false;
   });
   const weather = async () => {
     while (isRunning) {
-      await sleep(SPELL_MS);
-      await room.turn(FOLLOW_MS_MAX);
+      await sleep(HOLD_MS);
+      await room.flipTemperature(FOLLOW_MS_MAX);
     }
   };
   await Promise.all([rollout, weather()]);
 
-  await t.test("all run the new version with their keys, and keep both files", async () => {
-    await untilAllRun(pis, NEWER);
-    assert.deepEqual(await ids(), idsBefore);
-    for (const pi of pis) {
-      assert.equal(
-        await pi.shell(`dpkg --audit; ls ${KEPT_PACKAGES}`),
-        `watercooler_${OLDER}_amd64.deb\nwatercooler_${NEWER}_amd64.deb\n`,
-      );
-    }
-  });
+  await t.test(
+    "all Pis run the new version, and keep their identities and both package files",
+    async () => {
+      await untilAllRun(pis, NEWER);
+      assert.deepEqual(await ids(), idsBefore);
+      for (const pi of pis) {
+        assert.equal(
+          await pi.shell(`dpkg --audit; ls ${KEPT_PACKAGES}`),
+          `watercooler_${OLDER}_amd64.deb\nwatercooler_${NEWER}_amd64.deb\n`,
+        );
+      }
+    },
+  );
 
-  await t.test("one Pi has passed its health check before the others began", async () => {
+  await t.test("one Pi passed its health check before the others began", async () => {
     const startS = async (pi: Container) => {
       const log = await pi.shell(
         "journalctl --unit watercooler-health-check --output short-unix --quiet",
@@ -162,16 +166,16 @@ test("one tap updates three Pis in waves, and a heater stays under control", asy
       return Math.min(...times);
     };
     const startsS = await Promise.all(pis.map(startS));
-    const [firstS = 0, secondS = 0] = startsS.toSorted((one, other) => one - other);
+    const [firstS = 0, secondS = 0] = startsS.toSorted((left, right) => left - right);
     assert.ok(firstS + HEALTH_CHECK_S < secondS, startsS.join());
   });
 
-  await t.test("the heater has followed each change, and has switched for nothing else", () => {
+  await t.test("the heater followed every temperature change, and never switched otherwise", () => {
     const [, ...duringMs] = room.followedMs;
     console.log(`# the heater followed after ${duringMs.map(Math.round).join(", ")} ms`);
     assert.deepEqual(
       room.plug.history.map(({ state, source }) => `${state} by ${source}`),
-      room.followedMs.map((_, at) => `${at % 2 === 0 ? "on" : "off"} by http`),
+      room.followedMs.map((_, index) => `${index % 2 === 0 ? "on" : "off"} by http`),
     );
   });
 });

@@ -1,6 +1,9 @@
-// One week of a small office, and what Nora reads after each event: on the page, in the alert
-// channel and in the report. The Pis are whole nodes. Time and the devices are fakes.
-// With WATERCOOLER_SHOTS=FOLDER, it saves a picture of each page.
+// Simulates one week in a small office, and checks what Nora, its administrator, reads after each
+// event: on the dashboard, in the alert channel and in the report. The Pis are complete nodes, but
+// time and the devices are fakes.
+//
+// Set WATERCOOLER_SHOTS=FOLDER to save a screenshot of each page.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { diagnose } from "#base/problems/diagnoses";
@@ -21,8 +24,8 @@ const LOOSE = diagnose("w1-none");
 const STUCK = sentenceOf("sensor-stuck", { kind: "temperature", value: 18.5, stuck_s: 86_400 });
 const LOW = sentenceOf("battery-low", { percent: 10 });
 const SILENT = sentenceOf("sensor-silent", { silent_s: 900 });
-const LOST = sentenceOf("pi-offline");
-const LEFT = sentenceOf("device-without-pi");
+const PI_OFFLINE = sentenceOf("pi-offline");
+const WITHOUT_PI = sentenceOf("device-without-pi");
 const WORKING = textPattern("alert-messages", "working");
 /** An alert is sent after three minutes, or a little later together with others. */
 const ALERT_MINUTES = 6;
@@ -34,7 +37,9 @@ function assertNear(value: number | null, expected: number, margin: number): voi
   assert.ok(value !== null && Math.abs(value - expected) <= margin, `${value}, not ${expected}`);
 }
 
-test("one working week, from Monday to Monday", { skip }, async (week) => {
+test("the dashboard, alerts and report stay accurate through an eventful week", {
+  skip,
+}, async (week) => {
   const building = new Building(week);
   const { time } = building;
   const browser = await launch();
@@ -42,16 +47,21 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
   const nora = new Reader(building, browser);
   const { hall, kitchen, meeting, admin, joinCode } = await setUp(building);
   const asAdmin = `--token=${admin.token}`;
-  /** Checks the hours of this week without data. A value counts until two more are overdue. */
+
+  /**
+   * Checks how many hours of this week have no data. A reading counts as data until the next two
+   * are overdue.
+   */
   const assertGap = ({ data }: { readonly data: number | null }, hours: number, margin = 1.5) =>
     assertNear(((1 - (data ?? 0)) * (time.nowMs - MONDAY_MS)) / HOUR_MS, hours, margin);
 
   await week.test("Monday: the kitchen's thermometer comes loose, and is mended", async () => {
     await time.skipTo("Mon 10:24");
     await time.pass(ALERT_MINUTES);
-    // A new destination gets no report of a week before its time.
+    // Expect no messages. A new destination gets no report of the week before it was added.
     nora.isTold();
-    // Nobody can tell yet that the hall's one sticks.
+
+    // The hall's thermometer gets stuck too, but that can't be detected yet.
     building.faults.set(kitchen, "loose").set(hall, 18.5);
     await time.skipTo("Mon 11:30");
     await time.pass(ALERT_MINUTES);
@@ -94,6 +104,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
       "window Not working No recent readings 10 %",
       onPage(SILENT),
     );
+
     const studio = await nora.reportOn(hall, "studio");
     assert.equal(studio.too_cold_h, 0);
     assertGap(studio, 0);
@@ -103,6 +114,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Wed 10:00");
     building.heater.cutPower(6 * MINUTE_MS);
     await Promise.all(building.pis.map((pi) => pi.powerOff()));
+
     await time.skipTo("Wed 13:00");
     for (const [number, pi] of building.pis.entries()) {
       pi.behindMs = 3 * HOUR_MS + number * MINUTE_MS;
@@ -111,6 +123,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     }
     await time.pass(ALERT_MINUTES);
     await nora.reads(hall, "", "4 of 4 Pis online", "No data from Hall", "1 person in");
+
     // The router is back, and with it the time server.
     for (const pi of building.pis) {
       pi.behindMs = 0;
@@ -118,6 +131,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     }
     await time.pass(ALERT_MINUTES);
     await nora.reads(hall, "#/problems", onPage(STUCK));
+
     // The restart has neither solved a problem nor announced one again.
     await time.skipTo("Wed 16:00");
     await time.pass(ALERT_MINUTES);
@@ -130,6 +144,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     building.atWindow.battery = 100;
     await time.skipTo("Wed 17:00");
     await time.pass(ALERT_MINUTES);
+
     const [solved = "", ...more] = building.messages.splice(0);
     assert.deepEqual(more, []);
     assert.match(solved, pattern`^${SOLVED}\n`);
@@ -141,52 +156,63 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
       solved,
       pattern`\nwindow \(Studio\): ${textPattern("alert-messages", "battery")}(\n|$)`,
     );
-    // The stuck value counts only for the day that it took to notice it, of 18 working hours.
+
+    // The stuck value only counts as too cold for the day that it took to detect, not for all 18
+    // working hours.
     const row = await nora.reportOn(hall, "hall");
     assertGap(row, 29.5);
     assertNear(row.too_cold_h, 10, 1.5);
   });
 
-  await week.test("Thursday: a cut cable, and a change on each side", async () => {
-    await time.skipTo("Thu 10:00");
-    for (const pi of [kitchen, meeting]) pi.network = "annex";
-    await time.pass(ALERT_MINUTES);
-    // Here both halves still reach the channel, and neither can know that the other one runs.
-    const messages = building.messages.splice(0);
-    assert.ok(!messages.some((text) => text.includes(sentenceOf("thermostat-paused"))));
-    const lostPis = messages.flatMap((text) => {
-      assert.ok(text.startsWith(ALERT) && text.includes(LOST), text);
-      return text.match(/\w+-pi/g);
-    });
-    assert.deepEqual(lostPis.sort(), ["hall-pi", "kitchen-pi", "lab-pi", "meeting-pi"]);
-    for (const pi of [hall, kitchen]) {
-      const warning = `connected to ${pi.name}, which can't reach many of the other Pis`;
-      await nora.reads(pi, "", "2 of 4 Pis online", warning, "Sensor offline");
-    }
-    await nora.runs(kitchen, ["target", "lab", "23", asAdmin]);
-    await nora.runs(hall, ["rooms", "studio", "--rename", "Atelier", asAdmin]);
+  await week.test(
+    "Thursday: a cut cable splits the office, and changes on both sides are merged",
+    async () => {
+      await time.skipTo("Thu 10:00");
+      for (const pi of [kitchen, meeting]) pi.network = "annex";
+      await time.pass(ALERT_MINUTES);
 
-    await time.skipTo("Thu 13:00");
-    for (const pi of [kitchen, meeting]) pi.network = "office";
-    await time.pass(ALERT_MINUTES);
-    assert.match(
-      building.messages.splice(0).join(),
-      pattern`^${SOLVED} (\S+ \S+ ){4}${textPattern("alert-messages", "contact")}$`,
-    );
-    for (const pi of [hall, kitchen]) {
-      await nora.reads(pi, "", "4 of 4 Pis online", "Target 23.0°", "Atelier");
-    }
-    // Only the power cut is missing, and the meeting behind the cut counts.
-    const row = await nora.reportOn(hall, "meeting");
-    assertGap(row, 3);
-    assertNear(row.used_h, 3 * 2, 2.5);
-  });
+      // Both sides can still reach the alert channel, and each believes that the other side is
+      // offline.
+      const messages = building.messages.splice(0);
+      assert.ok(!messages.some((text) => text.includes(sentenceOf("thermostat-paused"))));
+      const lostPis = messages.flatMap((text) => {
+        assert.ok(text.startsWith(ALERT) && text.includes(PI_OFFLINE), text);
+        return text.match(/\w+-pi/g);
+      });
+      assert.deepEqual(lostPis.sort(), ["hall-pi", "kitchen-pi", "lab-pi", "meeting-pi"]);
+
+      for (const pi of [hall, kitchen]) {
+        const warning = `connected to ${pi.name}, which can't reach many of the other Pis`;
+        await nora.reads(pi, "", "2 of 4 Pis online", warning, "Sensor offline");
+      }
+
+      await nora.runs(kitchen, ["target", "lab", "23", asAdmin]);
+      await nora.runs(hall, ["rooms", "studio", "--rename", "Atelier", asAdmin]);
+
+      await time.skipTo("Thu 13:00");
+      for (const pi of [kitchen, meeting]) pi.network = "office";
+      await time.pass(ALERT_MINUTES);
+      assert.match(
+        building.messages.splice(0).join(),
+        pattern`^${SOLVED} (\S+ \S+ ){4}${textPattern("alert-messages", "contact")}$`,
+      );
+      for (const pi of [hall, kitchen]) {
+        await nora.reads(pi, "", "4 of 4 Pis online", "Target 23.0°", "Atelier");
+      }
+
+      // The only gap is the power cut. The meeting that took place during the partition is counted.
+      const row = await nora.reportOn(hall, "meeting");
+      assertGap(row, 3);
+      assertNear(row.used_h, 3 * 2, 2.5);
+    },
+  );
 
   await week.test("Friday: the meeting room's Pi was stolen, and Nora removes it", async () => {
     await time.skipTo("Thu 22:00");
     await meeting.powerOff();
     await time.pass(ALERT_MINUTES);
-    nora.isTold(alertMessage("meeting-pi (Meeting)", LOST));
+    nora.isTold(alertMessage("meeting-pi (Meeting)", PI_OFFLINE));
+
     await time.skipTo("Fri 08:30");
     await nora.reads(hall, "", "3 of 4 Pis online", "Sensor offline", "Status unknown for Nora");
     const page = await nora.open(hall, "#/pis/meeting-pi");
@@ -195,20 +221,22 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await removePi(page, "meeting-pi");
     await nora.sees(page, "meeting-pi was removed.");
     await page.close();
+
     await time.pass(ALERT_MINUTES);
     const [solved, left = "", ...more] = building.messages.splice(0).sort().reverse();
     assert.deepEqual([solved, ...more], [solvedMessage("meeting-pi (Meeting)", "removed")]);
-    assert.match(left, pattern`^${ALERT} ((motion|thermometer) \(Meeting\). ){2}${LEFT}$`);
-    await nora.reads(hall, "#/problems", "3 of 3 Pis online", onPage(LEFT));
+    assert.match(left, pattern`^${ALERT} ((motion|thermometer) \(Meeting\). ){2}${WITHOUT_PI}$`);
+    await nora.reads(hall, "#/problems", "3 of 3 Pis online", onPage(WITHOUT_PI));
   });
 
-  await week.test("Friday: the thief starts it in the office's network", async () => {
+  await week.test("Friday: the thief starts the stolen Pi on the office network", async () => {
     await meeting.powerOn();
     await time.pass(2);
     // The other Pis refuse the stolen Pi, so it learns of its removal and stops working.
     const set = await nora.runs(meeting, ["target", "lab", "28", "--data", meeting.data]);
     assert.equal(set.code, 1);
     assert.match(set.stderr, /removed from/);
+
     await time.pass(2);
     await meeting.powerOff();
     // The meeting room keeps its devices, but gets none of the stolen Pi's readings.
@@ -221,6 +249,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     await time.skipTo("Fri 13:00");
     await spare.install(await joinCode(1));
     await time.pass(1);
+
     const sensors = [THERMOMETER, MOTION];
     await admin.change(hall.url, devicesOf({ id: spare.id, name: meeting.name }, { sensors }));
     await time.pass(ALERT_MINUTES);
@@ -238,6 +267,7 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     const words = ["token", "create", "Rui", "--role", "use", "--room", "lab", asAdmin];
     const [link] = /#token=\S+/.exec((await nora.runs(hall, words)).stdout) ?? [];
     await time.pass(2);
+
     const page = await nora.open(spare, link ?? assert.fail("no link"));
     await nora.sees(page, "2 people in", "Rui");
     await card(page, "Lab").getByLabel("Raise the target").click();
@@ -246,41 +276,42 @@ test("one working week, from Monday to Monday", { skip }, async (week) => {
     nora.isTold();
   });
 
-  await week.test(
-    "Monday: the report tells the week, the same on an old and a new Pi",
-    async () => {
-      await time.skipTo("next Mon 08:30");
-      await time.pass(ALERT_MINUTES);
-      const [summary = "", ...more] = building.messages.splice(0);
-      assert.deepEqual(more, []);
-      assert.match(
-        summary,
-        pattern`^${textPattern("findings", "summary", { first: "2027-03-01", last: "2027-03-07" })}`,
-      );
-      await nora.reads(spare, "#/report", "It was too cold in Hall", "Atelier");
-      // The power cut, and the hours between the theft and the new Pi.
-      const row = await nora.reportOn(spare, "meeting", "last-week");
-      assertGap(row, 3 + 15, 3);
-      assert.deepEqual(await nora.reportOn(hall, "meeting", "last-week"), row);
-    },
-  );
+  await week.test("Monday: an old and a new Pi give the same report of the week", async () => {
+    await time.skipTo("next Mon 08:30");
+    await time.pass(ALERT_MINUTES);
+    const [summary = "", ...more] = building.messages.splice(0);
+    assert.deepEqual(more, []);
+    assert.match(
+      summary,
+      pattern`^${textPattern("findings", "summary", { first: "2027-03-01", last: "2027-03-07" })}`,
+    );
+
+    await nora.reads(spare, "#/report", "It was too cold in Hall", "Atelier");
+    // The gaps are the power cut, and the hours between the theft and the new Pi's arrival.
+    const row = await nora.reportOn(spare, "meeting", "last-week");
+    assertGap(row, 3 + 15, 3);
+    assert.deepEqual(await nora.reportOn(hall, "meeting", "last-week"), row);
+  });
 
   await week.test("Monday: Nora has forgotten her password", async () => {
     const page = await nora.open(kitchen, "#/access");
     await openSignInDialog(page);
     await sendPassword(page, "Nora", "it was something like this");
     await nora.sees(page, "The name or password is incorrect.");
+
     const password = "walnut lantern orbit meadow";
     const words = ["admin", "password", "Nora", "--password-stdin", "--data", spare.data];
     assert.equal((await nora.runs(spare, words, `${password}\n`)).code, 0);
     await time.pass(0.2);
     await sendPassword(page, "Nora", password);
     await signedIn(page);
-    // All that she had set stays, and the old password is worthless.
+
+    // Everything that Nora had set is kept, and the old password no longer works.
     await nora.sees(page, "Rui");
     await page.close();
     const old = { name: "Nora", password: PASSWORD };
     await assert.rejects(admin.send(hall.url, "POST", "/v1/sessions", old), /HTTP 401/);
+
     await time.pass(ALERT_MINUTES);
     await nora.reads(hall, "", "4 of 4 Pis online", "Atelier", "Meeting Presence");
     nora.isTold(alertMessage("Office", sentenceOf("password-reset", { who: "Nora", by: "root" })));

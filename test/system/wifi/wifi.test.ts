@@ -1,3 +1,7 @@
+// NetworkManager gives up on a Wi-Fi network after a failed handshake, which can happen while the
+// router restarts. These tests check that the package's retry timer reconnects the Pi, and that
+// power saving stays off.
+
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -10,13 +14,19 @@ const skip = GIVEN === undefined && 'run "npm run tool -- test-wifi"';
 
 const PASSWORD = "the-office-password";
 const REFUSAL_MS = Number(process.env.REFUSAL_MINUTES ?? 10) * MINUTE_MS;
-/** The timer's two minutes, and the five that NetworkManager pauses after other failures. */
+/**
+ * Covers the retry timer's two minutes, plus NetworkManager's five-minute pause after other
+ * failures.
+ */
 const RETURN_MS_MAX = 8 * MINUTE_MS;
 /** NetworkManager tries again within seconds, if it does at all. */
 const QUIET_MS = 30 * SECOND_MS;
 const RETRY = "watercooler-wifi-retry";
 
-/** Gives the second radio to a router, where NetworkManager can't see it. */
+/**
+ * Moves the second radio into a router's namespace, where NetworkManager can't see it, and adds the
+ * Pi's Wi-Fi connection.
+ */
 const SET_UP = `set -e
   ip netns add router
   iw phy phy1 set netns name router
@@ -39,7 +49,9 @@ async function restartRouter(pi: Machine, password: string): Promise<void> {
     systemd-run --collect --unit router ip netns exec router hostapd /run/router.conf`);
 }
 
-test("Wi-Fi with real NetworkManager and hostapd", { skip }, async (context) => {
+test("the package keeps Wi-Fi connected, with real NetworkManager and hostapd", {
+  skip,
+}, async (context) => {
   const pi = await Machine.boot(JSON.parse(GIVEN ?? "") as MachineFiles);
   context.after(() => pi.stop());
 
@@ -60,29 +72,36 @@ test("Wi-Fi with real NetworkManager and hostapd", { skip }, async (context) => 
   await restartRouter(pi, PASSWORD);
   await until("the Pi is connected", isConnected, RETURN_MS_MAX);
 
-  await context.test("without the package, one failed handshake ends the Wi-Fi", async () => {
-    await pi.shell("nmcli connection modify office connection.autoconnect-retries 0");
-    await refuse();
-    const before = await attempts();
-    await restartRouter(pi, PASSWORD);
-    await sleep(QUIET_MS);
-    assert.equal(await attempts(), before);
-    assert.equal(await isConnected(), false);
+  await context.test(
+    "without the package, Wi-Fi stays disconnected after one failed handshake",
+    async () => {
+      await pi.shell("nmcli connection modify office connection.autoconnect-retries 0");
+      await refuse();
+      const before = await attempts();
+      await restartRouter(pi, PASSWORD);
+      await sleep(QUIET_MS);
+      assert.equal(await attempts(), before);
+      assert.equal(await isConnected(), false);
 
-    await pi.shell("nmcli connection modify office connection.autoconnect-retries -1");
-    await pi.shell("nmcli connection up office");
-  });
+      await pi.shell("nmcli connection modify office connection.autoconnect-retries -1");
+      await pi.shell("nmcli connection up office");
+    },
+  );
 
-  await context.test("the package turns power saving off, and the connection stays", async () => {
-    // The driver of a Pi starts like this.
-    await pi.shell("iw dev wlan0 set power_save on");
-    const before = await logged("(wlan0): state change");
-    await pi.shell(INSTALL);
-    await pi.shell(`systemctl start ${RETRY}.service`);
-    assert.equal(await powerSaving(), "Power save: off");
-    assert.equal(await logged("(wlan0): state change"), before);
-    assert.equal(await logged("watercooler.*agent registered"), 0);
-  });
+  await context.test(
+    "the package turns power saving off without dropping the connection",
+    async () => {
+      // A real Pi's Wi-Fi driver starts with power saving on.
+      await pi.shell("iw dev wlan0 set power_save on");
+      const before = await logged("(wlan0): state change");
+
+      await pi.shell(INSTALL);
+      await pi.shell(`systemctl start ${RETRY}.service`);
+      assert.equal(await powerSaving(), "Power save: off");
+      assert.equal(await logged("(wlan0): state change"), before);
+      assert.equal(await logged("watercooler.*agent registered"), 0);
+    },
+  );
 
   await context.test("a connection that somebody turned off stays off", async () => {
     await pi.shell("nmcli connection down office");
@@ -93,20 +112,24 @@ test("Wi-Fi with real NetworkManager and hostapd", { skip }, async (context) => 
     await pi.shell("nmcli connection up office");
   });
 
-  await context.test("the Pi returns by itself after a long refusal, and stays awake", async () => {
-    // From here on, the timer must have started with NetworkManager, as it does at a boot.
-    await pi.shell("systemctl stop NetworkManager && systemctl start NetworkManager");
-    await until("the Pi is connected", isConnected, RETURN_MS_MAX);
-    await refuse();
-    await pi.shell("iw dev wlan0 set power_save on");
-    const before = await attempts();
-    await sleep(REFUSAL_MS);
-    console.log(`# attempts during the refusal: ${(await attempts()) - before}`);
+  await context.test(
+    "the Pi reconnects after being refused for a long time, with power saving off",
+    async () => {
+      // Restart NetworkManager, to check that the retry timer starts with it, as it must at boot.
+      await pi.shell("systemctl stop NetworkManager && systemctl start NetworkManager");
+      await until("the Pi is connected", isConnected, RETURN_MS_MAX);
 
-    await restartRouter(pi, PASSWORD);
-    const tookMs = await until("the Pi is back", isConnected, RETURN_MS_MAX);
-    console.log(`# back after ${Math.round(tookMs / SECOND_MS)} s`);
-    assert.equal(await powerSaving(), "Power save: off");
-    assert.equal(await pi.shell(`journalctl --quiet -u ${RETRY}.service`), "");
-  });
+      await refuse();
+      await pi.shell("iw dev wlan0 set power_save on");
+      const before = await attempts();
+      await sleep(REFUSAL_MS);
+      console.log(`# attempts during the refusal: ${(await attempts()) - before}`);
+
+      await restartRouter(pi, PASSWORD);
+      const tookMs = await until("the Pi is back", isConnected, RETURN_MS_MAX);
+      console.log(`# back after ${Math.round(tookMs / SECOND_MS)} s`);
+      assert.equal(await powerSaving(), "Power save: off");
+      assert.equal(await pi.shell(`journalctl --quiet -u ${RETRY}.service`), "");
+    },
+  );
 });

@@ -24,8 +24,11 @@ const FROST = 7;
 const MODE_AUTO = 1;
 const MODE_HEAT = 4;
 
-/** Waits until `read` gives these fields. A failure shows what it gave. */
-async function becomes(read: () => Promise<object | undefined>, wanted: object): Promise<void> {
+/** Waits until the result of `read` has the fields in `wanted`. A failure shows the last result. */
+async function waitForFields(
+  read: () => Promise<object | undefined>,
+  wanted: object,
+): Promise<void> {
   let last: Record<string, unknown> = {};
   const matches = async () => {
     last = { ...(await read()) };
@@ -36,9 +39,12 @@ async function becomes(read: () => Promise<object | undefined>, wanted: object):
   );
 }
 
-/** Four Pis, and a lab with all Zigbee devices and no Pi. */
+/** An office with four Pis. All Zigbee devices are in the lab, which has no Pi. */
 class Site {
-  /** In 0.01 °C. With the valve at 18 °C, a room near 19 °C needs no shift of the setpoint. */
+  /**
+   * The room's temperature, in 0.01 °C. The valve measures 18 °C, so its setpoint needs no
+   * correction while the room is near 19 °C.
+   */
   private measuredValue = 1_880;
 
   constructor(
@@ -51,7 +57,7 @@ class Site {
     return this.office.nodes.find(({ isRunning }) => isRunning) ?? assert.fail("no Pi runs");
   }
 
-  async find<T>(path: string, isMeant: (one: T) => boolean): Promise<T | undefined> {
+  async find<T>(path: string, isMeant: (item: T) => boolean): Promise<T | undefined> {
     return (await this.pi.get<T[]>(path))?.find(isMeant);
   }
 
@@ -66,21 +72,22 @@ class Site {
   }
 
   device(name: ZigbeeName) {
-    return this.find<DeviceDocument>("/v1/devices", (one) => one.name === name);
+    return this.find<DeviceDocument>("/v1/devices", (device) => device.name === name);
   }
 
   shows(name: ZigbeeName, wanted: Partial<ActuatorDocument>): Promise<void> {
-    const read = () => this.find<ActuatorDocument>("/v1/actuators", (one) => one.name === name);
-    return becomes(read, wanted);
+    const read = () =>
+      this.find<ActuatorDocument>("/v1/actuators", (actuator) => actuator.name === name);
+    return waitForFields(read, wanted);
   }
 
   reads(kind: string, value: number | boolean): Promise<void> {
-    const isMeant = (one: ReadingDocument) => one.room === "lab" && one.kind === kind;
-    return becomes(() => this.find("/v1/readings", isMeant), { value, stale: false });
+    const isMeant = (reading: ReadingDocument) => reading.room === "lab" && reading.kind === kind;
+    return waitForFields(() => this.find("/v1/readings", isMeant), { value, stale: false });
   }
 
   obeys(name: ZigbeeName, wanted: object): Promise<void> {
-    return becomes(async () => this.zigbee.commands(name).at(-1), wanted);
+    return waitForFields(async () => this.zigbee.commands(name).at(-1), wanted);
   }
 
   async valveHas(setpoint: number): Promise<void> {
@@ -100,36 +107,43 @@ class Site {
   }
 
   /** Uses each device once. */
-  async allWork(): Promise<void> {
+  async checkAllDevices(): Promise<void> {
     this.measuredValue += 10;
     const { measuredValue } = this;
     this.zigbee.report("thermometer", "msTemperatureMeasurement", { measuredValue });
     await this.reads("temperature", measuredValue / 100);
+
     for (const occupancy of [1, 0]) {
       this.zigbee.report("motion", "msOccupancySensing", { occupancy });
       await this.reads("motion", occupancy === 1);
     }
+
     await this.window("open");
     await this.valveHas(FROST);
     await this.window("closed");
     await this.valveHas(COMFORT);
+
     for (const state of ["on", "off"] as const) {
       await this.cli("actuators", "switch", "lab", "plug", state);
       await this.obeys("plug", { onOff: Number(state === "on") });
       await this.shows("plug", { state });
     }
-    for (const name of NAMES) await becomes(() => this.device(name), { state: "ok" });
+
+    for (const name of NAMES) await waitForFields(() => this.device(name), { state: "ok" });
   }
 
-  /** Waits until a message of Zigbee2MQTT reaches the office again. None is stored for later. */
+  /**
+   * Repeats a reading until it reaches the office, because messages aren't queued while
+   * disconnected.
+   */
   async reconnected(): Promise<void> {
     const measuredValue = 4_000 + (this.measuredValue - 1_800) * 10;
-    const isMeant = (one: ReadingDocument) => one.kind === "humidity";
+    const isMeant = (reading: ReadingDocument) => reading.kind === "humidity";
     const read = () => {
       this.zigbee.report("thermometer", "msRelativeHumidity", { measuredValue });
       return this.find("/v1/readings", isMeant);
     };
-    await becomes(read, { value: measuredValue / 100 });
+    await waitForFields(read, { value: measuredValue / 100 });
   }
 }
 
@@ -138,6 +152,7 @@ test("an office uses the devices of a real Zigbee2MQTT", { skip }, async (contex
   const zigbee = new Zigbee2mqtt(installed ?? "");
   context.after(() => zigbee.remove());
   context.after(() => broker.remove());
+
   await broker.start();
   const pis = ["hall", "desk", "kitchen", "attic"];
   const [office] = await Promise.all([RealOffice.start(context, pis), zigbee.start()]);
@@ -145,46 +160,50 @@ test("an office uses the devices of a real Zigbee2MQTT", { skip }, async (contex
   const week = Object.fromEntries(WEEKDAYS.map((day) => [day, "00:00-24:00"]));
   await site.pi.setOffice({ week });
   await site.followGuide("mqtt.url");
+
   const part = (name: string, run: (site: Site) => Promise<void>) =>
     context.test(name, () => run(site));
-  await part("the broker and the web interface require their passwords", locked);
-  await part("five devices are found and adopted", adopted);
-  await part("the valve heats a room that has no temperature yet", withoutThermometer);
-  await part("all work, and the open window pauses the valve", () => site.allWork());
-  await part("the valve's knob counts until somebody chooses auto", turned);
-  await part("all work after kill -9 of the Pi that serves the valve", killed);
-  await part("all work with new names in Zigbee2MQTT", renamed);
-  await part("all work after a restart of the broker", restarted);
-  await part("a shared boiler runs while the valve heats", boiler);
+  await part("the broker and the web interface require their passwords", checkPasswords);
+  await part("five devices are found and adopted", checkDiscovery);
+  await part("the valve heats a room that has no temperature yet", checkWithoutThermometer);
+  await part("all work, and the open window pauses the valve", () => site.checkAllDevices());
+  await part("the valve's knob counts until somebody chooses auto", checkValveKnob);
+  await part("all work after kill -9 of the Pi that serves the valve", checkFailover);
+  await part("all work with new names in Zigbee2MQTT", checkRename);
+  await part("all work after a restart of the broker", checkBrokerRestart);
+  await part("a shared boiler runs while the valve heats", checkSharedBoiler);
 });
 
 test("the guide installs the version that is tested", { skip }, () => {
   assert.ok(guideBlock("npm install").includes(`zigbee2mqtt@${basename(installed ?? "")}\n`));
 });
 
-async function locked(): Promise<void> {
+async function checkPasswords(): Promise<void> {
   await assert.rejects(connectAsync(BROKER_URL, { reconnectPeriod: 0 }), /Not authorized/);
 
   const frontend = "ws://127.0.0.1:8099/api";
   const [refusal] = await once(new WebSocket(frontend), "close");
   assert.equal(refusal.reason, "Unauthorized");
+
   const signedIn = new WebSocket(`${frontend}?token=FRONTEND_PASSWORD`);
   await once(signedIn, "message");
   signedIn.close();
 }
 
-async function adopted(site: Site): Promise<void> {
+async function checkDiscovery(site: Site): Promise<void> {
   let discoveredDevices: readonly DiscoveredDeviceDocument[] = [];
   await until("five devices are found", async () => {
     await site.pi.send("POST", "/v1/device-scan");
-    const all = (await site.pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices")) ?? [];
-    discoveredDevices = all.filter(({ settings }) => settings?.platform.startsWith("mqtt_"));
+    const discovered =
+      (await site.pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices")) ?? [];
+    discoveredDevices = discovered.filter(({ settings }) => settings?.platform.startsWith("mqtt_"));
     return discoveredDevices.length >= NAMES.length;
   });
   assert.deepEqual(
     discoveredDevices.map(({ settings }) => settings?.name).sort(),
     NAMES.toSorted(),
   );
+
   for (const { id } of discoveredDevices) await site.followGuide("device adopt", { DEVICE_ID: id });
   await site.obeys("valve", { occupiedHeatingSetpoint: FROST * 100, systemMode: MODE_AUTO });
   await site.shows("valve", { problem: problemSentence(fault("valve-mode-auto"), "en") });
@@ -193,11 +212,12 @@ async function adopted(site: Site): Promise<void> {
   await site.valveHas(FROST);
 }
 
-async function withoutThermometer(site: Site): Promise<void> {
+async function checkWithoutThermometer(site: Site): Promise<void> {
   await site.followGuide("mode heat");
   await site.valveHas(COMFORT);
   const thermostat = { temperature: null, action: "heating", setpoint: COMFORT };
-  await becomes(() => site.pi.get("/v1/thermostats/lab"), thermostat);
+  await waitForFields(() => site.pi.get("/v1/thermostats/lab"), thermostat);
+
   site.zigbee.report("valve", "hvacThermostat", { localTemp: 2_200 });
   await site.shows("valve", { setpoint: COMFORT, state: "off" });
   site.zigbee.report("valve", "hvacThermostat", { localTemp: 1_800 });
@@ -205,49 +225,52 @@ async function withoutThermometer(site: Site): Promise<void> {
   assert.equal(site.zigbee.commands("valve").length, 4, "the mode and three setpoints");
 }
 
-async function turned(site: Site): Promise<void> {
+async function checkValveKnob(site: Site): Promise<void> {
   site.zigbee.report("valve", "hvacThermostat", { occupiedHeatingSetpoint: 2_450 });
   await site.shows("valve", { setpoint: 24.5, mode: "manual" });
   await site.cli("actuators", "switch", "lab", "valve", "auto");
   await site.shows("valve", { setpoint: COMFORT, mode: "automatic" });
 }
 
-async function killed(site: Site): Promise<void> {
+async function checkFailover(site: Site): Promise<void> {
   const { served_by: id } = (await site.device("valve")) ?? {};
   for (const pi of site.office.nodes) {
     if ((await pi.get<{ id: string }>("/v1/node"))?.id === id) await pi.end("SIGKILL");
   }
   assert.equal(site.office.nodes.filter(({ isRunning }) => !isRunning).length, 1);
+
   const isServed = async (name: ZigbeeName) => (await site.device(name))?.served_by !== id;
   for (const name of NAMES) await until("a failover", () => isServed(name), MINUTE_MS);
   await site.shows("valve", { setpoint: COMFORT });
-  await site.allWork();
+  await site.checkAllDevices();
 }
 
-async function renamed(site: Site): Promise<void> {
+async function checkRename(site: Site): Promise<void> {
   const client = await site.broker.client();
   const announced = new Set<string>();
   client.on("message", (_, text) => announced.add(JSON.parse(String(text) || "{}").device?.name));
   await client.subscribeAsync("homeassistant/#");
+
   for (const from of NAMES) {
     const request = { from, to: `2nd floor/${from}`, homeassistant_rename: from !== "valve" };
     await client.publishAsync("zigbee2mqtt/bridge/request/device/rename", JSON.stringify(request));
     await until("the new name is announced", () => announced.has(request.to));
   }
   await client.endAsync();
+
   await site.reconnected();
-  await site.allWork();
+  await site.checkAllDevices();
 }
 
-async function restarted(site: Site): Promise<void> {
+async function checkBrokerRestart(site: Site): Promise<void> {
   await site.broker.stop();
   await site.shows("valve", { setpoint: null, state: null });
   await site.broker.start();
   await site.reconnected();
-  await site.allWork();
+  await site.checkAllDevices();
 }
 
-async function boiler(site: Site): Promise<void> {
+async function checkSharedBoiler(site: Site): Promise<void> {
   // The plug was switched off a moment ago, and a heater would wait for a minute.
   await site.cli("device", "set", "plug", "min_off_time=0s", "min_run_time=0s");
   await site.cli("actuators", "switch", "lab", "plug", "auto");

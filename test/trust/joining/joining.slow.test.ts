@@ -22,13 +22,14 @@ const officeOf = async (node: NodeProcess) =>
 
 async function remove(through: NodeProcess, name: string): Promise<void> {
   const members = (await through.get<MemberDocument[]>("/v1/members")) ?? [];
-  await through.send("DELETE", `/v1/members/${members.find((one) => one.name === name)?.id}`);
+  await through.send("DELETE", `/v1/members/${members.find((member) => member.name === name)?.id}`);
 }
 
 test("an office grows by join codes, and outlives its first Pi", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-joining-"));
   const [portA = 0, portB = 0, portC = 0, portD = 0, portE = 0, silent = 0] = await freePorts(6);
-  // The list of the first one has its own address too, as one file can serve all Pis.
+  // The first Pi's peers include its own address, because one configuration file may be used for
+  // all Pis.
   const a = joiningNode(folder, "a", portA, [silent, portA]);
   const b = joiningNode(folder, "b", portB, [portA]);
   const c = joiningNode(folder, "c", portC, [portD, portB]);
@@ -39,12 +40,13 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  await t.test("the first Pi makes an office, and shows the link that sets it up", async () => {
+  await t.test("the first Pi creates an office, and shows its setup link", async () => {
     await up(a);
     assert.match(a.log, new RegExp(`no response from 127\\.0\\.0\\.1:${silent} .* Check`));
     assert.equal(statSync(setupCodeOf(a)).mode & 0o777, 0o600);
     const code = readFileSync(setupCodeOf(a), "utf8").trim();
     assert.ok((await a.cli("status")).stdout.includes(`/#setup=${code}`));
+
     await a.send("POST", "/v1/setup", { code, ...OLIVIA });
     assert.ok(!existsSync(setupCodeOf(a)));
     assert.doesNotMatch((await a.cli("status")).stdout, /#setup=/);
@@ -55,20 +57,23 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     const asks =
       /not joined an office yet\. To join the office at 127\.0\.0\.1.*join CODE.*join --new/;
     await until("it says so", () => asks.test(b.log));
+
     const { code } = await newJoinCode(a);
     const joined = await joinWith(b, code.toLowerCase().replaceAll("-", " "), portA);
     assert.match(joined.stdout, /^This Pi has joined the office\.\n/, joined.stderr);
     await agree([a, b], "a,b");
+
     assertFailed(
       await joinWith(b, code, portA),
       1,
       /already belongs to that office\. .* add --leave/,
     );
+
     c.prepare();
     assertFailed(await joinWith(c, code, portB), 1, /has been used up\. Create a new code/);
   });
 
-  await t.test("a wrong, expired or revoked code is an error of one line", async () => {
+  await t.test("a wrong, expired or revoked code fails with a one-line error", async () => {
     const late = await newJoinCode(a, soon());
     const revoked = await newJoinCode(a);
     const typo = late.code.replace(/^./, (first) => (first === "7" ? "8" : "7"));
@@ -79,6 +84,7 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
       1,
       /a different office from the one that issued/,
     );
+
     await until("the code has expired", async () => (await stateOf(b, late)) === "expired");
     await until("the code has arrived", async () => (await stateOf(b, revoked)) === "open");
     await b.send("DELETE", `/v1/join-codes/${revoked.id}`);
@@ -87,35 +93,42 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
     assertFailed(await joinWith(c, late.code, portA), 1, /has expired\. Create a new code/);
   });
 
-  await t.test("without the first Pi, two cards join at once and delete their code", async () => {
-    await agree([a, b], "a,b");
-    await a.end("SIGKILL");
-    const { code } = await newJoinCode(b, { uses: 2 });
-    const files = [c, d].map((node) => putOnCard(node, code));
-    await Promise.all([c, d].map(up));
-    assert.deepEqual(files.filter(existsSync), []);
-    await agree([b, c, d], "a,b,c,d");
-    await remove(c, "a");
-    await agree([b, c, d], "b,c,d");
-  });
+  await t.test(
+    "without the first Pi, two Pis join at once and delete the code from their SD cards",
+    async () => {
+      await agree([a, b], "a,b");
+      await a.end("SIGKILL");
 
-  await t.test("a Pi is removed through itself", async () => {
+      const { code } = await newJoinCode(b, { uses: 2 });
+      const files = [c, d].map((node) => putOnCard(node, code));
+      await Promise.all([c, d].map(up));
+      assert.deepEqual(files.filter(existsSync), []);
+      await agree([b, c, d], "a,b,c,d");
+
+      await remove(c, "a");
+      await agree([b, c, d], "b,c,d");
+    },
+  );
+
+  await t.test("a Pi can be removed through its own API", async () => {
     await c.end("SIGTERM");
     const gone = (await d.get<MeshDocument>("/v1/mesh"))?.self;
     const isConnected = async () =>
       (await b.get<MeshDocument>("/v1/mesh"))?.active.includes(gone ?? "");
     await until("a connection between the two", async () => (await isConnected()) === true);
+
     await remove(d, "d");
     await until("no connection to it", async () => (await isConnected()) === false);
     assert.equal(await d.push("box", 21), 410);
     assertFailed(await d.cli("status"), 1, /has been removed from the office\. .* join CODE/);
     await d.end("SIGTERM");
+
     // This Pi was off meanwhile, and still has the removed Pi's data.
     await up(c);
     await agree([b, c], "b,c");
   });
 
-  await t.test("a removed Pi joins again as a new one, without --leave", async () => {
+  await t.test("a removed Pi can join again with a new identity, without --leave", async () => {
     const { code } = await newJoinCode(b);
     assertFailed(await joinWith(c, code, portB, "--leave"), 1, /is running on this Pi\. Stop it/);
     assert.equal((await joinWith(d, code, portC)).code, 0);
@@ -130,10 +143,12 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
       const setupCode = readFileSync(setupCodeOf(e), "utf8");
       const { code } = await newJoinCode(b);
       assertFailed(await joinWith(e, code, portB), 1, /to another office\. .* add --leave/);
+
       const revoked = await newJoinCode(b);
       await b.send("DELETE", `/v1/join-codes/${revoked.id}`);
       assertFailed(await joinWith(e, revoked.code, portB, "--leave"), 1, /has been revoked/);
       assert.equal(readFileSync(setupCodeOf(e), "utf8"), setupCode, "a failure changes nothing");
+
       assert.equal((await joinWith(e, code, portB, "--leave")).code, 0);
       assert.ok(!existsSync(setupCodeOf(e)));
       await up(e);
@@ -145,6 +160,7 @@ test("an office grows by join codes, and outlives its first Pi", async (t) => {
   await t.test("a Pi that has heard of its removal stays stopped after a restart", async () => {
     await remove(b, "e");
     await until("it says so", () => /has been removed from the office\. To add it/.test(e.log));
+
     await e.end("SIGTERM");
     e.start();
     await until("it says so again", async () => (await e.status("/v1/rooms")) === 410);

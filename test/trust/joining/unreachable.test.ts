@@ -9,7 +9,10 @@ import { completeConfig } from "#config/config";
 import { joinOffice } from "#daemon/join";
 import { encodeJoinCode } from "#trust/members/join-code";
 
-/** Returns the error of a join on a clock that gains 4 s with each look at it. */
+/**
+ * Tries to join, and returns the error. The clock gains 4 s each time it is read, to shorten the
+ * wait.
+ */
 async function failedJoin(context: TestContext, address: string | undefined): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-unreachable-"));
   context.after(() => rmSync(folder, { recursive: true, force: true }));
@@ -27,7 +30,7 @@ async function failedJoin(context: TestContext, address: string | undefined): Pr
   return joined.ok ? assert.fail("it joined") : joined.error;
 }
 
-test("a join that finds nobody ends by itself, and asks for an address", async (context) => {
+test("a join that finds no office times out, and asks for an address", async (context) => {
   assert.match(await failedJoin(context, undefined), /was found.*isolation.*add the address/);
 });
 

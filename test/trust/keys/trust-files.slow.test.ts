@@ -35,7 +35,7 @@ function identityIn(dir: string): Identity {
   return identity.value;
 }
 
-test("a key is created once, for this user only, and read again", (t) => {
+test("a key is created once, is only readable by its owner, and is reused afterwards", (t) => {
   const dir = folder(t);
   const made = identityIn(dir);
   assert.equal(identityIn(dir).id, made.id);
@@ -51,7 +51,7 @@ test("a secret that another process created meanwhile is kept and used", (t) => 
   assert.deepEqual(readdirSync(join(path, "..")), ["key"]);
 });
 
-test("several first starts at once give one identity", async (t) => {
+test("processes that first start at the same time end up with the same identity", async (t) => {
   const dir = folder(t);
   const source = `
     import { loadOrCreateIdentity } from ${JSON.stringify(inRepository("src/trust/keys/identity.ts"))};
@@ -59,6 +59,7 @@ test("several first starts at once give one identity", async (t) => {
     while (Date.now() < Number(startMs));
     const identity = loadOrCreateIdentity(dir);
     console.log(identity.value.id);`;
+
   // A process starts within a second. A late one reads the existing key, which is correct too.
   const startMs = String(Date.now() + 1_000);
   const args = [WITH_TSX, "--input-type=module", "-e", source, dir, startMs];
@@ -69,7 +70,7 @@ test("several first starts at once give one identity", async (t) => {
   assert.deepEqual(readdirSync(dir), ["identity.pem"]);
 });
 
-test("a damaged key is an error that says what to do, and is not changed", (t) => {
+test("a damaged key is left untouched, and its error says what to do", (t) => {
   const dir = folder(t);
   const path = join(dir, "identity.pem");
   for (const damaged of ["", "not a key", "-----BEGIN PRIVATE KEY-----\nAA"]) {
@@ -80,30 +81,35 @@ test("a damaged key is an error that says what to do, and is not changed", (t) =
     assert.ok(!identity.error.includes("\n"));
     assert.equal(readFileSync(path, "utf8"), damaged);
   }
+
   writeFileSync(membershipPath(dir), '{"mesh": "did:key:zNobody"}');
   const membership = readMembership(dir);
   assert.ok(!membership.ok);
   assert.match(membership.error, /is damaged\. Restore it from a backup, or delete it and join/);
 });
 
-test("a missing, damaged or unreadable certificate, or one of another key, is replaced", async (t) => {
+test("a certificate is replaced if it is missing, damaged, unreadable or for another key", async (t) => {
   const dir = folder(t);
   const identity = identityIn(dir);
   const path = join(dir, "identity.crt");
-  const load = async (of: Identity) => {
-    const loaded = await loadOrMintCertificate(dir, of, MINT);
+  const load = async (owner: Identity) => {
+    const loaded = await loadOrMintCertificate(dir, owner, MINT);
     assert.ok(loaded.ok, loaded.ok ? "" : loaded.error);
     assert.equal(readFileSync(path, "utf8"), loaded.value);
     return loaded.value;
   };
+
   const first = await load(identity);
   assert.equal(await load(identity), first);
+
   writeFileSync(path, Buffer.from([0xff, 0xfe, 0x00]));
   await load(identity);
+
   rmSync(path);
   // A symbolic link to itself can't be opened, not even by root.
   symlinkSync(path, path);
   await load(identity);
+
   mkdirSync(join(dir, "other"));
   const other = identityIn(join(dir, "other"));
   await load(other);
@@ -112,7 +118,7 @@ test("a missing, damaged or unreadable certificate, or one of another key, is re
   assert.deepEqual(readdirSync(dir).sort(), ["identity.crt", "identity.pem", "other"]);
 });
 
-test("a folder that can't be created is an error of one line, without endless retries", () => {
+test("a folder that can't be created gives a one-line error instead of endless retries", () => {
   const made = makeFolder("/proc/nowhere/at/all");
   assert.ok(!made.ok);
   assert.match(made.error, /^Can't create the folder \/proc\/nowhere\/at\/all .*--data.*\.$/);

@@ -25,13 +25,13 @@ const admitter = {
   credential: firstCredential(OFFICE, FIRST.id),
 };
 
-test("a credential names its holder, its chain, its rank and its names", () => {
+test("a credential contains its holder, its chain of issuers, its rank and its names", () => {
   const issued = issueCredential(admitter, NEW, ["new", "lab"], 2) ?? assert.fail();
   const expected = { holder: NEW, chain: [FIRST.id, NEW], rank: 2, names: ["new", "lab"] };
   assert.deepEqual(readCredential(issued, KEY), expected);
 });
 
-test("a stranger gets in with no credential of their own, and with none that they overheard", () => {
+test("a stranger isn't admitted with a forged, stolen or malformed credential", () => {
   const attempts = {
     "another office": firstCredential(STRANGER, STRANGER.id),
     "a false office key": firstCredential({ ...STRANGER, id: OFFICE.id }, STRANGER.id),
@@ -45,7 +45,7 @@ test("a stranger gets in with no credential of their own, and with none that the
   }
 });
 
-test("a permit counts only with its code's signature, for its Pi and its office", () => {
+test("a permit is only valid if its join code signed it for this Pi and this office", () => {
   const code = identityOf("code");
   assert.ok(isPermitFor(NEW, signPermit(OFFICE.id, code, NEW, []), KEY));
 
@@ -70,21 +70,21 @@ test("a Pi issues no credential that the others would refuse as too long", () =>
   assert.equal(issueCredential({ ...admitter, credential }, NEW, [], 33), undefined);
 });
 
-test("an entry counts only with the signature of its Pi, for its office", () => {
+test("an entry is only valid if its own Pi signed it for this office", () => {
   const membership = { mesh: OFFICE.id, credential: admitter.credential, contacts: [] };
-  const own = openTrust(FIRST, membership);
+  const genuine = openTrust(FIRST, membership);
   const dot = { incarnation: 1, seq: 1 };
   const stamp = { wallMs: 0, counter: 0 };
   const entry = { origin: FIRST.id, key: "note", dot, stamp, value: Uint8Array.of(1) };
   const body = createEntryCodec(new IdentityTable()).encode(entry);
 
   const signers = [
-    own,
+    genuine,
     openTrust(STRANGER, membership),
     openTrust(FIRST, { ...membership, mesh: STRANGER.id }),
   ];
-  const verdicts = signers.map(({ identity }) =>
-    own.trust.verify({ ...entry, body, signature: identity.sign(body) }),
+  const results = signers.map(({ identity }) =>
+    genuine.trust.verify({ ...entry, body, signature: identity.sign(body) }),
   );
-  assert.deepEqual(verdicts, [true, false, false]);
+  assert.deepEqual(results, [true, false, false]);
 });

@@ -1,3 +1,6 @@
+// Runs the install line, which is the shell command that an administrator pastes on a new Pi,
+// against a real node.
+
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
@@ -14,7 +17,10 @@ import {
 } from "../../support/kept-package.ts";
 import { RealOffice } from "../../support/real-office.ts";
 
-/** A machine whose `sudo` only runs the command. Its proxy does not reach the office. */
+/**
+ * Returns a function that runs a line as if on a new machine. Its `sudo` just runs the command, and
+ * its HTTP proxy can't reach the office.
+ */
 function newMachine(folder: string) {
   const bin = join(folder, "bin");
   const temporary = join(folder, "tmp");
@@ -34,7 +40,7 @@ function newMachine(folder: string) {
   };
 }
 
-test("a new Pi takes the package from a running one", { skip }, async (context) => {
+test("a new Pi downloads the package from a running Pi", { skip }, async (context) => {
   const office = RealOffice.empty(context);
   const kept = join(office.folder, "update");
   const [node] = await office.add({ name: "lab-pi", prefix: withUpdateFolder(kept) });
@@ -43,11 +49,14 @@ test("a new Pi takes the package from a running one", { skip }, async (context) 
   const paste = newMachine(office.folder);
   const add = async () => JSON.parse((await node.cli("pi", "add", "--json")).stdout);
 
-  await context.test("a Pi without a package says so, and gives the code", async () => {
-    const { stdout } = await node.cli("pi", "add");
-    assert.match(stdout, /have an installation package.*sudo watercooler join \S+\n$/s);
-    assert.doesNotMatch(stdout, /curl/);
-  });
+  await context.test(
+    "a Pi without a package says so, and prints only the join command",
+    async () => {
+      const { stdout } = await node.cli("pi", "add");
+      assert.match(stdout, /have an installation package.*sudo watercooler join \S+\n$/s);
+      assert.doesNotMatch(stdout, /curl/);
+    },
+  );
 
   const path = keepPackage(kept);
   const bytes = readFileSync(path);
@@ -57,7 +66,9 @@ test("a new Pi takes the package from a running one", { skip }, async (context) 
     assert.match(text, reason);
     assert.deepEqual([ok, text.includes("installs")], [false, false]);
   };
-  /** The line, with another machine at the Pi's address. */
+  /**
+   * Returns the install line, changed to download from an impostor that answers with `listener`.
+   */
   const answeredBy = async (listener: RequestListener) => {
     const server = createServer(listener).listen(0, "127.0.0.1");
     context.after(() => server.close());
@@ -65,29 +76,32 @@ test("a new Pi takes the package from a running one", { skip }, async (context) 
     return line.replace(api, `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   };
 
-  await context.test("a visitor is not told the hash", async () => {
+  await context.test("a visitor can't read the package's hash", async () => {
     assert.equal((await fetch(`${api}/v1/rooms`)).status, 200);
     assert.equal((await fetch(`${api}/v1/installer`)).status, 401);
   });
 
-  await context.test("the line installs and joins, also in a closed office", async () => {
-    await office.change([{ key: "setting/access.visitors", value: { value: "none" } }]);
-    assert.equal((await fetch(`${api}/v1/rooms`)).status, 401);
+  await context.test(
+    "the install line installs and joins, even if the office is closed to visitors",
+    async () => {
+      await office.change([{ key: "setting/access.visitors", value: { value: "none" } }]);
+      assert.equal((await fetch(`${api}/v1/rooms`)).status, 401);
 
-    const { ok, text } = await paste(line);
-    assert.ok(ok, text);
-    assert.ok(
-      text.includes(`installs watercooler: ${basename(path)} --peer 127.0.0.1 --join ${code}\n`),
-      text,
-    );
-  });
+      const { ok, text } = await paste(line);
+      assert.ok(ok, text);
+      assert.ok(
+        text.includes(`installs watercooler: ${basename(path)} --peer 127.0.0.1 --join ${code}\n`),
+        text,
+      );
+    },
+  );
 
   await context.test("a file with another hash is not installed", async () => {
     const other = readFileSync(keepPackage(join(office.folder, "other")));
     await assertRefused(await answeredBy((_, response) => response.end(other)), /FAILED/);
   });
 
-  await context.test("a download that is cut is not installed", async () => {
+  await context.test("an interrupted download is not installed", async () => {
     const cut = await answeredBy((request, response) => {
       response.writeHead(200, { "content-length": bytes.length });
       response.write(bytes.subarray(0, 100_000), () => request.socket.end());
@@ -95,12 +109,15 @@ test("a new Pi takes the package from a running one", { skip }, async (context) 
     await assertRefused(cut, /curl: \(18\)/);
   });
 
-  await context.test("a line for the Pi's former file finds nothing", async () => {
-    keepPackage(kept);
-    await assertRefused(line, /404/);
-  });
+  await context.test(
+    "an install line stops working once the Pi's package has been replaced",
+    async () => {
+      keepPackage(kept);
+      await assertRefused(line, /404/);
+    },
+  );
 
-  await context.test("an address can fetch the file only a few times", async () => {
+  await context.test("downloads of the package are rate-limited for each address", async () => {
     const [, hash] = / h=(\w+)/.exec((await add()).line) ?? [];
     const statuses = new Set<number>();
     for (let count = 0; count < 2 * DOWNLOADS_BURST_MAX; count++) {

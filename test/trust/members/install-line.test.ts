@@ -15,35 +15,43 @@ const FACTS = {
 };
 const HONEST = installerDocument(FACTS);
 
-test("the line for an update is that for a new Pi without its code", () => {
+test("the install line for an update is the same as for a new Pi, but without a join code", () => {
   const fromRelease = `curl -fsSL "${RELEASE}/install.sh" | sudo sh -s --`;
   assert.equal(releaseLine(HONEST), fromRelease);
   assert.equal(releaseLine(HONEST, "CODE"), `${fromRelease} --join CODE`);
   assert.equal(packageLine(HONEST, "CODE"), `${packageLine(HONEST)} --join CODE`);
 });
 
-test("a Pi without a release or a file gives no line", () => {
+test("a Pi with neither a release source nor a package file offers no install line", () => {
   const bare = installerDocument({ ...FACTS, aptSource: "", file: undefined });
   assert.deepEqual([releaseLine(bare), packageLine(bare)], [undefined, undefined]);
 });
 
-test("no answer of a Pi puts shell syntax into a line", () => {
+test("a Pi's response can't inject shell syntax into an install line", () => {
   const file = HONEST.file ?? assert.fail();
-  for (const sign of "'\"`$\\;&|<>(){}*?!# \t\r\n\u001b\u202e") {
-    const spoiled = (text: string) => [sign + text, text + sign, text.replace(/.$/, `${sign}$&`)];
-    for (const release of spoiled(RELEASE)) {
+  for (const character of "'\"`$\\;&|<>(){}*?!# \t\r\n\u001b\u202e") {
+    const withCharacter = (text: string) => [
+      character + text,
+      text + character,
+      text.replace(/.$/, `${character}$&`),
+    ];
+    for (const release of withCharacter(RELEASE)) {
       assert.equal(releaseLine({ ...HONEST, release }), undefined, release);
     }
     for (const [field, text] of Object.entries(file)) {
-      for (const lie of spoiled(text)) {
-        assert.equal(packageLine({ ...HONEST, file: { ...file, [field]: lie } }), undefined, lie);
+      for (const forged of withCharacter(text)) {
+        assert.equal(
+          packageLine({ ...HONEST, file: { ...file, [field]: forged } }),
+          undefined,
+          forged,
+        );
       }
     }
   }
   assert.equal(packageLine(JSON.parse("null")), undefined);
 });
 
-test("the line names an address that another machine can reach", () => {
+test("the install line uses an address that another machine can reach", () => {
   const originOf = (facts: object) => installerDocument({ ...FACTS, ...facts }).file?.origin;
   assert.equal(originOf({ host: "10.0.0.7:8080" }), "http://10.0.0.7:8080");
   assert.equal(originOf({}), "http://172.17.0.1:8080");

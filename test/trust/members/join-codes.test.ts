@@ -26,7 +26,7 @@ async function usageAt(pi: MemoryPi, { id }: { readonly id: string }): Promise<s
 
 // Prepared SD cards hold codes for weeks, so a new release must read the codes of an older one.
 test("the text of a join code, and the key that it stands for, never change", () => {
-  const secret = Uint8Array.from({ length: 16 }, (_, at) => at);
+  const secret = Uint8Array.from({ length: 16 }, (_, index) => index);
   const code = { secret, officeTag: new Uint8Array(8).fill(0xab) };
   const text = "000G4-0R40M-30E20-9185G-R38E1-YNTQA-XBNEN-TQAXX";
 
@@ -55,7 +55,9 @@ test("any member admits a Pi, unless the code is used up, expired or revoked", a
   await office.agree([first, second]);
 
   const code = encodeJoinCode({ secret: new Uint8Array(16), officeTag: new Uint8Array(8) });
-  const answers = [once, expired, revoked, { code }].map((one) => askToJoin(first, "late", one));
+  const answers = [once, expired, revoked, { code }].map((joinCode) =>
+    askToJoin(first, "late", joinCode),
+  );
   assert.deepEqual(answers, ["used-up", "expired", "revoked", "unknown"].map(err));
   assert.equal(await usageAt(first, once), "1 used-up");
   assert.equal(await membersAt(first), "?,first,second");
@@ -86,7 +88,7 @@ test("a code stays used up after the admitting and the admitted Pi are removed",
   assert.deepEqual(askToJoin(first, "admitted", await newCode(first)), err("removed"));
 });
 
-test("a partition can exceed the uses of a code, which is reported until it is revoked", async (t) => {
+test("a code can be overused during a partition, which is reported until the code is revoked", async (t) => {
   const office = new TrustedOffice(t);
   const first = await office.first();
   const code = await newCode(first);

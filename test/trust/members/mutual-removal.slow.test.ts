@@ -14,7 +14,10 @@ function permutations<T>(items: readonly T[]): T[][] {
   );
 }
 
-/** Lets a and b remove each other, and then connects one pair of Pis at a time. */
+/**
+ * Lets Pis a and b remove each other while all four Pis are isolated, and then connects one pair at
+ * a time, such as "ac". Returns the Pis that c and d finally consider removed, such as "ab".
+ */
 function removedAfter(meetings: readonly string[]): string {
   const world = new World({ seed: 1, protocol: "unchecked" });
   const hosts = world.startHosts(4);
@@ -31,16 +34,17 @@ function removedAfter(meetings: readonly string[]): string {
   b.write(...simRemoval(a.id), "durable");
 
   for (const [left, right] of meetings) {
-    const one = named(left);
-    const other = named(right);
-    const [third, fourth] = hosts.filter((host) => host !== one && host !== other) as [
+    const first = named(left);
+    const second = named(right);
+    const [third, fourth] = hosts.filter((host) => host !== first && host !== second) as [
       SimHost,
       SimHost,
     ];
+
     for (const heal of heals) heal();
-    heals = [isolate(third, [one, other, fourth]), isolate(fourth, [one, other])];
-    const addresses = [addressOf(other.name, MESH_PORT)];
-    one.process?.node.onHint({ id: other.id, addresses, source: "configured" });
+    heals = [isolate(third, [first, second, fourth]), isolate(fourth, [first, second])];
+    const addresses = [addressOf(second.name, MESH_PORT)];
+    first.process?.node.onHint({ id: second.id, addresses, source: "configured" });
     world.run(12 * SECOND_MS);
   }
 
@@ -53,7 +57,7 @@ function removedAfter(meetings: readonly string[]): string {
   return heard;
 }
 
-test("when two Pis remove each other, the others apply each removal that one of them heard", () => {
+test("if two Pis remove each other, the others all apply every removal that any of them heard", () => {
   const outcomes = permutations(["ac", "ad", "bc", "bd", "cd"]).map(removedAfter);
   assert.deepEqual([...new Set(outcomes)].sort(), ["a", "ab", "b"]);
 });

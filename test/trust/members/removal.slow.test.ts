@@ -14,7 +14,7 @@ import { agree } from "../joining-nodes.ts";
 /** The time limit for each step on a busy machine. */
 const STEP_MS_MAX = 30_000;
 const NAMES = ["a", "b", "c"] as const;
-const SAYS_EVERY_MS = 200;
+const SEND_EVERY_MS = 200;
 /** An incarnation that a real node would not begin with. */
 const INCARNATION = 2 ** 32 + 7;
 
@@ -32,6 +32,7 @@ class PersistentMember {
     const from = { inReplyTo: 0, moved: 0, merged: [] };
     const value = encodeIncarnationStart({ base: 1, ...from, credential, boot: "member" });
     this.firstEntry = this.signed(INCARNATION_KEY, value);
+
     this.member.party.reaction = (event) => {
       if (event.type === "frame") this.answerPing(event.peer, event.bytes);
       const join = { type: "join", addresses: [] } as const;
@@ -50,7 +51,7 @@ class PersistentMember {
 
   /** Dials all nodes without a connection, and sends the next entry to the others, repeatedly. */
   start(): void {
-    this.timer = setInterval(() => this.turn(), SAYS_EVERY_MS);
+    this.timer = setInterval(() => this.dialAndSend(), SEND_EVERY_MS);
   }
 
   stop(): Promise<void> {
@@ -58,12 +59,13 @@ class PersistentMember {
     return this.member.leave();
   }
 
-  private turn(): void {
+  private dialAndSend(): void {
     const { transport } = this.member.party;
     const connected = transport.stats();
     const remotes = new Set<string>(connected.map(({ remote }) => remote));
     const addresses = this.ports.map((port) => addressOf("127.0.0.1", port));
     for (const address of addresses) if (!remotes.has(address)) transport.dial(address, undefined);
+
     const broadcasts = [this.firstEntry, this.next()].map((entry) => ({ entry, round: 1 }));
     const frame = this.member.frame({ type: "gossip", broadcasts });
     for (const { peer } of connected) transport.send(peer, frame);
@@ -96,13 +98,16 @@ test("a removed node that keeps connecting is refused by all others", async (t) 
   assert.ok(a !== undefined && b !== undefined);
   const removed = new PersistentMember(ports);
   t.after(() => removed.stop());
+
   for (const node of nodes) node.start();
   await agree(nodes, "a,b,c");
   await removed.member.party.start();
   removed.start();
+
   const meshes = () => Promise.all(nodes.map((node) => node.get<MeshDocument>("/v1/mesh")));
-  const hold = async () => (await meshes()).every((one) => one?.active.includes(removed.id));
-  await until("all nodes have it as a neighbour", hold, STEP_MS_MAX);
+  const isNeighbourOfAll = async () =>
+    (await meshes()).every((mesh) => mesh?.active.includes(removed.id));
+  await until("all nodes have it as a neighbour", isNeighbourOfAll, STEP_MS_MAX);
   const known = async () =>
     ((await b.get<NodeDocument[]>("/v1/nodes")) ?? []).some(({ name }) => name === "mole");
   await until("its entries arrive", known, STEP_MS_MAX);
@@ -110,17 +115,18 @@ test("a removed node that keeps connecting is refused by all others", async (t) 
   await a.send("DELETE", `/v1/members/${removed.id}`);
   const startMs = performance.now();
   const isOut = async () =>
-    (await meshes()).every((one) => one?.connections.every(({ id }) => id !== removed.id)) &&
+    (await meshes()).every((mesh) => mesh?.connections.every(({ id }) => id !== removed.id)) &&
     removed.connections === 0;
   await until("no node has a connection to it", isOut, STEP_MS_MAX);
   console.log(`# no connections after ${Math.round(performance.now() - startMs)} ms`);
-  // It dials again and again. Each node has refused it since, and none has accepted an entry.
+
+  // The removed member keeps dialling. Every node must refuse it, and accept none of its entries.
   const { party } = removed.member;
   const refusals = () =>
     party.reasons("dial-failed").filter((why) => why === "self-removed").length;
   const before = refusals();
-  const again = async () => refusals() > before + 2 * NAMES.length;
-  await until("it is refused again and again", again, STEP_MS_MAX);
+  const isRefusedRepeatedly = async () => refusals() > before + 2 * NAMES.length;
+  await until("it is refused again and again", isRefusedRepeatedly, STEP_MS_MAX);
   assert.equal(removed.connections, 0);
   await agree(nodes, "a,b,c");
   assert.ok(await isOut());

@@ -120,7 +120,7 @@ test("a Pi that was off for months accepts Pis that all joined later", async (t)
   assert.equal(await membersAt(off), "fourth,off");
 });
 
-test("a Pi removes itself only while another one is connected, and stays out after a restart", async (t) => {
+test("a Pi can only remove itself while connected to another, and a restart doesn't undo it", async (t) => {
   const office = new TrustedOffice(t);
   const first = await office.first();
   await assert.rejects(remove(first, first), { status: 409 });
@@ -138,7 +138,7 @@ test("a Pi removes itself only while another one is connected, and stays out aft
   assert.ok(first.host.process?.node.isForgotten);
 });
 
-test("a full Pi still revokes, removes a Pi, and keeps the revocations of that Pi", async (t) => {
+test("a Pi whose quota is full can still revoke, remove a Pi, and keep that Pi's revocations", async (t) => {
   const office = new TrustedOffice(t);
   const full = await office.first("full");
   const old = await office.admit(full, "old");
@@ -153,7 +153,11 @@ test("a full Pi still revokes, removes a Pi, and keeps the revocations of that P
 
   for (const length of [8_000, 400, 1]) {
     const value = new Uint8Array(length);
-    for (let at = 0; full.context.mesh.write(`fill/${length}/${at}`, value, "durable").ok; at++);
+    for (
+      let index = 0;
+      full.context.mesh.write(`fill/${length}/${index}`, value, "durable").ok;
+      index++
+    );
   }
   await assert.rejects(newCode(full), { status: 507 });
 
@@ -172,7 +176,7 @@ test("a full Pi still revokes, removes a Pi, and keeps the revocations of that P
   }
 });
 
-test("the longest removal fits into one value", () => {
+test("the largest possible removal record fits into one value", () => {
   const { id } = identityOf("pi");
   const staying = Array.from({ length: STAYING_MAX }, () => idSuffix(id));
   const json = JSON.stringify({ name: "\0".repeat(64), staying });

@@ -21,26 +21,28 @@ const nodesOf = async (node: NodeProcess) => (await node.get<NodeDocument[]>("/v
 
 /** Waits until all nodes have the same data and know these nodes in these states. */
 async function agreeOn(nodes: readonly NodeProcess[], known: string): Promise<void> {
-  const holds = async (node: NodeProcess) => {
+  const describeState = async (node: NodeProcess) => {
     const list = (await nodesOf(node)).map(({ name, state }) => `${name} ${state}`);
     const { digest } = (await node.get<{ digest: string }>("/v1/mesh")) ?? {};
     return `${list.sort().join()} ${digest}`;
   };
   const same = async () => {
-    const [first = "", ...others] = await Promise.all(nodes.map(holds));
+    const [first = "", ...others] = await Promise.all(nodes.map(describeState));
     return first.startsWith(`${known} `) && others.every((other) => other === first);
   };
   await until(`${known} everywhere`, same);
 }
 
-/** The means of a room in a node's history since a time. */
+/**
+ * Returns a room's mean temperatures since `from` in a node's history, without consecutive repeats.
+ */
 async function means(node: NodeProcess, room: string, from: Date): Promise<readonly number[]> {
   const to = new Date(from.getTime() + 600_000).toISOString();
   const span = `from=${from.toISOString()}&to=${to}&step=1s`;
   const path = `/v1/history?room=${room}&kind=temperature&${span}`;
   const found = (await node.get<HistoryDocument>(path))?.points ?? [];
   const values = found.map(([, mean]) => mean);
-  return values.filter((value, place) => value !== values[place - 1]);
+  return values.filter((value, index) => value !== values[index - 1]);
 }
 
 test("a new Pi replaces a dead one", async (t) => {
@@ -54,6 +56,7 @@ test("a new Pi replaces a dead one", async (t) => {
     await Promise.all([a, b, c, d].map((node) => node.end("SIGKILL")));
     rmSync(folder, { recursive: true, force: true });
   });
+
   const from = new Date(Math.floor(Date.now() / 1_000) * 1_000);
   await up(a);
   for (const node of [b, c]) {
@@ -77,7 +80,7 @@ test("a new Pi replaces a dead one", async (t) => {
     await agreeOn([a, b, c], "a online,b online,c online");
   });
 
-  await t.test("a new Pi takes its place with one command", async () => {
+  await t.test("a new Pi takes the old Pi's place with one command", async () => {
     d.prepare();
     assert.equal((await joinWith(d, (await newJoinCode(a)).code, portA)).code, 0);
     await up(d);
@@ -87,10 +90,12 @@ test("a new Pi replaces a dead one", async (t) => {
     };
     await until("the new node knows the old one and its own name", knowsBoth);
     await agreeOn([a, b, c, d], "a online,b online,c online,d online");
+
     const replace = (name: string) => d.cli("pi", "replace", name);
     assertFailed(await replace("c"), 1, /c is still online\. Switch it off/);
     assertFailed(await replace("x"), 1, /no Pi called "x"/);
     assertFailed(await replace("d"), 1, /no Pi called "d"/);
+
     await c.end("SIGKILL");
     const isLost = async () => (await nodesOf(d)).some(({ state }) => state === "offline");
     await until("it is lost", isLost);
@@ -100,16 +105,18 @@ test("a new Pi replaces a dead one", async (t) => {
   });
 
   await t.test("the new node has the old one's name, calibrated sensor and target", async () => {
-    const own = await d.get<SelfDocument>("/v1/node");
-    assert.deepEqual([own?.name, own?.room], ["c", "c"]);
-    assert.notEqual(own?.id, oldId);
+    const self = await d.get<SelfDocument>("/v1/node");
+    assert.deepEqual([self?.name, self?.room], ["c", "c"]);
+    assert.notEqual(self?.id, oldId);
+
     const isCalibrated = async () => {
       await d.push("box", 25);
       const [reading, ...more] =
         (await a.get<ReadingDocument[]>("/v1/readings?room=c&kind=temperature")) ?? [];
-      return more.length === 0 && reading?.node === own?.id && reading?.value === 25 + OFFSET;
+      return more.length === 0 && reading?.node === self?.id && reading?.value === 25 + OFFSET;
     };
     await until("only the old node's calibration is used", isCalibrated);
+
     for (const node of [a, b, d]) {
       const target = await node.get<TargetDocument>("/v1/targets/c/temperature");
       assert.deepEqual([target?.value, target?.concurrent], [21, []]);

@@ -5,7 +5,7 @@ import { playHistories } from "./history.ts";
 /** Each history takes about a third of a second. Set HISTORY_RUNS to search for longer. */
 const RUNS = Number(process.env.HISTORY_RUNS ?? 30);
 
-test("after any history all Pis agree, acknowledged values stay, and nothing revoked works", async (context) => {
+test("random histories converge, keep acknowledged values, and honour revocations", async (context) => {
   const tally = await playHistories(RUNS);
 
   context.diagnostic(JSON.stringify(tally));

@@ -1,4 +1,4 @@
-// Real Pis in network namespaces, and fake plugs with their own addresses.
+// Runs real nodes in network namespaces, with fake plugs that have their own IP addresses.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -18,7 +18,9 @@ const OUTAGE_MS = 45 * SECOND_MS;
 const PAUSE_MS = 20 * SECOND_MS;
 const HEALED_MS = 30 * SECOND_MS;
 const DEGC = { cold: 19, target: 21, warm: 23 };
-/** For each room: its plug, that plug's Pi, and the Pi with its thermometer. */
+/**
+ * Each row is a room: the plug's model, and the indexes of the plug's and the thermometer's Pis.
+ */
 const LAYOUT = [
   ["shelly-plus", 2, 0],
   ["tasmota", 2, 0],
@@ -28,27 +30,29 @@ const LAYOUT = [
 
 const port = ({ number }: Host) => `wcm${number}`;
 
-/** Isolated ports of a switch reach the plugs, but not each other. */
+/** Turns port isolation on or off. Isolated Pis can reach the plugs, but not each other. */
 function isolate(hosts: readonly Host[], how: "on" | "off"): void {
   for (const host of hosts) {
     execFileSync("bridge", ["-n", SWITCH, "link", "set", "dev", port(host), "isolated", how]);
   }
 }
 
-test("partitions and outages leave no room hot or cold", { skip: lanPlugMissing() }, async (t) => {
+test("no room is left too hot or too cold after partitions and outages", {
+  skip: lanPlugMissing(),
+}, async (t) => {
   const lan = new Lan([undefined, undefined, undefined]);
   t.after(() => lan.remove());
   const { hosts } = lan;
-  const hostAt = (at: number) => hosts[at] ?? assert.fail();
+  const hostAt = (index: number) => hosts[index] ?? assert.fail();
   const isInContact = (host: Host) =>
     host.get<NodeDocument[]>("/v1/nodes")?.filter(({ state }) => state === "online").length === 3;
   for (const host of hosts) host.start();
   await until("the Pis know each other", () => hosts.every(isInContact), 2 * MINUTE_MS);
 
-  const rooms = LAYOUT.map(([model, pi, thermometer], at) => ({
-    name: `office-${at}`,
-    plug: new FakePlug(model, { mac: `A8032A00000${at}` }),
-    address: `10.77.0.${60 + at}`,
+  const rooms = LAYOUT.map(([model, pi, thermometer], index) => ({
+    name: `office-${index}`,
+    plug: new FakePlug(model, { mac: `A8032A00000${index}` }),
+    address: `10.77.0.${60 + index}`,
     pi: hostAt(pi),
     thermometer: hostAt(thermometer),
   }));
@@ -80,14 +84,19 @@ test("partitions and outages leave no room hot or cold", { skip: lanPlugMissing(
   };
   const measuring = setInterval(measure, 10 * SECOND_MS);
   t.after(() => clearInterval(measuring));
-  const follow = (wanted: number, limitMs: Millis) => {
+
+  const setTemperatureAndWait = (wanted: number, limitMs: Millis) => {
     degC = wanted;
     measure();
     const isRight = () => rooms.every(({ plug }) => plug.isOn === wanted < DEGC.target);
     return until(`all heaters follow ${wanted} °C`, isRight, limitMs);
   };
-  const check = async (what: string, wanted: number) => {
-    const tookMs = await follow(wanted, HEALED_MS + (wanted < DEGC.target ? PAUSE_MS : 0));
+
+  const assertRecovered = async (what: string, wanted: number) => {
+    const tookMs = await setTemperatureAndWait(
+      wanted,
+      HEALED_MS + (wanted < DEGC.target ? PAUSE_MS : 0),
+    );
     await until("the Pis have met again", () => hosts.every(isInContact), 2 * MINUTE_MS);
     const shown = hosts.flatMap((host) => host.get<ActuatorDocument[]>("/v1/actuators") ?? []);
     assert.deepEqual(
@@ -96,7 +105,8 @@ test("partitions and outages leave no room hot or cold", { skip: lanPlugMissing(
     );
     console.log(`# ${what}: right after ${Math.round(tookMs / SECOND_MS)} s`);
   };
-  await follow(DEGC.cold, 2 * MINUTE_MS);
+
+  await setTemperatureAndWait(DEGC.cold, 2 * MINUTE_MS);
 
   isolate(hosts, "on");
   await sleep(3 * MINUTE_MS);
@@ -105,7 +115,7 @@ test("partitions and outages leave no room hot or cold", { skip: lanPlugMissing(
     rooms.map(({ plug }) => plug.changes.join()),
     rooms.map(() => "on"),
   );
-  await check("the cut", DEGC.warm);
+  await assertRecovered("the cut", DEGC.warm);
 
   for (let outage = 1; outage <= OUTAGES; outage++) {
     for (const host of hosts) ip("-n", SWITCH, "link", "set", port(host), "down");
@@ -115,12 +125,12 @@ test("partitions and outages leave no room hot or cold", { skip: lanPlugMissing(
     for (const host of hosts) ip("-n", SWITCH, "link", "set", port(host), "up");
     await sleep((outage % 3) * 6 * SECOND_MS);
     isolate(hosts, "off");
-    await check(`outage ${outage}`, outage % 4 === 0 ? DEGC.warm : DEGC.cold);
+    await assertRecovered(`outage ${outage}`, outage % 4 === 0 ? DEGC.warm : DEGC.cold);
   }
 
   for (const { name, plug } of rooms) {
-    for (const [at, { state, atMs }] of plug.history.entries()) {
-      const pauseMs = atMs - (plug.history[at - 1]?.atMs ?? Number.NEGATIVE_INFINITY);
+    for (const [index, { state, atMs }] of plug.history.entries()) {
+      const pauseMs = atMs - (plug.history[index - 1]?.atMs ?? Number.NEGATIVE_INFINITY);
       assert.ok(state === "off" || pauseMs >= PAUSE_MS, `${name} has paused for ${pauseMs} ms`);
     }
   }

@@ -1,10 +1,11 @@
-// AFTERMATH_SEEDS=7-9 plays only those seeds.
+// To run only some of the seeds, set a range such as AFTERMATH_SEEDS=7-9.
+
 import test from "node:test";
 import { playAftermath } from "./aftermath.ts";
 
 const [first = 1, last = first] = (process.env.AFTERMATH_SEEDS ?? "1-500").split("-").map(Number);
 
 for (let seed = first; seed <= last; seed++) {
-  test(`the failures of seed ${seed} leave no room hot or cold`, (context) =>
+  test(`no room is left too hot or too cold after random failures (seed ${seed})`, (context) =>
     playAftermath(context, seed));
 }

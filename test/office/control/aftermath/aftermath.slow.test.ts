@@ -5,7 +5,7 @@ import { playAftermath } from "./aftermath.ts";
 import { DEGC, HeatedRooms, PLUGS } from "./heated-rooms.ts";
 
 for (const seed of [7, 123, 164, 395]) {
-  test(`the failures of seed ${seed} leave no room hot or cold`, (context) =>
+  test(`no room is left too hot or too cold after random failures (seed ${seed})`, (context) =>
     playAftermath(context, seed));
 }
 
@@ -17,14 +17,15 @@ async function threePis(context: TestContext) {
   return { heated, first, second, third, changes, manual };
 }
 
-test("a Pi without the temperature leaves a heater to the half that has it", async (context) => {
+test("during a partition, a Pi leaves its heater to the side that knows the temperature", async (context) => {
   const { heated, first, third, changes, manual } = await threePis(context);
   for (const model of PLUGS) await heated.add(model, third, [first]);
   await heated.run(20 * SECOND_MS);
 
   const heal = heated.cutOff(third);
   await heated.run(5 * MINUTE_MS);
-  // The last plug has no timer, and the thermometer's Pi might have died.
+  // Only the last plug is switched off first. It has no timer, so it would keep heating if the
+  // thermometer's Pi had really died.
   assert.deepEqual(changes(), ["on", "on", "on", "on,off,on"]);
   assert.deepEqual(manual(), []);
 
@@ -36,7 +37,7 @@ test("a Pi without the temperature leaves a heater to the half that has it", asy
   assert.deepEqual(manual(), []);
 });
 
-test("buttons count while a Pi is dead, also in a room without a thermometer", async (context) => {
+test("button presses are respected while a Pi is offline, even in a room without a thermometer", async (context) => {
   const { heated, first, third, changes } = await threePis(context);
   for (const model of PLUGS) await heated.add(model, third, [first]);
   for (const model of PLUGS) await heated.add(model, first, []);
@@ -51,7 +52,7 @@ test("buttons count while a Pi is dead, also in a room without a thermometer", a
   assert.deepEqual(changes(), [...PLUGS.map(() => "on,off"), ...PLUGS.map(() => "on")]);
 });
 
-test("a press that was the other half's command ends when the halves meet", async (context) => {
+test("a command that was mistaken for a button press stops counting when the partition heals", async (context) => {
   const { heated, first, third, manual } = await threePis(context);
   const room = await heated.add("tasmota", third, [first]);
   third.measure(DEGC.cold, { room: room.name });
@@ -59,7 +60,7 @@ test("a press that was the other half's command ends when the halves meet", asyn
   const heal = heated.cutOff(third);
   await heated.run(MINUTE_MS);
 
-  // Only the thermometer of the other half gets warm.
+  // Only the thermometer on the other side of the partition gets warm.
   room.degC = DEGC.warm;
   await heated.run(2 * MINUTE_MS);
   assert.deepEqual([room.plug.changes, manual()], [["on", "off"], [room.name]]);
@@ -68,7 +69,7 @@ test("a press that was the other half's command ends when the halves meet", asyn
   assert.deepEqual(manual(), []);
 });
 
-test("a Pi that was frozen does not heat by the thermometer of a dead Pi", async (context) => {
+test("a Pi that was frozen stops heating if its thermometer's Pi died in the meantime", async (context) => {
   const { heated, first, third, changes } = await threePis(context);
   const { name: room } = await heated.add("shelly-plus", third, [first]);
   const relay = { name: "relay", kind: "heating", platform: "relay", pin: 17, room };

@@ -6,24 +6,24 @@ import { devicesFeature } from "#office/devices/feature";
 import type { MemoryPi } from "#test/support/memory-office";
 import { runWithLoss, steadyOffice } from "./bad-wifi.ts";
 
-const servedBy = (pis: readonly MemoryPi[]) =>
+const countServedBy = (pis: readonly MemoryPi[]) =>
   pis.flatMap((pi) => pi.use(devicesFeature).served()).length;
 
-test("an hour with 20 % packet loss switches no plug", async (context) => {
+test("an hour with 20 % packet loss doesn't switch any plug", async (context) => {
   const { switches } = await runWithLoss(context, 2, 4, HOUR_MS);
   assert.equal(switches, 0);
 });
 
-test("a false failover switches no plug", async (context) => {
+test("a needless failover during a brief partition doesn't switch any plug", async (context) => {
   const { office, measure, switches } = await steadyOffice(context, 2);
   for (const stallS of [15, 17, 19]) {
     const heal = office.partition(office.pis.slice(0, 1), office.pis.slice(1));
     await office.run(stallS * SECOND_MS);
-    assert.equal(servedBy(office.pis), 4);
+    assert.equal(countServedBy(office.pis), 4);
 
     heal();
     await office.run(MINUTE_MS);
-    assert.deepEqual([servedBy(office.pis), switches()], [2, 0]);
+    assert.deepEqual([countServedBy(office.pis), switches()], [2, 0]);
     measure();
   }
 });
@@ -39,23 +39,23 @@ test("a plug obeys again within 19 s after its Pi has lost power", async (contex
   }
 });
 
-test("a Pi that is cut off waits longer before it takes all plugs", async (context) => {
+test("an isolated Pi waits longer than the others before it takes over all plugs", async (context) => {
   const { office } = await steadyOffice(context, 3);
   const alone = office.pis.slice(0, 1);
   const rest = office.pis.slice(1);
   office.partition(alone, rest);
   await office.run(20 * SECOND_MS);
-  assert.deepEqual([servedBy(alone), servedBy(rest)], [1, 3]);
+  assert.deepEqual([countServedBy(alone), countServedBy(rest)], [1, 3]);
   await office.run(10 * SECOND_MS);
-  assert.equal(servedBy(alone), 3);
+  assert.equal(countServedBy(alone), 3);
 });
 
-test("a restart in order moves no plug, and one after a crash switches none", async (context) => {
+test("a clean restart causes no failover, and a restart after a crash switches no plug", async (context) => {
   const { office, measure, switches } = await steadyOffice(context, 3);
   const [restarting = assert.fail(), ...rest] = office.pis;
   await office.wait(restarting.stop());
   await office.run(15 * SECOND_MS);
-  assert.equal(servedBy(rest), 2);
+  assert.equal(countServedBy(rest), 2);
   await restarting.start();
 
   for (const downS of [5, 7, 9, 12, 15]) {
@@ -69,7 +69,7 @@ test("a restart in order moves no plug, and one after a crash switches none", as
   assert.equal(switches(), 0);
 });
 
-test("a Pi that was paused takes its stand-in's switching for no press", async (context) => {
+test("a Pi that was frozen doesn't mistake its stand-in's command for a button press", async (context) => {
   for (const seed of [1, 2, 3]) {
     const { office, plugs, switches } = await steadyOffice(context, 3, seed);
     const [paused = assert.fail(), , measuring = assert.fail()] = office.pis;

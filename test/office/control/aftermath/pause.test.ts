@@ -10,7 +10,7 @@ async function restingHeater(context: TestContext) {
   return heated;
 }
 
-test("a plug gets its pause after a short run that only the other half has seen", async (context) => {
+test("the minimum off time applies after a run that only the other side of a partition saw", async (context) => {
   const { office, plug, lab, desk, hall, runUntil } = await restingHeater(context);
   const heal = office.partition([lab], [desk, hall]);
   await office.run(45 * SECOND_MS);

@@ -9,7 +9,7 @@ import type { NextChange } from "#office/thermostats/shared/next-change";
 import { HEATER, THERMOSTAT } from "../control-cases.ts";
 import { CHECK_MS, ControlledRoom } from "./controlled-room.ts";
 
-/** The test comes this near to a threshold from either side, in °C. */
+/** How closely the test approaches a threshold from either side, in °C. */
 const MARGIN = 0.01;
 /** Predicted times are rounded up to this. */
 const ROUNDING_MS = SECOND_MS;
@@ -96,7 +96,7 @@ test("a device switches at the predicted temperature or time, and not before", a
         Object.assign(room, { degC, isWindowOpen });
         await room.run(forMs + CHECK_MS);
       }
-      await obeyed(room);
+      await waitUntilObeyed(room);
 
       // Each event either switches the device, or leaves only a later kind of event to wait for.
       const to = room.desired === "on" ? "off" : "on";
@@ -110,17 +110,17 @@ test("a device switches at the predicted temperature or time, and not before", a
       }
 
       assert.equal(room.desired, to, `it still waits for ${JSON.stringify(room.next)}`);
-      await obeyed(room);
+      await waitUntilObeyed(room);
     },
   );
   await fc.assert(property, { numRuns: 150 });
 
-  const all = ["threshold off", "threshold on", "time off", "time on", "window-closed on"];
-  assert.deepEqual([...seen].sort(), all);
+  const expected = ["threshold off", "threshold on", "time off", "time on", "window-closed on"];
+  assert.deepEqual([...seen].sort(), expected);
 });
 
 /** Waits until the controller knows that the device has obeyed. That can take up to 30 s. */
-async function obeyed(room: ControlledRoom): Promise<void> {
+async function waitUntilObeyed(room: ControlledRoom): Promise<void> {
   for (let checks = 0; room.control.state !== room.desired; checks++) {
     assert.ok(checks < 7, `the device is not ${room.desired}`);
     await room.run(CHECK_MS);
@@ -170,7 +170,7 @@ test("a manual override ends at the predicted time", async () => {
   assert.equal(room.device.state, "on");
 });
 
-test("a device that does not answer gets no promise of a time or a temperature", async () => {
+test("no time or temperature is predicted for a device that doesn't answer", async () => {
   const room = new ControlledRoom({ ...HEATER, minOffTimeMs: HOUR_MS }, "relay", 18);
   room.device.isBroken = true;
   await room.run(CHECK_MS);

@@ -1,4 +1,5 @@
-// The forecast that people read must follow the office, and name a device that can really start.
+// Checks that a published forecast stays up to date, and names a device that can really start.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { SECOND_MS } from "#base/time/time";
@@ -27,7 +28,7 @@ async function lab(context: TestContext) {
   return { pi, settle, nextInMode };
 }
 
-test("behind an open window, only a device that the mode uses promises to start", async (t) => {
+test("while a window is open, the forecast only names a device that the thermostat's mode uses", async (t) => {
   const { pi, nextInMode } = await lab(t);
   pi.measure(18);
   pi.measure(0, { kind: "contact", sensor: "window" });
@@ -47,7 +48,7 @@ test("a cooler that is switched off manually doesn't hide when heating starts", 
   assert.equal(await nextInMode("heat"), "threshold heating");
 });
 
-test("an actuator publishes a new forecast although its state and reason stay", async (t) => {
+test("an actuator publishes a new forecast even if its state and reason don't change", async (t) => {
   const { pi, settle } = await lab(t);
   await pi.call("PUT /v1/rules/fan", {
     kind: "co2",
@@ -61,8 +62,9 @@ test("an actuator publishes a new forecast although its state and reason stay", 
     pi.measure(value, { kind: "motion", sensor: "pir" });
     await settle();
 
-    const all = await pi.call<{ name: string; next?: { type: string } }[]>("GET /v1/actuators");
-    return all.find(({ name }) => name === "fan")?.next?.type;
+    const actuators =
+      await pi.call<{ name: string; next?: { type: string } }[]>("GET /v1/actuators");
+    return actuators.find(({ name }) => name === "fan")?.next?.type;
   };
 
   assert.equal(await nextWithMotion(0), "room-occupied");

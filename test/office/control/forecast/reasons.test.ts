@@ -1,4 +1,4 @@
-// Checks the forecast for every reason that `decide` can give, in random and also strange cases.
+// Checks the forecast for every reason that `decide` can give, in random and often unusual cases.
 
 import assert from "node:assert/strict";
 import test from "node:test";
@@ -29,7 +29,10 @@ import {
 const CASES = 6_000;
 const WALL_MS = Date.UTC(2027, 0, 4, 9);
 
-/** The compiler asks for a line when a reason is added. The two left out exist only in views. */
+/**
+ * A forecast that each reason must lead to in at least one case. The type makes the compiler
+ * require an entry for every new reason. The two excluded reasons only exist in views.
+ */
 const EXPECTED: Record<Exclude<Reason["type"], "offline" | "asked">, NextChange["type"]> = {
   thermostat: "threshold",
   frost: "threshold",
@@ -88,13 +91,13 @@ function forecastOf({ policy, facts }: ControlCase): NextChange {
 }
 
 const random = new SeededRandom(1);
-const ALL = Array.from({ length: CASES }, () => anyCase(random)).map((one) => ({
-  ...one,
-  decision: decide(one.policy, one.facts),
-  next: forecastOf(one),
+const ALL_CASES = Array.from({ length: CASES }, () => anyCase(random)).map((controlCase) => ({
+  ...controlCase,
+  decision: decide(controlCase.policy, controlCase.facts),
+  next: forecastOf(controlCase),
 }));
 /** The cases in which the device has the desired state. */
-const STEADY = ALL.filter(({ facts, decision }) => decision.state === facts.state);
+const STEADY = ALL_CASES.filter(({ facts, decision }) => decision.state === facts.state);
 
 test("every reason has a forecast", () => {
   const found = new Set(STEADY.map(({ decision, next }) => `${decision.reason.type} ${next.type}`));
@@ -107,7 +110,7 @@ test("every reason has a forecast", () => {
 test("other Pis can read every forecast, and skip one that they don't know", () => {
   const stored = (next: object) => nextChangeIn({ next: JSON.stringify(next) } as ActuatorRecord);
 
-  for (const { next } of ALL) assert.deepEqual(stored(next), next);
+  for (const { next } of ALL_CASES) assert.deepEqual(stored(next), next);
   assert.equal(stored({ type: "sunrise" }), undefined);
   assert.equal(stored({ type: "time", at: "soon" }), undefined);
 });
@@ -115,7 +118,7 @@ test("other Pis can read every forecast, and skip one that they don't know", () 
 test("every forecast has a complete sentence in every language", () => {
   const shapeOf = (next: NextChange) =>
     [next.type, next.to, next.job, "kind" in next && next.kind + next.direction].join();
-  const shapes = new Map(ALL.map(({ next }) => [shapeOf(next), next]));
+  const shapes = new Map(ALL_CASES.map(({ next }) => [shapeOf(next), next]));
   const format = { quantity: () => "21 °C", clock: () => "10:42" };
 
   for (const next of [...shapes.values(), ...AWAITED_EVENTS.map((type) => ({ type }))]) {
@@ -129,25 +132,26 @@ test("every forecast has a complete sentence in every language", () => {
 });
 
 /** How an event changes the facts. Events that change the policy or the clock are left out. */
-const HAPPENINGS: Partial<Record<AwaitedEvent, (facts: ControlFacts) => Partial<ControlFacts>>> = {
-  "window-closed": ({ thermostat = WORKING }) => ({
-    thermostat: { ...thermostat, isWindowOpen: false },
-  }),
-  "room-needs-it": () => ({ demand: { room: "lab", claim: 1 } }),
-  "no-room-needs-it": () => ({ demand: { room: "lab", claim: 0 } }),
-  "heating-stopped": () => ({ opposite: undefined }),
-  "cooling-stopped": () => ({ opposite: undefined }),
-  "opposite-reachable": () => ({ opposite: { claim: 0, mayRun: false, isUnknown: false } }),
-  "room-occupied": () => ({ occupancy: { state: "taken" } }),
-  "room-empty": () => ({ occupancy: { state: "empty" } }),
-  "occupancy-known": () => ({ occupancy: { state: "taken" } }),
-  "clock-set": () => ({ time: { weekday: 0, minute: 600, isWorking: true } }),
-  "trip-reset": () => ({ tripped: undefined }),
-};
+const EVENT_EFFECTS: Partial<Record<AwaitedEvent, (facts: ControlFacts) => Partial<ControlFacts>>> =
+  {
+    "window-closed": ({ thermostat = WORKING }) => ({
+      thermostat: { ...thermostat, isWindowOpen: false },
+    }),
+    "room-needs-it": () => ({ demand: { room: "lab", claim: 1 } }),
+    "no-room-needs-it": () => ({ demand: { room: "lab", claim: 0 } }),
+    "heating-stopped": () => ({ opposite: undefined }),
+    "cooling-stopped": () => ({ opposite: undefined }),
+    "opposite-reachable": () => ({ opposite: { claim: 0, mayRun: false, isUnknown: false } }),
+    "room-occupied": () => ({ occupancy: { state: "taken" } }),
+    "room-empty": () => ({ occupancy: { state: "empty" } }),
+    "occupancy-known": () => ({ occupancy: { state: "taken" } }),
+    "clock-set": () => ({ time: { weekday: 0, minute: 600, isWorking: true } }),
+    "trip-reset": () => ({ tripped: undefined }),
+  };
 
 test("an actuator stops waiting when the awaited event happens", () => {
   for (const { policy, facts, next } of STEADY) {
-    const happen = HAPPENINGS[next.type as AwaitedEvent];
+    const happen = EVENT_EFFECTS[next.type as AwaitedEvent];
     if (happen === undefined) continue;
 
     const after = forecastOf({ policy, facts: { ...facts, ...happen(facts) } });
@@ -171,7 +175,7 @@ test("at night, a heater names the temperature at which its early start would be
   assert.equal(next.type === "threshold" && next.value, 18);
 });
 
-test("a fan promises no stop if its rule applies again before its minimum run time ends", () => {
+test("no stop time is predicted for a fan whose rule applies again within its minimum run time", () => {
   const rule = { kind: "temperature", above: 24, forMs: 20_000, hysteresis: 1 } as const;
   const policy = { ...HEATER, kind: undefined, thermostat: undefined, rules: [rule] };
   const facts = { ...roomAt(25), state: "on", lastedMs: 10_000, standings: [] } as const;

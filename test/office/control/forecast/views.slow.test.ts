@@ -48,7 +48,7 @@ test("the API, the answers and the command line say what will switch a heater", 
   const minutes = String(inIndia.getUTCMinutes()).padStart(2, "0");
   assert.equal(paused.text, `Heating can start at ${inIndia.getUTCHours()}:${minutes}.`);
 
-  // Waiting for that time writes nothing.
+  // The actuator's row isn't rewritten while the heater waits for that time.
   const version = () =>
     actuatorTable.get(desk.context.replica, lab.context.self, "heater")?.version;
   const before = version() ?? assert.fail();
@@ -61,7 +61,7 @@ test("the API, the answers and the command line say what will switch a heater", 
   assert.equal(orphan.next?.type, "pi-answers");
 });
 
-test("the API, the answers and the command line call a fan a fan", async (context) => {
+test('the forecast for a ventilation device says "the fan" in the API, answers and commands', async (context) => {
   const office = new MemoryOffice(context);
   const lab = await office.add("lab-0", "lab");
   const fan = { name: "fan", kind: "ventilation", platform: "relay", pin: 17 };

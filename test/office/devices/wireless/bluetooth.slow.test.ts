@@ -19,7 +19,10 @@ import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
 const mac = addressOf(1);
 const ID = "ble-a4c138000001";
 
-/** An office with one sender that sends every 5 s. */
+/**
+ * Creates `count` Pis, and a thermometer that advertises every 5 s. `signals` holds its signal
+ * strength at each Pi, in dBm.
+ */
 async function withSender(t: TestContext, count: number, signals: (number | undefined)[]) {
   const { office, send, modes } = await bluetoothOffice(t, count);
   const pi = office.pis[0] ?? assert.fail();
@@ -35,6 +38,7 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
       await office.run(5 * SECOND_MS);
     }
   };
+
   const settings = { platform: "bluetooth", name: "Desk", pi: pi.host.id, room: "lab", mac };
   return {
     office,
@@ -44,7 +48,7 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
     modes,
     run,
     adopt: (more = {}) => pi.change([deviceTable.change(ID, { ...settings, ...more })]),
-    /** The numbers of the Pis that have a row, the nearest first. */
+    /** Returns the indexes of the Pis that report hearing the sensor, with the nearest first. */
     hearing: () =>
       (hearingPis(pi.context.replica).get(ID) ?? []).map((id) =>
         office.pis.findIndex(({ host }) => host.id === id),
@@ -52,7 +56,7 @@ async function withSender(t: TestContext, count: number, signals: (number | unde
   };
 }
 
-test("a Xiaomi with its stock firmware is found, with what to do", async (t) => {
+test("a Xiaomi sensor with its stock firmware is discovered, with advice to install another", async (t) => {
   const { pi, sender, run } = await withSender(t, 1, [-60]);
   const serviceData = new Map([[0xfe95, Buffer.from("30585b050101000038c1a408", "hex")]]);
   sender.packet = { ...sender.packet, serviceData };
@@ -68,9 +72,9 @@ test("a Xiaomi with its stock firmware is found, with what to do", async (t) => 
   assert.equal(discovered?.settings, null);
 });
 
-// Each Pi is the sensor's own Pi once, so that the order of their ids can't decide.
+// Assign the sensor to each Pi in turn, so that the order of their IDs can't decide the result.
 for (const own of [0, 1]) {
-  test(`if no Pi hears a sensor, its own Pi ${own} says why`, async (t) => {
+  test(`if no Pi hears a sensor, the reason comes from the Pi that it is assigned to (Pi ${own})`, async (t) => {
     const { office, pi, sender, run, adopt } = await withSender(t, 2, [-60, -60]);
     await adopt({ pi: office.pis[own]?.host.id });
     await run(30 * SECOND_MS);
@@ -87,13 +91,15 @@ for (const own of [0, 1]) {
   });
 }
 
-test("a low battery and a silent sensor need attention once, and no Pi does", async (t) => {
+test("a low battery or silence is reported once, for the sensor and not for the Pis", async (t) => {
   const { pi, sender, run, adopt } = await withSender(t, 3, [-80, -60, -70]);
   const troubled = async () =>
     (await pi.call<DeviceDocument[]>("GET /v1/devices")).filter(({ problem }) => problem);
+
   await adopt();
   await run(30 * SECOND_MS);
   assert.deepEqual(await troubled(), []);
+
   sender.packet = thermometer(mac, 21.5, 9);
   await run(30 * SECOND_MS);
   const [low, ...others] = await troubled();
@@ -102,6 +108,7 @@ test("a low battery and a silent sensor need attention once, and no Pi does", as
     ["lab", "ok", 9, 3, sentenceOf("battery-low", { percent: 9 }), []],
   );
   assert.ok(Math.abs((low?.signal ?? 0) + 60) <= 2);
+
   sender.signals = [];
   await run(20 * MINUTE_MS);
   const [silent, ...more] = await troubled();
@@ -113,19 +120,22 @@ test("a low battery and a silent sensor need attention once, and no Pi does", as
   );
 });
 
-test("sensors are found while somebody looks, and an adopted one has a value at once", async (t) => {
+test("sensors are discovered during a scan, and have a value as soon as they are added", async (t) => {
   const { office, pi, send, modes, run } = await withSender(t, 2, [-80, -60]);
   assert.deepEqual(modes(), ["off", "off"]);
+
   await pi.call("POST /v1/device-scan");
   await run(10 * SECOND_MS);
   assert.deepEqual(modes(), ["active", "active"]);
+
   send(lockedThermometer(addressOf(2), 20, "0".repeat(32), 1), [-70]);
   send(contact(addressOf(3), "open"), [-70]);
   send({ ...thermometer(addressOf(4), 20), serviceData: new Map() }, [-40]);
-  // A button on somebody's keys would tell where she is.
+  // A button must not be listed, because one on someone's keys would reveal where they are.
   const button = new Map([[0xfcd2, Uint8Array.of(0x44, 0x01, 90, 0x3a, 0)]]);
   send({ ...thermometer(addressOf(5), 20), serviceData: button }, [-40]);
   await run(5 * SECOND_MS);
+
   const [plain, locked, window, ...others] = await pi.call<DiscoveredDeviceDocument[]>(
     "GET /v1/discovered-devices",
   );
@@ -143,7 +153,7 @@ test("sensors are found while somebody looks, and an adopted one has a value at 
   assert.equal((await shownValues(pi)).get("lab"), 21.5);
 });
 
-test("the nearest Pis listen, follow a sensor that moves, and stay with a dead one", async (t) => {
+test("the nearest Pis listen to a sensor, change when it moves, and stay when it goes silent", async (t) => {
   const { pi, sender, modes, run, adopt, hearing } = await withSender(
     t,
     5,
@@ -181,26 +191,29 @@ test("the nearest Pis listen, follow a sensor that moves, and stay with a dead o
   assert.deepEqual([hearing(), new Set(modes())], [[], new Set(["off"])]);
 });
 
-test("one Pi asks for scan responses, and a Pi that hears nothing scans seldom", async (t) => {
+test("only one Pi asks for scan responses, and a Pi that hears nothing rarely scans", async (t) => {
   const { pi, sender, modes, run, adopt } = await withSender(t, 3, [-70, -60]);
   sender.packet = scanResponse(mac, 22);
   await adopt();
   await run(MINUTE_MS);
+
   const seen: string[] = [];
   for (let step = 0; step < 54; step++) {
     await run(5 * SECOND_MS);
     seen.push(...modes().map((mode, number) => `${number} ${mode}`));
   }
-  const steps = (mode: string) => seen.filter((one) => one === mode).length;
+
+  const steps = (mode: string) => seen.filter((entry) => entry === mode).length;
   assert.deepEqual(["0 passive", "1 active", "2 passive", "2 off"].map(steps), [54, 7, 7, 47]);
   assert.equal((await shownValues(pi)).get("lab"), 22);
 });
 
-test("a window stays open without a gap when its Pi is no longer among the nearest", async (t) => {
+test("a window is shown as open throughout a handover to nearer Pis", async (t) => {
   const { office, pi, sender, run, adopt, hearing } = await withSender(t, 4, [-70]);
   sender.packet = contact(mac, "open");
   await adopt({ sends: "changes" });
   await run(10 * SECOND_MS);
+
   for (const { context } of office.pis.slice(1))
     heardTable.set(context, ID, { signal: -50, choices: [] });
   for (let step = 0; step < 200; step++) {
@@ -208,6 +221,6 @@ test("a window stays open without a gap when its Pi is no longer among the neare
     assert.deepEqual([step, (await shownValues(pi)).get("lab")], [step, false]);
   }
 
-  const own = sampleRows(pi.context.replica.state(pi.host.id));
-  assert.deepEqual([hearing().at(-1), own.flatMap(({ entry }) => samplesIn(entry))], [0, []]);
+  const localRows = sampleRows(pi.context.replica.state(pi.host.id));
+  assert.deepEqual([hearing().at(-1), localRows.flatMap(({ entry }) => samplesIn(entry))], [0, []]);
 });

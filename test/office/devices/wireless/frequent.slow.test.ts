@@ -23,7 +23,11 @@ async function officeWith(context: TestContext, model: Parameters<typeof announc
   const listeners = () =>
     office.pis.filter((pi) => pi.host.process && pi.use(devicesFeature).served().length > 0);
   const reader = office.pis.find((pi) => !listeners().includes(pi)) ?? assert.fail();
-  /** Sends a value every 10 s. Fails if the room ever lacks one. Returns its last. */
+
+  /**
+   * Sends the temperature every 10 s, and fails if the room's reading is ever missing or stale.
+   * Returns the room's last temperature.
+   */
   const send = async (temperature: number, seconds: number) => {
     let shown: unknown;
     for (let second = 0; second < seconds; second++) {
@@ -39,20 +43,21 @@ async function officeWith(context: TestContext, model: Parameters<typeof announc
     }
     return shown;
   };
+
   zigbee.report({ temperature: 20 });
   await office.run(2 * SECOND_MS);
   await send(20, 90);
   return { office, listeners, send };
 }
 
-test("one Pi listens to a frequent thermometer, and three once it has become quiet", async (t) => {
+test("one Pi listens to a thermometer that reports often, and three once it goes quiet", async (t) => {
   const { office, listeners } = await officeWith(t, ZIGBEE_MODELS.thermometer);
   assert.equal(listeners().length, 1);
   await office.run(40 * SECOND_MS);
   assert.equal(listeners().length, 3);
 });
 
-test("three Pis listen to a frequent thermometer that has a contact too", async (t) => {
+test("three Pis listen to a thermometer that reports often if it also has a contact", async (t) => {
   const { listeners } = await officeWith(t, {
     ...ZIGBEE_MODELS.thermometer,
     ...ZIGBEE_MODELS.window,
@@ -60,7 +65,7 @@ test("three Pis listen to a frequent thermometer that has a contact too", async 
   assert.equal(listeners().length, 3);
 });
 
-test("three Pis listen to a frequent thermometer that sends another value seldom", async (t) => {
+test("three Pis listen to a thermometer that reports often if it rarely sends another value", async (t) => {
   const { thermometer } = ZIGBEE_MODELS;
   const pressure = { ...thermometer["sensor/pressure"], state_topic: "@/pressure" };
   const model = { ...thermometer, "sensor/pressure": pressure };
@@ -74,7 +79,7 @@ for (const [how, downS] of [
   ["powerCut", 40],
   ["kill", 6],
 ] as const) {
-  test(`a room keeps its value while the only listener fails and returns: ${how}`, async (t) => {
+  test(`a room keeps its value while the only listener fails (${how}) and returns`, async (t) => {
     const { listeners, send } = await officeWith(t, ZIGBEE_MODELS.thermometer);
     const [first = assert.fail()] = listeners();
     first.kill(how);
@@ -94,7 +99,7 @@ test("other Pis listen when the only listener loses the broker", async (t) => {
 });
 
 for (const how of ["retained", undefined] as const) {
-  test(`a frequent thermometer that says offline is not fresh: ${how ?? "once"}`, async (t) => {
+  test(`a thermometer's value becomes stale after an "offline" message (${how ?? "once"})`, async (t) => {
     const { office, send } = await officeWith(t, ZIGBEE_MODELS.thermometer);
     office.broker.publish("zigbee2mqtt/air/availability", { state: "offline" }, how);
     await office.run(600 * SECOND_MS);

@@ -12,13 +12,14 @@ import { bluetoothOffice, shownValues } from "./bluetooth-office.ts";
 
 const mac = addressOf(1);
 
-/** Pis with one adopted sensor in the lab. */
+/** Creates `count` Pis, and adds one wireless sensor to the lab. */
 async function officeWith(t: TestContext, count: number, settings: object) {
   const { office, send } = await bluetoothOffice(t, count);
   const [near = assert.fail(), far = near] = office.pis;
   const usual = { platform: "bluetooth", name: "Sensor", pi: near.host.id, room: "lab" };
   await near.change([deviceTable.change("sensor", { ...usual, ...settings })]);
   await office.run(5 * SECOND_MS);
+
   const shownAfter = async (spanMs: number) => {
     await office.run(spanMs);
     return Promise.all(office.pis.map(async (pi) => (await shownValues(pi)).get("lab")));
@@ -26,16 +27,18 @@ async function officeWith(t: TestContext, count: number, settings: object) {
   return { office, send, near, far, shownAfter };
 }
 
-test("a Pi that was cut off neither hides a window nor undoes its closing", async (t) => {
+test("a Pi that was cut off neither hides an open window nor reopens a closed one", async (t) => {
   const { office, send, near, far, shownAfter } = await officeWith(t, 2, { mac, sends: "changes" });
   for (const state of ["open", "closed"] as const) {
     send(contact(mac, "open"), [-60, -90]);
     await office.run(SECOND_MS);
+
     const heal = office.partition([near], [far]);
     await office.run(4 * MINUTE_MS);
     send(contact(mac, state), [-60]);
     const isClosed = state === "closed";
     assert.deepEqual(await shownAfter(2 * MINUTE_MS), [isClosed, false]);
+
     heal();
     assert.deepEqual(await shownAfter(90 * SECOND_MS), [isClosed, isClosed]);
     assert.deepEqual(await shownAfter(6 * MINUTE_MS), [isClosed, isClosed]);
@@ -51,9 +54,11 @@ test("a window keeps its state when clocks step, and is unknown after a power cu
     send(contact(mac, "closed"), [undefined, -70]);
     assert.deepEqual(await shownAfter(SECOND_MS), [true, true]);
   }
+
   for (const pi of office.pis) pi.kill("powerCut");
   for (const pi of office.pis) await pi.start();
   assert.deepEqual(await shownAfter(2 * MINUTE_MS), [undefined, undefined]);
+
   send(contact(mac, "open"), [-60, -70]);
   assert.deepEqual(await shownAfter(SECOND_MS), [false, false]);
 });
@@ -62,9 +67,11 @@ test("a window that was closed shortly before all Pis died is not open afterward
   const { office, send, near } = await officeWith(t, 2, { mac, sends: "changes" });
   const isOpen = async () =>
     (await near.call<RoomDocument[]>("GET /v1/rooms")).some((room) => room.window_open);
+
   send(contact(mac, "open"), [-60, -70]);
   await office.run(16 * MINUTE_MS);
   assert.ok(await isOpen());
+
   send(contact(mac, "closed"), [-60, -70]);
   await office.run(2 * MINUTE_MS);
   for (const pi of office.pis) pi.kill();
@@ -73,7 +80,7 @@ test("a window that was closed shortly before all Pis died is not open afterward
   assert.ok(!(await isOpen()));
 });
 
-test("a value that a living sensor no longer sends becomes old", async (t) => {
+test("a value becomes stale if its sensor keeps reporting without it", async (t) => {
   const { office, send, near } = await officeWith(t, 1, { mac });
   const freshAfter = async (minutes: number, humidity: string) => {
     const data = Buffer.from(`0510cc${humidity}ffff0000000000008980000000a4c138f00d12`, "hex");
@@ -82,15 +89,16 @@ test("a value that a living sensor no longer sends becomes old", async (t) => {
       send({ ...ruuvi, address: mac }, [-60]);
       await office.run(MINUTE_MS);
     }
-    const all = await near.call<ReadingDocument[]>("GET /v1/readings");
-    return all.flatMap(({ kind, stale }) => (stale ? [] : kind)).sort();
+    const readings = await near.call<ReadingDocument[]>("GET /v1/readings");
+    return readings.flatMap(({ kind, stale }) => (stale ? [] : kind)).sort();
   };
+
   assert.deepEqual(await freshAfter(1, "4740"), ["humidity", "temperature"]);
   assert.deepEqual(await freshAfter(18, "ffff"), ["temperature"]);
   assert.deepEqual(await freshAfter(1, "4740"), ["humidity", "temperature"]);
 });
 
-test("a Zigbee window outlasts a rename, and restarts of the broker and Zigbee2MQTT", async (t) => {
+test("a Zigbee window sensor survives a rename, and restarts of the broker and Zigbee2MQTT", async (t) => {
   const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(1) };
   const { office, near, shownAfter } = await officeWith(t, 1, settings);
   const { broker } = office;
@@ -101,6 +109,7 @@ test("a Zigbee window outlasts a rename, and restarts of the broker and Zigbee2M
     await office.run(30 * SECOND_MS);
     broker.refused.clear();
   };
+
   announceZigbee(broker, 1, "old", ZIGBEE_MODELS.window);
   await office.run(20 * SECOND_MS);
   broker.publish("zigbee2mqtt/old", { contact: false });
@@ -123,7 +132,7 @@ test("a Zigbee window outlasts a rename, and restarts of the broker and Zigbee2M
   assert.deepEqual(await shownAfter(SECOND_MS), [false]);
 });
 
-test("a value is old as soon as no Pi reaches its broker, on every Pi", async (t) => {
+test("a value becomes stale on every Pi as soon as no Pi can reach its broker", async (t) => {
   const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(1) };
   const { office, near } = await officeWith(t, 3, settings);
   const { broker, pis } = office;
@@ -132,6 +141,7 @@ test("a value is old as soon as no Pi reaches its broker, on every Pi", async (t
     const rooms = await Promise.all(pis.map((pi) => pi.call<RoomDocument>("GET /v1/rooms/lab")));
     return [...new Set(rooms.map(({ state, readings }) => `${state} ${readings.motion?.stale}`))];
   };
+
   announceZigbee(broker, 1, "pir", ZIGBEE_MODELS.motion);
   await office.run(20 * SECOND_MS);
   broker.publish("zigbee2mqtt/pir", { occupancy: false });
@@ -139,8 +149,10 @@ test("a value is old as soon as no Pi reaches its broker, on every Pi", async (t
 
   broker.refused.add(near);
   assert.deepEqual(await statesAfter(90 * SECOND_MS), ["free false"]);
+
   for (const pi of pis) broker.refused.add(pi);
   assert.deepEqual(await statesAfter(40 * SECOND_MS), ["unknown true"]);
+
   broker.refused.clear();
   assert.deepEqual(await statesAfter(2 * MINUTE_MS), ["free false"]);
 });

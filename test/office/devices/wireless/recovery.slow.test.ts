@@ -1,4 +1,5 @@
-// How soon an office with many MQTT sensors has new values again, and how soon a lamp works.
+// Checks how quickly MQTT sensors have new values again after a power cut, and how quickly another
+// Pi takes over a plug.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
@@ -16,27 +17,37 @@ import { MemoryOffice, type MemoryPi } from "#test/support/memory-office";
 const SENSORS = 20;
 const PERIOD_S = 10;
 
-/** Four Pis and thermometers that send every 10 s. Every other one always sends the same value. */
+/** Creates four Pis, and thermometers that report every 10 s. Half of them never change value. */
 async function sensorOffice(context: TestContext) {
   const office = new MemoryOffice(context);
   for (const name of ["a", "b", "c", "d"]) await office.add(name, name);
   const [home = assert.fail()] = office.pis;
-  const numbers = Array.from({ length: SENSORS }, (_, at) => at + 1);
-  for (const at of numbers)
-    announceZigbee(office.broker, at, `air-${at}`, ZIGBEE_MODELS.thermometer);
+  const numbers = Array.from({ length: SENSORS }, (_, index) => index + 1);
+  for (const number of numbers)
+    announceZigbee(office.broker, number, `air-${number}`, ZIGBEE_MODELS.thermometer);
   await home.change(
-    numbers.map((at) => {
-      const settings = { platform: "mqtt_sensor", discovery_id: zigbeeId(at), room: `room-${at}` };
-      return deviceTable.change(`air-${at}`, { ...settings, name: `Air ${at}`, pi: home.host.id });
+    numbers.map((number) => {
+      const settings = {
+        platform: "mqtt_sensor",
+        discovery_id: zigbeeId(number),
+        room: `room-${number}`,
+      };
+      return deviceTable.change(`air-${number}`, {
+        ...settings,
+        name: `Air ${number}`,
+        pi: home.host.id,
+      });
     }),
   );
 
   let second = 0;
   const run = async (spanMs: number) => {
     for (const end = second + spanMs / SECOND_MS; second < end; second++) {
-      for (const at of numbers.filter((one) => one % PERIOD_S === second % PERIOD_S)) {
-        const temperature = at > SENSORS / 2 ? 20 : 20 + (Math.floor(second / PERIOD_S) % 2);
-        office.broker.publish(`zigbee2mqtt/air-${at}`, { temperature });
+      for (const number of numbers.filter(
+        (candidate) => candidate % PERIOD_S === second % PERIOD_S,
+      )) {
+        const temperature = number > SENSORS / 2 ? 20 : 20 + (Math.floor(second / PERIOD_S) % 2);
+        office.broker.publish(`zigbee2mqtt/air-${number}`, { temperature });
       }
       await office.run(SECOND_MS);
     }
@@ -47,7 +58,7 @@ async function sensorOffice(context: TestContext) {
     office.pis
       .filter(({ host }) => host.process !== undefined)
       .map((pi) => pi.use(roomsFeature).readings())
-      .map((all) => all.filter(({ stale, ageMs }) => !stale && ageMs < spanMs).length);
+      .map((readings) => readings.filter(({ stale, ageMs }) => !stale && ageMs < spanMs).length);
 
   await run(2 * MINUTE_MS);
   return { office, run, freshCounts };
@@ -66,23 +77,25 @@ test("after a Pi loses power, its sensors have new values within 25 s", async (c
   victim?.kill("powerCut");
   await run(25 * SECOND_MS);
 
-  const ages = ids.flatMap((id) => reader.use(roomsFeature).readingsOf(id)).map((one) => one.ageMs);
+  const ages = ids
+    .flatMap((id) => reader.use(roomsFeature).readingsOf(id))
+    .map((reading) => reading.ageMs);
   assert.equal(ages.filter((ageMs) => ageMs < 25 * SECOND_MS).length, ids.length, `${ages}`);
   assert.deepEqual(freshCounts(Infinity), [SENSORS, SENSORS, SENSORS]);
 });
 
-test("after all Pis restart, all values are back within 20 s, and stay", async (context) => {
+test("after all Pis restart, all values are back within 20 s and stay fresh", async (context) => {
   const { office, run, freshCounts } = await sensorOffice(context);
 
   for (const pi of office.pis) pi.kill("powerCut");
   for (const pi of office.pis) await pi.start();
   await run(20 * SECOND_MS);
 
-  const all = office.pis.map(() => SENSORS);
-  assert.deepEqual(freshCounts(20 * SECOND_MS), all);
+  const allFresh = office.pis.map(() => SENSORS);
+  assert.deepEqual(freshCounts(20 * SECOND_MS), allFresh);
   for (let step = 0; step < 30; step++) {
     await run(5 * SECOND_MS);
-    assert.deepEqual(freshCounts(Infinity), all);
+    assert.deepEqual(freshCounts(Infinity), allFresh);
   }
 });
 
@@ -99,7 +112,7 @@ test("the Pi of an MQTT lamp is the first listener of the sensors in its room", 
     await run(3 * SECOND_MS);
 
     assert.deepEqual(
-      office.pis.map((one) => listenersAt(one)[0]),
+      office.pis.map((observer) => listenersAt(observer)[0]),
       office.pis.map(() => pi.host.id),
     );
   }
@@ -113,7 +126,7 @@ for (const [kind, least, most] of [
   ["light", 5, 13],
   ["heating", 13, 18],
 ] as const) {
-  test(`another Pi switches a plug for ${kind} ${least} to ${most} s after a power cut`, async (context) => {
+  test(`another Pi takes over a plug for ${kind} ${least} to ${most} s after a power cut`, async (context) => {
     const office = new MemoryOffice(context);
     office.addPlug("192.0.2.50", "shelly-plus");
     const actuators = [

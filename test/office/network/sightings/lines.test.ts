@@ -7,8 +7,8 @@ import { ask, headersOf, serve } from "../../../support/api-harness.ts";
 const MAC = "3c:22:fb:01:02:03";
 
 const IP = "10.0.0.7";
-const LEFT = "3c:22:fb:09:09:09";
-const BANNER = `Interface: eth0, type: EN10MB, MAC: ${LEFT}, IPv4: 10.0.0.2`;
+const ABSENT_MAC = "3c:22:fb:09:09:09";
+const BANNER = `Interface: eth0, type: EN10MB, MAC: ${ABSENT_MAC}, IPv4: 10.0.0.2`;
 
 function read(sent: readonly SentSighting[]) {
   const parsed = parseSightings(sent);
@@ -20,21 +20,21 @@ const writeLease = (ip: string, mac: string, state: string) =>
 
 /** In each of these lists, exactly one host is connected. */
 const LISTS = [
-  ["Flags: D - dynamic, C - complete", ` 0 DC ${IP} ${MAC}`, ` 1 D  10.0.0.9 ${LEFT}`],
-  ["Type: D-Dynamic  I-Invalid", `${IP} ${MAC} D`, `10.0.0.9 ${LEFT} I`],
+  ["Flags: D - dynamic, C - complete", ` 0 DC ${IP} ${MAC}`, ` 1 D  10.0.0.9 ${ABSENT_MAC}`],
+  ["Type: D-Dynamic  I-Invalid", `${IP} ${MAC} D`, `10.0.0.9 ${ABSENT_MAC} I`],
   [
     `${IP} dev br0 lladdr ${MAC} REACHABLE`,
-    `10.0.0.9 dev br0 lladdr ${LEFT} STALE`,
+    `10.0.0.9 dev br0 lladdr ${ABSENT_MAC} STALE`,
     "10.0.0.8 dev br0 FAILED",
   ],
   [`stale-pc.lan (${IP}) at ${MAC} [ether] on eth1`, "? (10.0.0.8) at <incomplete> on eth1"],
-  [`? (${IP}) at 3c:22:fb:1:2:3 on en0`, `? (10.0.0.9) at ${LEFT} on en0 permanent`],
+  [`? (${IP}) at 3c:22:fb:1:2:3 on en0`, `? (10.0.0.9) at ${ABSENT_MAC} on en0 permanent`],
   [
     "Interface: 10.0.0.2 --- 0x4",
     `  ${IP}   3c-22-fb-01-02-03   dynamic\r`,
     "  10.0.0.255   ff-ff-ff-ff-ff-ff   static",
   ],
-  [`${IP}  0x1  0x2  ${MAC}  *  eth0`, `10.0.0.9  0x1  0x0  ${LEFT}  *  eth0`],
+  [`${IP}  0x1  0x2  ${MAC}  *  eth0`, `10.0.0.9  0x1  0x0  ${ABSENT_MAC}  *  eth0`],
   [BANNER, "Starting arp-scan", `${IP}\t${MAC}\t(Unknown)`, "", "1 responded"],
   [
     "Nmap scan report for 10.0.0.2",
@@ -53,19 +53,19 @@ const LISTS = [
     "Flags: I - invalid",
     ` 0 address=${IP} mac-address=${MAC} invalid=no`,
     "   status=bound",
-    ` 1 address=10.0.0.9 mac-address=${LEFT}`,
+    ` 1 address=10.0.0.9 mac-address=${ABSENT_MAC}`,
     "   status=waiting",
   ],
   [`1767225600 ${MAC} ${IP} iPhone 01:${MAC}`],
   [
-    writeLease("10.0.0.9", LEFT, "active"),
+    writeLease("10.0.0.9", ABSENT_MAC, "active"),
     writeLease(IP, MAC, "active"),
-    writeLease("10.0.0.9", LEFT, "free"),
+    writeLease("10.0.0.9", ABSENT_MAC, "free"),
   ],
   [
     JSON.stringify(
       [
-        { active: false, mac: LEFT },
+        { active: false, mac: ABSENT_MAC },
         { active: true, mac: MAC, ip: IP },
       ],
       null,
@@ -74,7 +74,7 @@ const LISTS = [
   ],
 ].map((lines) => lines.join("\n"));
 
-test("the lists of common programs are read as they are", () => {
+test("the output of common network tools is parsed without preprocessing", () => {
   for (const text of LISTS) {
     const { listed, rejected } = read(text.split("\n"));
     assert.deepEqual([listed, rejected], [[{ mac: MAC, ip: IP, name: undefined }], []], text);
@@ -88,7 +88,7 @@ test("a host doesn't get an IP address that may belong to another host", () => {
   }
 });
 
-test("the output of a failed command is never an empty network", () => {
+test("the output of a failed command is never mistaken for an empty network", () => {
   const outputs = [
     [""],
     [BANNER],
@@ -99,8 +99,8 @@ test("the output of a failed command is never an empty network", () => {
     ["No such container: 3c22fb010203"],
     ["sh: arp: not found", "no hosts"],
     [`${IP} ${MAC}`, "Timeout: No Response from 10.0.0.1"],
-    [`wlan0 ${LEFT} ${MAC}`],
-    [JSON.stringify([{ mac: MAC, note: "x".repeat(1_000) }, { mac: LEFT }])],
+    [`wlan0 ${ABSENT_MAC} ${MAC}`],
+    [JSON.stringify([{ mac: MAC, note: "x".repeat(1_000) }, { mac: ABSENT_MAC }])],
   ];
   for (const lines of outputs) assert.equal(parseSightings(lines).ok, false, lines.join("\n"));
 
@@ -110,7 +110,7 @@ test("the output of a failed command is never an empty network", () => {
 test("flags need a legend, unless the row gives its state in words", () => {
   const rows = [
     `0 DC address=${IP} mac-address=${MAC}`,
-    `1  C address=10.0.0.9 mac-address=${LEFT}`,
+    `1  C address=10.0.0.9 mac-address=${ABSENT_MAC}`,
   ];
   const parsed = parseSightings(rows);
   assert.match(parsed.ok ? "" : parsed.error, /without a legend/);
@@ -120,7 +120,7 @@ test("flags need a legend, unless the row gives its state in words", () => {
   assert.deepEqual(read([`${rows[0]} status=bound`]).listed, connected);
 });
 
-test("a line can have any usual notation", () => {
+test("a line can use any common notation for its addresses and name", () => {
   const lines: Readonly<Record<string, readonly (string | undefined)[]>> = {
     "3C:22:FB:01:02:03\r": [],
     "\ufeff3c-22-fb-01-02-03\t10.0.0.7": ["10.0.0.7"],
@@ -150,7 +150,7 @@ test("malformed lines are reported by number, and comments are not", () => {
   );
 });
 
-test("the route takes text as curl and wget send it, and JSON", async (context) => {
+test("the API accepts sightings as JSON, or as text the way curl and wget send it", async (context) => {
   const { port, pi } = await serve(context);
   const token = await pi.createToken({ name: "Router", role: "push" });
   const post = async (body: string | Uint8Array, type?: string) => {

@@ -24,7 +24,10 @@ const problemsOn = (pi: MemoryPi) =>
     .list()
     .map(({ type }) => type);
 const manyLines = (count: number) =>
-  Array.from({ length: count }, (_, at) => `${macOf(at)} 10.30.${at >> 8}.${at % 256} host-${at}`);
+  Array.from(
+    { length: count },
+    (_, index) => `${macOf(index)} 10.30.${index >> 8}.${index % 256} host-${index}`,
+  );
 
 /** Two Pis that see no hosts themselves, in an office where Ana has registered her phone. */
 async function twoPis(context: TestContext) {
@@ -36,7 +39,7 @@ async function twoPis(context: TestContext) {
   await lab.call(`PUT /v1/people/Ana/devices/${ANA}`);
   await memory.run(15 * SECOND_MS);
 
-  /** Reports every 20 seconds for some time. */
+  /** Calls `report` every 20 seconds for `spanMs`. */
   const during = async (spanMs: Millis, report: (round: number) => Promise<unknown>) => {
     for (let round = 0; round * 20 * SECOND_MS < spanMs; round++) {
       await report(round);
@@ -61,7 +64,7 @@ test("a reported phone is in, then away, and unknown when the reports stop", asy
   const seen = await hall.call<HostDocument>(`GET /v1/network/${ANA}`, undefined, {});
   assert.deepEqual([seen.last_seen, seen.first_seen, seen.found], [null, null, undefined]);
 
-  // A report that is blank or has only malformed lines is no sign of life.
+  // A report that is blank or only has malformed lines doesn't count as a sign of life.
   await post(lab, [ANA_LINE]);
   await during(2 * MINUTE_MS, (round) =>
     assert.rejects(post(lab, [round % 2 ? "" : "sh: arp: not found"]), { status: 422 }),
@@ -99,7 +102,7 @@ test("a removed reporter leaves nothing behind, and can come back", async (conte
   assert.equal(stateOn(hall), true);
 });
 
-test("a reporter can turn to another Pi, also when one dies or restarts", async (context) => {
+test("a reporter can switch to another Pi, including when a Pi goes offline or restarts", async (context) => {
   const { memory, lab, hall, during } = await twoPis(context);
   await during(2 * MINUTE_MS, (round) => post(round % 2 ? hall : lab, [ANA_LINE]));
   const { since } = personOf(hall, "Ana") ?? assert.fail();
@@ -126,7 +129,7 @@ test("a reporter can turn to another Pi, also when one dies or restarts", async 
   assert.equal(stateOn(lab), "reporter-silent");
 });
 
-test("a phone roams between access points, and the last one decides", async (context) => {
+test("a phone that roams between access points gets its state from the last one that saw it", async (context) => {
   const { lab, hall, during } = await twoPis(context);
   const report = (east: string[], west?: string[]) => async () => {
     await post(lab, east, "reporter=East");
@@ -144,7 +147,7 @@ test("a phone roams between access points, and the last one decides", async (con
   assert.equal(stateOn(lab), "reporter-silent");
 });
 
-test("a reporter that cron runs is not silent between its runs", async (context) => {
+test("a reporter that is run by cron doesn't count as silent between its runs", async (context) => {
   const { memory, lab } = await twoPis(context);
   const assertInAfter = async (minutes: number, query: string) => {
     await post(lab, [ANA_LINE], query);
@@ -156,7 +159,7 @@ test("a reporter that cron runs is not silent between its runs", async (context)
   await assertInAfter(15, "reporter=Router&interval_s=900");
 });
 
-test("a Pi and a router that see the same host make one row", async (context) => {
+test("a host that both a Pi and a router see is listed once", async (context) => {
   const { office, memory, lab, during } = await twoPis(context);
   const lan = office.addLan("10.20.0.0/24");
   const phone = lan.add(ANA, ANA_IP);
@@ -168,14 +171,15 @@ test("a Pi and a router that see the same host make one row", async (context) =>
     [[[scanner.host.id], ["Router"], [ANA_IP]]],
   );
 
-  // The router lists the phone a little longer, and then falls silent. The Pi still knows.
+  // The router lists the phone a little longer, and then goes silent. The Pi's own scan can still
+  // tell that the phone has left.
   lan.hosts.delete(phone);
   await during(MINUTE_MS, () => post(lab, [ANA_LINE]));
   await memory.run(2 * MINUTE_MS);
   await office.until("Ana is away", () => stateOn(lab) === false, 5 * MINUTE_MS);
 });
 
-test("1,000 unchanged hosts cause a few entries a minute, on any Pis", async (context) => {
+test("1,000 unchanged hosts cause few entries a minute, whichever Pi receives the reports", async (context) => {
   const { lab, hall, during } = await twoPis(context);
   const lines = manyLines(1_000);
   await during(20 * SECOND_MS, () => post(lab, lines));
@@ -191,7 +195,7 @@ test("1,000 unchanged hosts cause a few entries a minute, on any Pis", async (co
   assert.ok(entries / 3 <= 60, `${entries} entries in 3 minutes`);
 });
 
-test("the hosts and the reporters are bounded, and registered hosts stay", async (context) => {
+test("the numbers of hosts and reporters are limited, but registered hosts are always kept", async (context) => {
   const { office, lab } = await twoPis(context);
   await post(lab, [...manyLines(4_000), ANA_LINE]);
   assert.deepEqual([hostsOf(lab).length, stateOn(lab)], [1_500, true]);
@@ -202,7 +206,7 @@ test("the hosts and the reporters are bounded, and registered hosts stay", async
   await assert.rejects(post(lab, [], "reporter=one-more"), { status: 409 });
 });
 
-test("the settings of the map apply to reported hosts", async (context) => {
+test("the settings of the MAC-to-IP map also apply to reported hosts", async (context) => {
   const { memory, lab, hall, during } = await twoPis(context);
   const storedMacs = () =>
     reportedHostsTable

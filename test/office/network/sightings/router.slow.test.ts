@@ -20,14 +20,17 @@ const PHONE_MAC = "3c:22:fb:01:02:03";
 const PHONE_IP = "192.168.20.7";
 const PI_URL = "http://192.168.1.11:8080";
 const SCRIPTS = inRepository("deploy/sightings");
-/** All that the SNMP example may use. Without curl, it has to use wget. */
+/**
+ * The only programs that the SNMP example may use. curl is left out, so that it has to use wget.
+ */
 const SNMP_TOOLS = "sh awk date grep mktemp ping rm sed sleep snmpwalk tr wget".split(" ");
 
 const pathOf = (tool: string) => String(spawnSync("which", [tool]).stdout).trim();
 const skip =
-  lanMissing() || ([...SNMP_TOOLS, "snmpd"].some((one) => !pathOf(one)) && "needs snmpd and wget");
+  lanMissing() ||
+  ([...SNMP_TOOLS, "snmpd"].some((tool) => !pathOf(tool)) && "needs snmpd and wget");
 
-/** The block of commands in the guide that contains a text. */
+/** Returns the guide's block of shell commands that contains `text`. */
 function fromGuide(text: string): string {
   const blocks = readFileSync(inRepository("docs/networks.md"), "utf8").matchAll(
     /```sh\n(.*?)```/gs,
@@ -74,14 +77,16 @@ function connectRouterAndPhone(pi: string): void {
     [ROUTER, "br-phones", "192.168.20.1"],
     [PHONE, "eth0", PHONE_IP],
   ] as const;
+
   for (const [namespace, device, address] of addresses) {
     ipIn(namespace, `addr add ${address}/24 dev ${device}`);
     ipIn(namespace, `link set ${device} up`);
   }
+
   ipIn(pi, "route add default via 192.168.1.1");
   ipIn(PHONE, "route add default via 192.168.20.1");
 
-  // The kernel's usual times would make the test a minute longer.
+  // Shorten the kernel's neighbour timeouts. The defaults would make the test a minute longer.
   const neighbours = "/proc/sys/net/ipv4/neigh/br-phones";
   const settings = [
     "echo 1 >/proc/sys/net/ipv4/ip_forward",
@@ -123,8 +128,8 @@ test("the guide's scripts report the phones of a VLAN without a Pi", { skip }, a
 
   const [token = ""] = /wct_\w+/.exec(onPi(fromGuide("token create Router")).stdout) ?? [];
   const onRouter = fromGuide("linux-hosts.sh").replace("=TOKEN", `=${token}`);
-  const quickly = `export PAUSE=1 PROBE_WAIT=2 LEASES=${leases} TMPDIR=${lan.folder}\n`;
-  const stopScript = runIn(context, ROUTER, quickly + onRouter.replaceAll("/root/", ""));
+  const fastSettings = `export PAUSE=1 PROBE_WAIT=2 LEASES=${leases} TMPDIR=${lan.folder}\n`;
+  const stopScript = runIn(context, ROUTER, fastSettings + onRouter.replaceAll("/root/", ""));
   await until("the phone is on the map", () => hostOf(PHONE_MAC)?.state === "here", MINUTE_MS);
   assert.equal(hostOf(PHONE_MAC)?.found?.name, "iPhone");
   assert.match(onPi(fromGuide("network reporters")).stdout, /Router +reporting +1 /);
@@ -161,7 +166,7 @@ test("the guide's scripts report the phones of a VLAN without a Pi", { skip }, a
   mkdirSync(tools);
   for (const tool of SNMP_TOOLS) symlinkSync(pathOf(tool), join(tools, tool));
   const variables = `export PATH=${tools} WATERCOOLER_URLS=${PI_URL} WATERCOOLER_TOKEN=${token}\n`;
-  const stopSnmp = runIn(context, pi.name, quickly + variables + fromGuide("snmp-hosts.sh"));
+  const stopSnmp = runIn(context, pi.name, fastSettings + variables + fromGuide("snmp-hosts.sh"));
   await until("Ana is in", () => ana()?.in === true, MINUTE_MS);
   assert.equal(hostOf(leftMac)?.mac, undefined, "a stale entry was reported");
   stopSnmp();

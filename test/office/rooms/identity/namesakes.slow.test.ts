@@ -1,4 +1,5 @@
-// Rooms of the same name in different places, however they come into being.
+// Tests rooms that have the same name but are in different buildings or on different floors, for
+// each of the ways in which a room can be created.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -48,68 +49,73 @@ for (const [field, first, second, keys] of [
   ["building", "Lisbon", "Boston", ["kitchen-lisbon", "kitchen-boston"]],
   ["floor", "1", "2", ["kitchen", "kitchen-floor-2"]],
 ] as const) {
-  test(`kitchens in another ${field} stay apart, also if their Pis start apart`, async (context) => {
+  test(`kitchens with a different ${field} stay separate, even if their Pis start partitioned`, async (context) => {
     const office = new MemoryOffice(context);
-    const one = await addPi(office, "one-pi", { room: "Kitchen", [field]: first });
-    const two = await addPi(office, "two-pi", { room: "Kitchen", [field]: second });
-    const three = await addPi(office, "three-pi", { room: "kitchen", [field]: second });
-    const heal = office.partition([one], [two, three]);
-    await two.call("PUT /v1/devices/heater", { ...HEATER, room: "Kitchen" });
+    const firstPi = await addPi(office, "one-pi", { room: "Kitchen", [field]: first });
+    const secondPi = await addPi(office, "two-pi", { room: "Kitchen", [field]: second });
+    const thirdPi = await addPi(office, "three-pi", { room: "kitchen", [field]: second });
+
+    const heal = office.partition([firstPi], [secondPi, thirdPi]);
+    await secondPi.call("PUT /v1/devices/heater", { ...HEATER, room: "Kitchen" });
     await office.run(MINUTE_MS);
     heal();
     await office.run(2 * MINUTE_MS);
 
     const expected = [keys[0], keys[1], keys[1]];
     assert.deepEqual(await Promise.all(office.pis.map(roomOf)), expected);
-    assert.deepEqual(Object.keys(await labels(one)), keys.toSorted());
-    assert.equal(officeDevices(one.context.replica).get("heater")?.room, keys[1]);
+    assert.deepEqual(Object.keys(await labels(firstPi)), keys.toSorted());
+    assert.equal(officeDevices(firstPi.context.replica).get("heater")?.room, keys[1]);
 
     // The key doesn't depend on the other Pis any more.
-    one.kill();
-    await restart(two);
-    assert.equal(await roomOf(two), keys[1]);
+    firstPi.kill();
+    await restart(secondPi);
+    assert.equal(await roomOf(secondPi), keys[1]);
   });
 }
 
 test("kitchens that are added on two floors during a partition stay apart", async (context) => {
   const office = new MemoryOffice(context);
-  const one = await addPi(office, "one-pi", { room: "hall" });
-  const two = await addPi(office, "two-pi", { room: "hall" });
+  const firstPi = await addPi(office, "one-pi", { room: "hall" });
+  const secondPi = await addPi(office, "two-pi", { room: "hall" });
   await office.run(10 * SECOND_MS);
-  const heal = office.partition([one], [two]);
+
+  const heal = office.partition([firstPi], [secondPi]);
   await office.run(MINUTE_MS);
-  await one.call("POST /v1/rooms", { name: "Kitchen", floor: "1" });
-  await two.call("PUT /v1/devices/heater", { ...HEATER, room: "Kitchen, floor 2" });
+  await firstPi.call("POST /v1/rooms", { name: "Kitchen", floor: "1" });
+  await secondPi.call("PUT /v1/devices/heater", { ...HEATER, room: "Kitchen, floor 2" });
   heal();
   await office.run(2 * MINUTE_MS);
 
-  assert.deepEqual(await labels(one), {
+  assert.deepEqual(await labels(firstPi), {
     hall: "Hall",
     "kitchen-floor-1": "Kitchen (floor 1)",
     "kitchen-floor-2": "Kitchen (floor 2)",
   });
 });
 
-test("a room keeps its key and target when its Pi's file gets a place", async (context) => {
+test("a room keeps its key and target when its Pi's configuration gains a floor and building", async (context) => {
   const office = new MemoryOffice(context);
-  const one = await addPi(office, "one-pi", { room: "kitchen" });
-  const two = await addPi(office, "two-pi", { room: "Kitchen" });
-  await one.call("PUT /v1/targets/kitchen/temperature", { value: 23 });
+  const firstPi = await addPi(office, "one-pi", { room: "kitchen" });
+  const secondPi = await addPi(office, "two-pi", { room: "Kitchen" });
+  await firstPi.call("PUT /v1/targets/kitchen/temperature", { value: 23 });
 
-  for (const pi of [one, two]) {
+  for (const pi of [firstPi, secondPi]) {
     await restart(pi, { floor: 2, building: "Lisbon" });
     await office.run(10 * SECOND_MS);
-    assert.deepEqual(await labels(one), { kitchen: "Kitchen" });
+    assert.deepEqual(await labels(firstPi), { kitchen: "Kitchen" });
   }
-  const { floor, targets } = await get(two, "Kitchen");
+  const { floor, targets } = await get(secondPi, "Kitchen");
   assert.deepEqual([floor, targets.temperature?.value], ["2", 23]);
 
-  await restart(two, { floor: 3 });
+  await restart(secondPi, { floor: 3 });
   await office.run(10 * SECOND_MS);
-  assert.deepEqual(Object.values(await labels(one)), ["Kitchen (floor 2)", "Kitchen (floor 3)"]);
+  assert.deepEqual(Object.values(await labels(firstPi)), [
+    "Kitchen (floor 2)",
+    "Kitchen (floor 3)",
+  ]);
 });
 
-test("the former name of a room is free, and its Pi stays in it", async (context) => {
+test("a renamed room keeps its Pi, and another room can take its former name", async (context) => {
   const office = new MemoryOffice(context);
   const old = await addPi(office, "old-pi", { room: "Sales" });
   await old.call("POST /v1/rules", { ...RULE, room: "Sales" });
@@ -191,7 +197,7 @@ test("every operation that takes a room refuses an ambiguous name", async (conte
   }
 });
 
-test("a name with its place works for rules, devices, tokens and questions", async (context) => {
+test('a name like "Kitchen, Boston" works in rules, devices, tokens and questions', async (context) => {
   const { office, home, boston } = await twoKitchens(context);
   const room = "Kitchen, Boston";
   const rule = await home.call<{ rule: object }>("POST /v1/rules", { ...RULE, room });
@@ -219,7 +225,7 @@ test("a name with its place works for rules, devices, tokens and questions", asy
   assert.match(await ask(home, "set the kitchen to 22"), /(?=.*\(Boston\))(?=.*\(Lisbon\))/);
 });
 
-test("an export keeps the two kitchens apart, here and in another office", async (context) => {
+test("an export keeps two kitchens separate when it is imported here or in another office", async (context) => {
   const { home, boston } = await twoKitchens(context);
   await boston.call("PUT /v1/devices/heater", { ...HEATER, room: "Kitchen, Boston" });
   await boston.call("PATCH /v1/thermostats/kitchen-boston", { mode: "heat" });
@@ -232,13 +238,14 @@ test("an export keeps the two kitchens apart, here and in another office", async
   assert.deepEqual(await labels(other), { hall: "Hall", ...(await labels(home)) });
 });
 
-test("a thermostat behind a partition is unknown, and not paused", async (context) => {
+test("a thermostat on the other side of a partition is shown as unknown, not as paused", async (context) => {
   const { office, home, boston } = await twoKitchens(context);
   await boston.call("PUT /v1/devices/heater", HEATER);
   await boston.call("PUT /v1/targets/kitchen-boston/temperature", { value: 22 });
   await boston.call("PATCH /v1/thermostats/kitchen-boston", { mode: "heat" });
   boston.measure(13, { room: "kitchen-boston" });
   await office.run(10 * SECOND_MS);
+
   const seenBy = (pi: MemoryPi) =>
     pi.call<ThermostatDocument>("GET /v1/thermostats/kitchen-boston");
   assert.equal((await seenBy(home)).action, "heating");

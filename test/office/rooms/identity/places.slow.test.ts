@@ -1,4 +1,4 @@
-// A name, a key or a floor never reaches a room that the caller did not mean.
+// Tests that a name, a key or a floor never selects a room that the caller didn't mean.
 
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
@@ -16,7 +16,7 @@ async function officeWith(context: TestContext, ...rooms: object[]) {
 
 const HALLS = ["Boston", "Lisbon"].map((building) => ({ name: "Hall", floor: "2", building }));
 
-test("a push token's readings follow the present name of a room", async (context) => {
+test("readings from a push token go to the room that currently has the given name", async (context) => {
   const pi = await officeWith(context, { name: "Sales" });
   const token = await pi.createToken({ name: "Script", role: "push" });
   const addSensor = (room: string) =>
@@ -29,15 +29,17 @@ test("a push token's readings follow the present name of a room", async (context
   await addSensor("sales");
   await pi.call("PATCH /v1/rooms/sales", { name: "Support" });
   await send("Sales", 500);
+
   await pi.call("POST /v1/rooms", { name: "Sales" });
   await assert.rejects(send("sales", 600), { status: 404 });
+
   await addSensor("sales-2");
   await send("sales", 700);
   await send("Sales", 700);
   assert.deepEqual([await co2In("sales"), await co2In("sales-2")], [500, 700]);
 });
 
-test("the key of a deleted room does not reach its namesake", async (context) => {
+test("the key of a deleted room doesn't select another room with the same name", async (context) => {
   const pi = await officeWith(context, ...["1", "2"].map((floor) => ({ name: "Kitchen", floor })));
   await pi.call("DELETE /v1/rooms/kitchen");
 
@@ -71,7 +73,7 @@ test("a floor belongs to one building, in tokens and in questions", async (conte
   assert.doesNotMatch(answer, /Lisbon/);
 });
 
-test("a new room is added in the place after its name", async (context) => {
+test('a name like "Office, Boston" adds the new room in that building or on that floor', async (context) => {
   const pi = await officeWith(context, ...HALLS);
   const add = (id: string, room: string) =>
     pi.call<{ room: string }>(`PUT /v1/devices/${id}`, { platform: "push", name: id, room });
@@ -82,7 +84,7 @@ test("a new room is added in the place after its name", async (context) => {
   await assert.rejects(add("three", "Hall, Bostn"), { status: 422, message: /Hall, Boston/ });
 });
 
-test("a rule finds the room that is added after it", async (context) => {
+test("a rule applies to a room that is only added later", async (context) => {
   const pi = await officeWith(context);
   const rule = { room: "Pantry", kind: "co2", above: 900, say: "Open a window." };
   await pi.call("POST /v1/rules", rule);
@@ -91,7 +93,7 @@ test("a rule finds the room that is added after it", async (context) => {
   assert.ok(pi.use(settingsFeature).now.rules.some(({ room }) => room === "pantry-boston"));
 });
 
-test("a rule applies to the room that a Pi brings along later, also after a rename", async (context) => {
+test("a rule applies to the room of a Pi that joins later, even after the room is renamed", async (context) => {
   const pi = await officeWith(context);
   await pi.call("POST /v1/rules", { room: "Pantry", kind: "co2", above: 900, switch: "fan" });
   const node = { name: "pantry-pi", room: "Pantry", building: "Boston" };

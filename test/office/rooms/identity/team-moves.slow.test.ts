@@ -3,7 +3,7 @@ import test from "node:test";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { RealOffice } from "../../../support/real-office.ts";
 
-test("Support gets the room of Sales, and commands find the new Sales", async (context) => {
+test("after Sales is renamed to Support, commands find a new room that is called Sales", async (context) => {
   const office = await RealOffice.start(context, ["lab"]);
   const pi = office.nodes[0] ?? assert.fail("no Pi");
   const run = async (...words: string[]) => {
@@ -25,7 +25,7 @@ test("Support gets the room of Sales, and commands find the new Sales", async (c
   const rooms = (await pi.get<RoomDocument[]>("/v1/rooms")) ?? [];
   const figures = rooms
     .filter(({ room }) => room.startsWith("sales"))
-    .map((one) => [one.name, one.readings.temperature?.value, one.targets.temperature?.value]);
+    .map((room) => [room.name, room.readings.temperature?.value, room.targets.temperature?.value]);
   assert.deepEqual(figures, [
     ["Support", 21, 20],
     ["Sales", 25, 23],

@@ -17,10 +17,15 @@ test("an early start lasts across a failover and a restart, and all Pis show it 
   for (const { host } of office.pis) {
     host.parts.clock.step(TUESDAY_AT_FIVE_MS - host.parts.clock.wallMs());
   }
+
   const heater = { name: "heater", kind: "heating", platform: "shelly", address: ADDRESS };
   await lab.addDevices({ actuators: [heater] });
   await lab.change([thermostatTable.change({ room: "lab", field: "mode" }, "heat")]);
-  /** The state, its end and the action that all running Pis show after some time at `degC`. */
+
+  /**
+   * Runs the office with the lab at `degC`, and checks that all running Pis show the same
+   * thermostat. Returns its state, the time when that state ends, and its action.
+   */
   const shownAt = async (degC: number, spanMs = 80 * SECOND_MS) => {
     desk.measure(degC, { room: "lab" });
     await office.run(spanMs);
@@ -34,10 +39,13 @@ test("an early start lasts across a failover and a restart, and all Pis show it 
 
   assert.deepEqual(await shownAt(19), ["eco", "06:00", "idle"]);
   assert.deepEqual(await shownAt(17.5), ["early", "08:00", "heating"]);
-  // One degree is missing, and almost three hours are left: no Pi would begin now.
+
+  // With one degree missing and almost three hours left, no Pi would begin an early start now.
   assert.deepEqual(await shownAt(20), ["early", "08:00", "heating"]);
+
   lab.kill("powerCut");
   assert.deepEqual(await shownAt(20, 3 * MINUTE_MS), ["early", "08:00", "heating"]);
+
   await lab.start();
   assert.deepEqual(await shownAt(20), ["early", "08:00", "heating"]);
   assert.deepEqual(plug.changes, ["on"]);

@@ -3,7 +3,7 @@ import test from "node:test";
 import { WinterOffice } from "./winter-office.ts";
 import { timeAt } from "./world.ts";
 
-test("the thermostats keep their laws on the first Monday of summer time, and on a holiday", async (context) => {
+test("the thermostats' invariants hold on the first Monday of summer time, and on a holiday", async (context) => {
   const winter = new WinterOffice(context, 1);
   await winter.build();
   for (const wallMs of [timeAt(21, 7.95), timeAt(22, 10), timeAt(22, 23.92)]) {
