@@ -120,7 +120,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     await until("the kitchen has cooled", async () => !(await isHot()));
   });
 
-  await step(context, "she unplugs the Pi that serves her, and another one goes on", async () => {
+  await step(context, "another Pi serves the page when its Pi is unplugged", async () => {
     const phone = await visit(browser, `${dashboard}#/pis`, PHONE);
     await page.evaluate("window.sameDocument = true");
     await button(phone, "Unplug open-space-pi").click();
@@ -136,7 +136,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     await phone.close();
   });
 
-  await step(context, "she cuts, sets a target in each half, heals, and all agree", async () => {
+  await step(context, "conflicting targets converge after a network partition", async () => {
     await button(page, "Split the network in two").click();
     await caption(page, textPattern("demo", "halvesAgreed"));
     await page.getByText("5 Pis, 2 connections, 1 offline").waitFor();
@@ -187,7 +187,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     });
   });
 
-  await step(context, "quick repeated requests leave one process", async () => {
+  await step(context, "rapid power switching leaves a Pi with one process", async () => {
     await Promise.all([false, true, true, false, true].map((on) => power("kitchen-pi", on)));
     for (const on of [false, true, false, true, true]) await power("kitchen-pi", on);
     await until("four run", async () => {
@@ -197,7 +197,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     assert.equal(await power("attic-pi", false), 404);
   });
 
-  await step(context, "the last Pi serves page and commands, and stays plugged in", async () => {
+  await step(context, "the last Pi keeps serving and can't be unplugged", async () => {
     for (const name of ["kitchen-pi", "lab-pi", "meeting-room-pi"]) {
       await button(page, `Unplug ${name}`).click();
       await button(page, `Plug in ${name}`).waitFor();
@@ -212,7 +212,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     await screenshot(page, "demo-last");
   });
 
-  await step(context, "Ctrl-C leaves nothing behind, also of a Pi that is starting", async () => {
+  await step(context, "Ctrl-C cleans up everything, even while a Pi is starting", async () => {
     assert.equal(await power("lab-pi", true), 200);
     const { code, stderr } = await cli.interrupt();
     assert.equal(code, 0, stderr);

@@ -104,10 +104,10 @@ test("the office is published to Home Assistant through a real broker", {
     context.test(name, () => run(office));
   await part("rooms and Pis are valid devices", checkDiscovery);
   await part("the database gets each reading once", checkInfluxExport);
-  await part("Home Assistant can set a target, invalid ones are ignored", checkTargetCommands);
+  await part("Home Assistant can set a target, and invalid ones are ignored", checkTargetCommands);
   await part("Home Assistant can switch an actuator", checkActuatorCommands);
   await part("everything is published again after Home Assistant has started", checkRepublishing);
-  await part("removed devices disappear, but not those of others", checkCleanup);
+  await part("our removed devices disappear, but another office's devices stay", checkCleanup);
   await part("a broker that lost its data gets everything again", checkBrokerRestart);
   await part("after kill -9 of the publishing node, another one continues", checkFailover);
   await part("a stopped node is offline, and no log contains a secret", checkShutdown);

@@ -265,7 +265,18 @@ test("no other node answers while a node waits out the chat's rate limit", async
   );
 });
 
-test("each side of a partition answers a question once, and the records later expire", async (context) => {
+test("each side of a network partition answers a question once", async (context) => {
+  const mesh = await meshWithRule(context, 4);
+  await mesh.office.run(10_000);
+  halve(mesh.office);
+  await mesh.office.run(MINUTE_MS);
+
+  for (const node of mesh.nodes) node.ask("both", "all");
+  await mesh.office.run(20_000);
+  assert.equal(mesh.posts.length, 2);
+});
+
+test("the records of answered questions are deleted, even after a partition", async (context) => {
   const mesh = await meshWithRule(context, 4);
   await mesh.office.run(10_000);
   const heal = halve(mesh.office);
@@ -273,7 +284,7 @@ test("each side of a partition answers a question once, and the records later ex
 
   for (const node of mesh.nodes) node.ask("both", "all");
   await mesh.office.run(20_000);
-  assert.equal(mesh.posts.length, 2);
+  for (const pi of mesh.office.pis) assert.notDeepEqual(answeredTable.rows(pi.context.replica), []);
 
   heal();
   await mesh.office.run(11 * MINUTE_MS);

@@ -4,8 +4,8 @@
 //   const office = await GuideOffice.start();        // call `remove` at the end
 //   const tab = await office.open("/#/settings");
 //   await tab.signIn();                              // as Nora
-//   await office.kill(await tab.servingPi());                // also unplug, plugIn, startAgain,
-// addPi   await office.sendNews(tab);
+//   await office.kill(await tab.servingPi());        // or unplug, plugIn, startAgain, addPi
+//   await office.sendNews(tab);
 
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";

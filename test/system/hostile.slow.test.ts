@@ -111,7 +111,7 @@ test("hostile input over real sockets does not harm a node", async (t) => {
    * nodes' data unchanged, and not keep a real member from connecting afterwards.
    */
   const testAttack = (what: string, metric: string, label: string, attack: Attack) =>
-    t.test(what, async () => {
+    t.test(`a node is not harmed by ${what}`, async () => {
       for (let tries = 0; ; tries++) {
         assert.ok(tries < TRIES_MAX, "no quiet moment: the machine is too busy");
         const pushedMs = await settle();
@@ -161,13 +161,13 @@ test("hostile input over real sockets does not harm a node", async (t) => {
   await testAttack("random bytes inside TLS", REFUSED, "not-websocket", () =>
     sendOverTls(foreignIdentity, randomBytes(5_000)),
   );
-  await testAttack("no certificate", REFUSED, "no-certificate", () =>
+  await testAttack("a client without a certificate", REFUSED, "no-certificate", () =>
     sendOverTls({}, randomBytes(10)),
   );
   await testAttack("a P-256 certificate", REFUSED, "wrong-key", () =>
     sendOverTls({ key: weak.keyPem, cert: weak.certificatePem }, randomBytes(10)),
   );
-  await testAttack("no hello", REFUSED, "no-hello", async () => {
+  await testAttack("a peer that sends no hello", REFUSED, "no-hello", async () => {
     closeAfterTest(openAs(foreign.papers, address));
   });
   await testAttack("a huge frame before the hello", REFUSED, "oversize", async () => {

@@ -107,18 +107,18 @@ test("a real Home Assistant shows and controls an office", { skip }, async (cont
     context.test(name, () => run(site));
   await part("rooms and devices have the names that people wrote", checkNames);
   await part("a sensor is shown, and a lamp is switched", checkSensorAndLamp);
-  await part("off keeps the target, and the heater really is off", checkTurningOff);
-  await part("each preset has its temperature, and none is the schedule", checkPresets);
-  await part("a window is a window and pauses the heater, a door is a door", checkWindowAndDoor);
+  await part("turning the thermostat off stops the heater, and keeps the target", checkTurningOff);
+  await part("each preset sets its temperature, and 'none' resumes the schedule", checkPresets);
+  await part("an open window pauses the heater, but an open door doesn't", checkWindowAndDoor);
   await part("a target that only an administrator may set is shown", checkOutOfRangeTarget);
-  await part("the end of the working hours is shown without any change", checkSchedule);
-  await part("a new name follows, and the preset stays", checkRename);
+  await part("the eco preset is shown when working hours end", checkSchedule);
+  await part("a renamed room keeps its entities and its preset", checkRename);
   await part("a new air conditioner adds its modes, and each one works", checkCoolingModes);
   await part("malformed and retained commands change nothing", checkBadCommands);
-  await part("it starts again in °F, and sets a target in °F", checkFahrenheit);
+  await part("after a restart in °F, Home Assistant sets targets in °F", checkFahrenheit);
   await part("read-only targets are shown, but not changed", checkReadOnlyTargets);
   await part("after kill -9 of the publishing Pi, the thermostat still works", checkFailover);
-  await part("its log has no warning about us", async () => {
+  await part("Home Assistant logs no warnings about Watercooler", async () => {
     const ours = assistant
       .warnings()
       .filter((line) => !UNRELATED_WARNINGS.some((pattern) => pattern.test(line)));

@@ -164,13 +164,15 @@ test("an office uses the devices of a real Zigbee2MQTT", { skip }, async (contex
   const part = (name: string, run: (site: Site) => Promise<void>) =>
     context.test(name, () => run(site));
   await part("the broker and the web interface require their passwords", checkPasswords);
-  await part("five devices are found and adopted", checkDiscovery);
+  await part("five devices are discovered and added", checkDiscovery);
   await part("the valve heats a room that has no temperature yet", checkWithoutThermometer);
-  await part("all work, and the open window pauses the valve", () => site.checkAllDevices());
-  await part("the valve's knob counts until somebody chooses auto", checkValveKnob);
-  await part("all work after kill -9 of the Pi that serves the valve", checkFailover);
-  await part("all work with new names in Zigbee2MQTT", checkRename);
-  await part("all work after a restart of the broker", checkBrokerRestart);
+  await part("all devices work, and the open window pauses the valve", () =>
+    site.checkAllDevices(),
+  );
+  await part("the valve's knob overrides the thermostat until 'auto' is chosen", checkValveKnob);
+  await part("all devices work after kill -9 of the Pi that serves the valve", checkFailover);
+  await part("all devices work with new names in Zigbee2MQTT", checkRename);
+  await part("all devices work after a restart of the broker", checkBrokerRestart);
   await part("a shared boiler runs while the valve heats", checkSharedBoiler);
 });
 
