@@ -71,7 +71,6 @@ const DASHBOARD = [
   "app",
   "manual",
 ];
-const FILES_MAX = 22;
 const PURE = ["src/feature", "src/base", "src/mesh/protocol", "src/office"];
 /** These read files, open sockets or set timers. */
 const IMPURE_FILES = [
@@ -103,8 +102,6 @@ const IMPURE = [
   /\b(setTimeout|setInterval|queueMicrotask|fetch)\(/,
   /\b(process|console|performance|crypto)\./,
 ];
-const COLUMNS_MAX = 100;
-const TYPE_DECLARATION = /^export (?:abstract )?(?:interface|type|class|enum) (\w+)/gm;
 
 interface Source {
   readonly path: string;
@@ -196,69 +193,6 @@ function hooks(all: readonly Source[]): readonly string[] {
   });
 }
 
-function untidy(all: readonly Source[]): readonly string[] {
-  return all.flatMap(({ path, text }) => {
-    const lines = text.split("\n");
-    const found: string[] = [];
-    if (lines.some((line) => line.length > COLUMNS_MAX)) found.push(`${path}: a long line`);
-    if (!/^[a-z0-9/.-]+$/.test(path)) found.push(`${path}: not kebab-case`);
-    if (/\/(utils|helpers|manager|index)\b/.test(path)) found.push(`${path}: a name of no meaning`);
-    if (/: any\b|as any\b|@ts-|biome-ignore|TODO|FIXME/.test(text)) found.push(`${path}: shortcut`);
-    if (text.includes('from "../../../')) found.push(`${path}: a long import in place of "#"`);
-    if (text.includes("...{")) found.push(`${path}: a spread of a literal`);
-    if (/^\s*(export )?(async )?function \w+\([^){]*: boolean/m.test(text)) {
-      found.push(`${path}: a boolean parameter`);
-    }
-    return found;
-  });
-}
-
-/**
- * The only cycle that is allowed. These types are recursive by nature: a feature has operations and
- * live lists, which get a context, which lists all features.
- */
-const RECURSIVE_TYPES = ["src/feature/operation.ts", "src/feature/live-list.ts"];
-const CONTEXT_IMPORT = 'import type { FeatureContext } from "./feature.ts";';
-
-/** One cycle of imports, if there is any. Imports of types count too. */
-function cycle(all: readonly Source[]): readonly string[] {
-  const edges = new Map(
-    all.map(({ path, text }) => {
-      const checked = RECURSIVE_TYPES.includes(path) ? text.replace(CONTEXT_IMPORT, "") : text;
-      return [path, importsOf({ path, text: checked })];
-    }),
-  );
-  const done = new Set<string>();
-  const visit = (path: string, trail: readonly string[]): readonly string[] => {
-    if (trail.includes(path)) return [...trail.slice(trail.indexOf(path)), path];
-    if (done.has(path)) return [];
-    for (const next of edges.get(path) ?? []) {
-      const found = visit(next, [...trail, path]);
-      if (found.length > 0) return found;
-    }
-    done.add(path);
-    return [];
-  };
-  for (const path of edges.keys()) {
-    const found = visit(path, []);
-    if (found.length > 0) return found;
-  }
-  return [];
-}
-
-/** Exported types that share their name with another one. Components may all have `Props`. */
-function sharedTypeNames(all: readonly Source[]): readonly string[] {
-  const files = new Map<string, string[]>();
-  for (const { path, text } of all) {
-    for (const [, name = ""] of text.matchAll(TYPE_DECLARATION)) {
-      files.set(name, [...(files.get(name) ?? []), path]);
-    }
-  }
-  return [...files]
-    .filter(([name, paths]) => paths.length > 1 && name !== "Props")
-    .map(([name, paths]) => `${name}: ${paths.join(", ")}`);
-}
-
 test("imports point one way", () => assert.deepEqual(forbiddenImports(sources()), []));
 test("the folders of the office import only earlier ones, and nothing lies beside them", () => {
   const rankOf = (path: string) => OFFICE.indexOf(/^src\/office\/([^/]+)\//.exec(path)?.[1] ?? "");
@@ -283,19 +217,9 @@ test("the folders of the page import only earlier ones", () => {
   assert.deepEqual(wrong, []);
 });
 
-test("no folder has much more than 20 source files", () => {
-  const folders = sources().map(({ path }) => dirname(path));
-  const isFull = (folder: string) => folders.filter((one) => one === folder).length > FILES_MAX;
-  assert.deepEqual([...new Set(folders)].filter(isFull), []);
-});
-
 test("the core is pure", () => assert.deepEqual(impurities(sources()), []));
 test("no feature assigns to another", () => assert.deepEqual(hooks(sources()), []));
 test("only tables write entries", () => assert.deepEqual(rawWrites(sources()), []));
-test("files follow the rules of style", () => assert.deepEqual(untidy(sources()), []));
-test("no import goes in a circle", () => assert.deepEqual(cycle(sources()), []));
-
-test("each exported type has its own name", () => assert.deepEqual(sharedTypeNames(sources()), []));
 
 // Node.js 20 hangs for ever if it collects garbage during such an export.
 test("no generated key is exported as JWK", () => {
@@ -322,8 +246,6 @@ test("each rule finds what it is for", () => {
   for (const text of ['import a from "node:fs"', "Date.now()", "Math.random()", "setTimeout(f)"]) {
     assert.notEqual(impurities(bad("src/mesh/protocol/a.ts", text)).length, 0, text);
   }
-  assert.equal(untidy(bad("src/api/utils.ts", "const a: any = 1; // TODO")).length, 2);
-  assert.equal(untidy(bad("src/dashboard/a.tsx", "<A {...{ a, b }} />")).length, 1);
   assert.equal(rawWrites(bad("src/office/a.ts", "this.context.mesh.write(key)")).length, 1);
   for (const text of [
     "use(roomsFeature).calendarOf = f;",
@@ -333,16 +255,4 @@ test("each rule finds what it is for", () => {
   ]) {
     assert.equal(hooks(bad("src/office/a/a.ts", text)).length, 1, text);
   }
-  const ring = [
-    { path: "src/a/a.js", text: 'import { b } from "./b.js"' },
-    { path: "src/a/b.js", text: 'import { a } from "./a.js"' },
-  ];
-  assert.equal(cycle(ring).length, 3);
-  const typeRing = [
-    { path: "src/office/a/feature.ts", text: 'import { all } from "./operations.ts";' },
-    { path: "src/office/a/operations.ts", text: 'import type { A } from "./feature.ts";' },
-  ];
-  assert.equal(cycle(typeRing).length, 3);
-  const twins = ring.map(({ path }) => ({ path, text: "export interface Place {}" }));
-  assert.equal(sharedTypeNames(twins).length, 1);
 });

@@ -21,7 +21,9 @@ import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Store } from "#mesh/store/port";
 import type { Table } from "#mesh/tables/table";
 import { Wiper } from "#mesh/tables/wiper";
+// biome-ignore lint/suspicious/noImportCycles: A live list's type needs the context.
 import type { LiveList } from "./live-list.ts";
+// biome-ignore lint/suspicious/noImportCycles: An operation's type needs the context.
 import type { Operation } from "./operation.ts";
 import type { Permission, Requester } from "./permission.ts";
 

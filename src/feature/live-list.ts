@@ -3,6 +3,7 @@
 
 import type * as v from "valibot";
 import type { Audience } from "#base/problems/audience";
+// biome-ignore lint/suspicious/noImportCycles: The context's type lists all features.
 import type { FeatureContext } from "./feature.ts";
 
 /**

@@ -6,6 +6,7 @@ import type * as v from "valibot";
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import type { Caller, Need } from "./caller.ts";
+// biome-ignore lint/suspicious/noImportCycles: The context's type lists all features.
 import type { FeatureContext } from "./feature.ts";
 
 /** The validated input of an operation. */

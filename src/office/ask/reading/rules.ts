@@ -463,7 +463,7 @@ const STRANGER: QuestionRule = {
   means: (sentence) => ({ type: "where", people: [textOf(sentence, "unknown")], isInRoom: false }),
 };
 
-export const RULES = [...SMALL_TALK, ...EQUIPMENT, ...ADVICE, ...PEOPLE, ...VALUES, STRANGER];
+const RULES = [...SMALL_TALK, ...EQUIPMENT, ...ADVICE, ...PEOPLE, ...VALUES, STRANGER];
 
 /** At most this many unknown words are accepted as the name of a person or a device. */
 const NAME_WORDS_MAX = 2;
