@@ -23,4 +23,4 @@ neighbours:
   # scan: no
 
 # Devices, rules and other settings that apply to the whole office don't belong in this file.
-# Change them on the dashboard, or with "watercooler device" and "watercooler settings".
+# Change them on the dashboard, or with "watercooler devices" and "watercooler settings".

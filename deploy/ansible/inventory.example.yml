@@ -2,7 +2,7 @@ watercooler:
   vars:
     ansible_user: pi
     watercooler_deb_dir: ../../dist/packages
-    # From "watercooler pi add --uses 3 --expires 1d". Pis that are already in an office ignore it.
+    # From "watercooler pis add --uses 3 --expires 1d". Pis that are already in an office ignore it.
     watercooler_join_code: ""
     # Or from a file: "{{ lookup('file', 'office.yaml') | from_yaml }}"
     watercooler_office:

@@ -37,7 +37,7 @@ office when it first starts. TABLE.csv begins with the line "name,room", and has
 
 Options:
   --join CODE           A join code. To create one for N Pis, run:
-                        watercooler pi add --uses N --expires 7d
+                        watercooler pis add --uses N --expires 7d
   --deb FILE            The Watercooler package for arm64.
   --ssh-key FILE        Your public SSH key. The Pis have no password, so you need it to log in.
   --out FOLDER          The folder in which to create one subfolder for each SD card.
@@ -67,7 +67,7 @@ function main() {
   const { deb, out } = values;
   if (!CODE.test(values.join)) {
     throw new Mistake(
-      'The join code must have eight groups of five characters. Copy it from "watercooler pi add".',
+      'The join code must have eight groups of five characters. Copy it from "watercooler pis add".',
     );
   }
   if (!/_arm64\.deb$/.test(deb) || !existsSync(deb)) {
@@ -200,7 +200,9 @@ function timeZoneOf({ "time-zone": chosen }) {
   return names.find((name) => resolveZone(name) === zone) ?? zone;
 }
 
-/** Returns the name that Node.js has for a time zone, or undefined for an unknown zone or offset. */
+/**
+ * Returns the name that Node.js has for a time zone, or undefined for an unknown zone or offset.
+ */
 function resolveZone(timeZone) {
   try {
     const name = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;

@@ -5,7 +5,7 @@
 # builds of Prometheus can't resolve it.
 #
 # From another network, or for a closed office, Prometheus needs an API token:
-#   watercooler token create Prometheus --role view
+#   watercooler tokens add Prometheus --role view
 # Save the token in the file watercooler-token, and uncomment the lines with "authorization".
 global:
   scrape_interval: 30s

@@ -223,7 +223,7 @@ export function deviceReference(schema, roleOf) {
     "# Device settings",
     "A device's _platform_ is the driver that it uses. This page lists the settings of each " +
       "platform. You can change them on the dashboard under **Devices**, with `watercooler " +
-      "device`, or [in a settings file](scripting.md). Write durations with a unit, such as " +
+      "devices`, or [in a settings file](scripting.md). Write durations with a unit, such as " +
       "`10s`, `5min` or `48h`. To connect a device, see [Wiring](wiring.md).",
     "## Sensors",
     ...kindsText({ oneOf: platforms("sensor") }, filters),

@@ -28,7 +28,7 @@ Plain HTTP isn't encrypted, so someone on your network could intercept a passwor
 
 ## Set up an office with curl
 
-For these steps, you need an administrator's name and password. Use the account that you created when you installed Watercooler. You can also add an administrator with \`sudo watercooler admin add NAME\` on any Pi, or create the first one by sending the code from the installer's setup link to \`POST /v1/setup\`.
+For these steps, you need an administrator's name and password. Use the account that you created when you installed Watercooler. You can also add an administrator with \`sudo watercooler admins add NAME\` on any Pi, or create the first one by sending the code from the installer's setup link to \`POST /v1/setup\`.
 
 ### Sign in
 
@@ -118,7 +118,7 @@ When you request the settings, or a single device, room, rule, Pi, host or therm
 
 This example is a web page that shows the temperature of every room and updates automatically.
 
-1. Create an API token with \`watercooler token create Screen --role view\`.
+1. Create an API token with \`watercooler tokens add Screen --role view\`.
 2. Save the code below as \`office.html\`, and replace \`TOKEN\` with your token.
 3. If you open the dashboard at a different address, replace \`watercooler.local\` with that address and port. For the demo, or for Watercooler running on your own computer, use the address that is printed at startup, such as \`localhost:8080\`.
 4. Open the file in a browser.

@@ -28,8 +28,11 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
     inFile(() => import("./commands/office/rooms.ts"), {
       rooms: "list rooms with their latest readings, or edit a room",
     }),
-    inFile(() => import("./commands/office/target.ts"), {
-      target: "list thermostats, or set a room's target, mode or hours",
+    inFile(() => import("./commands/office/targets.ts"), {
+      targets: "list and set the rooms' targets, such as today's temperature",
+    }),
+    inFile(() => import("./commands/office/thermostats.ts"), {
+      thermostats: "list thermostats, or change their mode, temperatures or hours",
     }),
     inFile(() => import("./commands/office/history.ts"), {
       history: "chart, compare or import the rooms' past readings",
@@ -40,15 +43,14 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
     inFile(() => import("./commands/office/watch.ts"), {
       watch: "stream live changes until you press Ctrl-C",
     }),
-    inFile(() => import("./commands/devices/device.ts"), {
-      device: "manage sensors, plugs and other devices",
+    inFile(() => import("./commands/devices/devices.ts"), {
+      devices: "list and manage sensors, plugs and other devices",
     }),
     inFile(() => import("./commands/send/send.ts"), {
       send: "send readings from the command line or from a script",
     }),
     inFile(() => import("./commands/office/actuators.ts"), {
-      actuators: "list and switch heaters, fans and other actuators, or preview a rule",
-      why: "explain why a room's heating, cooling or other actuators are on or off",
+      actuators: "list, explain and switch heaters, fans and other actuators, or preview a rule",
     }),
     inFile(() => import("./commands/office/people.ts"), {
       people: "show who is in the office, or register a phone or laptop",
@@ -71,19 +73,19 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[][]>> 
       login: "sign in as an administrator, or with an API token",
       logout: "sign out on this computer",
     }),
-    inFile(() => import("./commands/access/admin.ts"), {
-      admin: "manage administrators and reset passwords",
+    inFile(() => import("./commands/access/admins.ts"), {
+      admins: "list and manage administrators, and reset passwords",
     }),
-    inFile(() => import("./commands/access/token.ts"), {
-      token: "manage API tokens and share links",
+    inFile(() => import("./commands/access/tokens.ts"), {
+      tokens: "list and manage API tokens and share links",
     }),
     inFile(() => import("./commands/access/audit-log.ts"), {
       "audit-log": "show who signed in, and who changed what",
     }),
   ],
   "Manage Pis": [
-    inFile(() => import("./commands/members/pi.ts"), {
-      pi: "list, add, remove, replace, update and restart Pis",
+    inFile(() => import("./commands/members/pis.ts"), {
+      pis: "list, add, remove, replace, update and restart Pis",
     }),
     inFile(() => import("./commands/members/join.ts"), {
       join: "join an office with a join code, or create a new office",

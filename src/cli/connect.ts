@@ -69,7 +69,7 @@ export function parseToken(given: string): string {
   throw new ExitError(
     EXIT.usage,
     "This is not a valid API token. Tokens start with wct_. To create one, " +
-      'run "watercooler token create".',
+      'run "watercooler tokens add".',
   );
 }
 

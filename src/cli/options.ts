@@ -1,10 +1,10 @@
 // Helpers for defining commands with Commander: the options that many commands share, and parsers
 // for option values.
 
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { EXIT, ExitError } from "#base/exit";
 import { parseDuration } from "#base/time/duration";
-import { WALL_MS_MAX } from "#base/time/time";
+import { SECOND_MS, WALL_MS_MAX } from "#base/time/time";
 import type { Cli } from "./cli.ts";
 
 /**
@@ -64,9 +64,14 @@ export function apiCommand(command: Command, text: CommandText): Command {
 export function apiAction(parent: Command) {
   return (usage: string, description: string, example = ""): Command => {
     const command = parent.command(usage).description(description);
-    const commandLine = `watercooler ${parent.name()} ${command.name()} ${example}`;
+    const commandLine = `${fullName(command)} ${example}`;
     return apiCommand(command, { example: commandLine.trim() });
   };
+}
+
+/** Returns the words that run a command, such as "watercooler pis codes". */
+export function fullName(command: Command): string {
+  return command.parent ? `${fullName(command.parent)} ${command.name()}` : command.name();
 }
 
 /** Sets up a command that reads this machine's configuration and data directly. */
@@ -85,11 +90,21 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
   };
 }
 
-/** Parses an option's number. Anything else is a usage error. */
-export function anyNumber(text: string): number {
-  const value = Number(text);
-  if (text.trim() !== "" && Number.isFinite(value)) return value;
-  throw new InvalidArgumentError("It must be a number.");
+/**
+ * Converts a duration such as "5min" to whole seconds. As in the API, a plain number is a number of
+ * seconds. Anything else is a usage error.
+ */
+export function parseSeconds(text: string): number {
+  const durationMs = parseDuration(/\d$/.test(text) ? `${text}s` : text);
+  if (durationMs !== undefined) return Math.round(durationMs / SECOND_MS);
+  throw new InvalidArgumentError("It must be a duration, such as 30s, 5min or 2h.");
+}
+
+/** Creates the `--for` option of a command that keeps working for a while. It is in seconds. */
+export function forOption(description: string, defaultS: number): Option {
+  return new Option("--for <duration>", description)
+    .argParser(parseSeconds)
+    .default(defaultS, `${defaultS}s`);
 }
 
 /**

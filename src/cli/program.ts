@@ -3,10 +3,10 @@
 
 import { Command, CommanderError } from "commander";
 import { EXIT, ExitError } from "#base/exit";
-import { asSentence } from "#base/text/as-sentence";
 import { COMMAND_LIST } from "./command-list.ts";
 import type { CliDeps } from "./deps.ts";
 import type { RunWork } from "./options.ts";
+import { explainUsageError } from "./usage-error.ts";
 
 /**
  * Runs one command line and returns the exit code. Usage errors and ExitErrors are printed to
@@ -23,8 +23,13 @@ export async function runCli(argv: readonly string[], deps: CliDeps): Promise<nu
     await program.parseAsync([...unwrapUnknownHelp(program, argv)], { from: "user" });
     return code;
   } catch (error) {
-    if (error instanceof CommanderError)
-      return printUsageError(error, findCommandName(program, argv), deps);
+    if (error instanceof CommanderError) {
+      // Commander also throws after it has printed the help or the version on request.
+      if (error.exitCode === 0) return EXIT.done;
+
+      deps.stderr(`watercooler: ${explainUsageError(error, program)}\n`);
+      return EXIT.usage;
+    }
     if (!(error instanceof ExitError)) throw error;
 
     for (const line of error.message.split("\n")) deps.stderr(`watercooler: ${line}\n`);
@@ -65,7 +70,7 @@ export async function createProgram(
     .enablePositionalOptions()
     .configureHelp({ subcommandTerm })
     .exitOverride()
-    // Suppress Commander's multi-line errors, because `printUsageError` prints a single line.
+    // Suppress Commander's multi-line errors, because `runCli` prints a single line.
     .configureOutput({ writeOut: printHelp, writeErr: printHelp, outputError: () => {} });
 
   const run: RunWork = (work) =>
@@ -104,35 +109,4 @@ function subcommandTerm(command: Command): string {
     return argument.required ? `<${name}>` : `[${name}]`;
   });
   return [command.name(), ...names].join(" ");
-}
-
-/** Returns the words that name the command being run, such as "watercooler doctor config". */
-function findCommandName(program: Command, argv: readonly string[]): string {
-  const names = [program.name()];
-  let current: Command | undefined = program;
-  for (const word of argv) {
-    current = current.commands.find((command) => command.name() === word);
-    if (current === undefined) break;
-    names.push(word);
-  }
-  return names.join(" ");
-}
-
-function printUsageError(
-  { code, exitCode, message }: CommanderError,
-  command: string,
-  deps: CliDeps,
-): number {
-  // Commander also throws after it has printed the help or the version on request.
-  if (exitCode === 0) return EXIT.done;
-
-  const text =
-    code === "commander.help"
-      ? "Specify a command"
-      : message
-          .replace(/^error: /, "")
-          .replace(/\s*\n\s*/g, " ")
-          .replace(/[.\s]+$/, "");
-  deps.stderr(`watercooler: ${asSentence(text)} For help, run "${command} --help".\n`);
-  return EXIT.usage;
 }

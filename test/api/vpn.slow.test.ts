@@ -106,7 +106,7 @@ test("people and Pis reach the office through a VPN", { skip }, async (context) 
     assert.equal(isAllowed(pi, pi.address, "http"), false);
   });
 
-  const { code } = JSON.parse(pi.cli("pi", "add", "--json").stdout);
+  const { code } = JSON.parse(pi.cli("pis", "add", "--json").stdout);
   const join = (address: string) => home.cli("join", code, address, "--config", home.configPath);
 
   await context.test("without the VPN, a script and a Pi learn why they are refused", () => {

@@ -33,11 +33,11 @@ test("administrators, sessions and API tokens can be managed from the command li
     (await json(line)).map(({ name }: { name: string }) => name);
 
   await context.test("without credentials, the error says how to sign in", async () => {
-    assertFailed(await cli("admin add Eve"), 77, /watercooler login.*WATERCOOLER_TOKEN.*sudo/);
+    assertFailed(await cli("admins add Eve"), 77, /watercooler login.*WATERCOOLER_TOKEN.*sudo/);
   });
 
   await context.test("root adds an administrator, who signs in", async () => {
-    const add = `admin add Ana ${asRoot}`;
+    const add = `admins add Ana ${asRoot}`;
     assertFailed(await piped(add, PASSWORDS.first), 2, /--password-stdin/);
     assertFailed(await piped(`${add} --password-stdin`, "short"), 2, /12 characters/);
     assert.equal((await piped(`${add} --password-stdin`, PASSWORDS.first)).code, 0);
@@ -45,25 +45,25 @@ test("administrators, sessions and API tokens can be managed from the command li
     assertFailed(await piped("login Ana --password-stdin", PASSWORDS.second), 77, /is incorrect/);
     assert.equal((await piped("login Ana --password-stdin", PASSWORDS.first)).code, 0);
     assert.equal(statSync(loginFile).mode & 0o777, 0o600);
-    assert.deepEqual(await names("admin list"), ["Ana"]);
+    assert.deepEqual(await names("admins"), ["Ana"]);
   });
 
   await context.test(
     "a token expires only if asked to, and works until it is revoked",
     async () => {
-      const wall = await json("token create Wall --role view");
+      const wall = await json("tokens add Wall --role view");
       assert.deepEqual(
         [wall.expires_at, wall.share_link],
         [null, `${pi.api}/#token=${wall.token}`],
       );
-      const script = await json("token create Script --role admin --expires 30d");
+      const script = await json("tokens add Script --role admin --expires 30d");
       assert.equal(Math.round((Date.parse(script.expires_at) - Date.now()) / DAY_MS), 30);
       assert.equal(script.share_link, null);
-      assert.doesNotMatch((await cli("token list")).stdout, /wct_/);
+      assert.doesNotMatch((await cli("tokens")).stdout, /wct_/);
 
       assert.equal((await cli(`rooms --token ${wall.share_link}`)).code, 0);
-      assertFailed(await cli(`token list --token ${wall.token}`), 77, /administrators/);
-      await json("token revoke wall");
+      assertFailed(await cli(`tokens --token ${wall.token}`), 77, /administrators/);
+      await json("tokens remove wall");
       assertFailed(await cli(`rooms --token ${wall.token}`), 77, /revoked/);
       assert.match((await cli("audit-log")).stdout, /Ana.*Wall.*\(via lab-pi\)\n$/);
     },
@@ -72,12 +72,12 @@ test("administrators, sessions and API tokens can be managed from the command li
   await context.test(
     "changing a password requires the current one, unless root changes it",
     async () => {
-      const change = "admin password Ana --password-stdin";
+      const change = "admins set-password Ana --password-stdin";
       assertFailed(await piped(change, PASSWORDS.second, PASSWORDS.second), 77, /current password/);
       const changed = await piped(change, PASSWORDS.first, PASSWORDS.second);
       assert.equal(changed.code, 0);
       assert.match(changed.stdout, /API token "Script"/);
-      assertFailed(await cli("admin list"), 77, /watercooler login/);
+      assertFailed(await cli("admins"), 77, /watercooler login/);
 
       // The ended session is still in the login file. It must block neither root nor a new sign-in.
       assert.equal((await piped(`${change} ${asRoot}`, PASSWORDS.first)).code, 0);
@@ -86,46 +86,46 @@ test("administrators, sessions and API tokens can be managed from the command li
   );
 
   await context.test("a session is listed with its address, and can be ended", async () => {
-    const { stdout } = await cli("admin access");
+    const { stdout } = await cli("admins access");
     const [, command] =
       /Session of "Ana".*from 127\..*\n +watercooler (.+)/.exec(stdout) ?? assert.fail(stdout);
 
     await json(`${command} ${asRoot}`);
-    assertFailed(await cli("admin list"), 77, /watercooler login/);
+    assertFailed(await cli("admins"), 77, /watercooler login/);
     assert.equal((await piped("login Ana --password-stdin", PASSWORDS.first)).code, 0);
   });
 
   await context.test("logout ends the session", async () => {
-    await json("token create Door --role push");
-    await json("pi add");
+    await json("tokens add Door --role push");
+    await json("pis add");
     const { token } = JSON.parse(readFileSync(loginFile, "utf8"));
 
     await json("logout");
-    assertFailed(await cli(`admin list --token ${token}`), 77, /no longer valid/);
+    assertFailed(await cli(`admins --token ${token}`), 77, /no longer valid/);
   });
 
   await context.test(
     "removing an administrator revokes their tokens and join codes, except those in --keep",
     async () => {
-      assertFailed(await cli(`admin remove Ana --yes ${asRoot} --json`), 1, /last administrator/);
+      assertFailed(await cli(`admins remove Ana --yes ${asRoot} --json`), 1, /last administrator/);
       await other.addAdministrator();
       await office.agreed();
-      await json(`admin rename Ana Anna ${asRoot}`);
+      await json(`admins rename Ana Anna ${asRoot}`);
 
-      const preview = await json(`admin remove Anna --dry-run ${asRoot}`);
+      const preview = await json(`admins remove Anna --dry-run ${asRoot}`);
       assert.deepEqual(
         preview.revoked.map(({ kind }: { kind: string }) => kind),
         ["join-code", "token", "token"],
       );
-      await json(`admin remove Anna --keep Door ${asRoot}`);
-      assert.deepEqual(await names(`admin list ${asRoot}`), ["Olivia"]);
-      assert.deepEqual(await names(`token list ${asRoot}`), ["Door"]);
-      assert.equal((await json(`pi list --codes ${asRoot}`))[0].state, "revoked");
+      await json(`admins remove Anna --keep Door ${asRoot}`);
+      assert.deepEqual(await names(`admins ${asRoot}`), ["Olivia"]);
+      assert.deepEqual(await names(`tokens ${asRoot}`), ["Door"]);
+      assert.equal((await json(`pis codes ${asRoot}`))[0].state, "revoked");
     },
   );
 
   await context.test(
-    "pi remove --lost revokes join codes, and prints commands that end all other access",
+    "pis remove --lost revokes join codes, and prints commands that end all other access",
     async () => {
       await pi.addAdministrator({ name: "Bea", password: PASSWORDS.first });
       await other.createToken({ name: "Unknown", role: "admin" });
@@ -133,16 +133,16 @@ test("administrators, sessions and API tokens can be managed from the command li
       await office.agreed();
       await other.end("SIGKILL");
 
-      const { stdout } = await cli(`pi remove hall-pi --lost ${asRoot}`);
+      const { stdout } = await cli(`pis remove hall-pi --lost ${asRoot}`);
       assert.match(stdout, /- Administrator "Bea".*- Pi "lab-pi"/s);
-      assert.doesNotMatch((await cli(`pi list --codes ${asRoot}`)).stdout, /open/);
+      assert.doesNotMatch((await cli(`pis codes ${asRoot}`)).stdout, /open/);
       const commands = [...stdout.matchAll(/^ {2}! .*via hall-pi.*\n +watercooler (.+)/gm)];
       assert.equal(commands.length, 2, stdout);
       for (const [, line = ""] of commands) await json(`${line.trim()} ${asRoot}`);
 
-      assert.deepEqual(await names(`pi list ${asRoot}`), ["lab-pi"]);
-      assert.deepEqual(await names(`admin list ${asRoot}`), ["Bea"]);
-      assert.deepEqual(await names(`token list ${asRoot}`), ["Door"]);
+      assert.deepEqual(await names(`pis ${asRoot}`), ["lab-pi"]);
+      assert.deepEqual(await names(`admins ${asRoot}`), ["Bea"]);
+      assert.deepEqual(await names(`tokens ${asRoot}`), ["Door"]);
     },
   );
 });

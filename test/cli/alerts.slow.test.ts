@@ -24,17 +24,25 @@ async function startWetOffice(context: TestContext) {
 
 test("a part of an alert's ID is enough to start and end a silence", async (context) => {
   const { alerts } = await startWetOffice(context);
-  const confirmation = await alerts("silence", "Sink-2", "--for", "4h", "--note", "Plumber called");
+  const confirmation = await alerts(
+    "silences",
+    "add",
+    "Sink-2",
+    "--for",
+    "4h",
+    "--note",
+    "Plumber called",
+  );
   assert.match(confirmation, /^Silenced "Kitchen: There is a water leak" until /);
   assert.match(await alerts(), /CRITICAL since .*, silenced until .*\n.*\n {2}ID: \S+sink-2\n/);
   assert.match(await alerts("silences"), /by .*Tests.*\n {2}Note: Plumber called\n/);
 
-  await alerts("unsilence", "leak");
+  await alerts("silences", "remove", "leak");
   assert.equal(await alerts("silences"), "No alerts are silenced.\n");
 
   // This whole ID is also a part of the other sensor's ID.
   const id = "room/kitchen/rule/leak:sink";
-  assert.equal(JSON.parse(await alerts("silence", id, "--for", "1h", "--json")).alert, id);
+  assert.equal(JSON.parse(await alerts("silences", "add", id, "--for", "1h", "--json")).alert, id);
 });
 
 test("a resolved alert is listed in the history, and can still be silenced", async (context) => {
@@ -44,17 +52,17 @@ test("a resolved alert is listed in the history, and can still be silenced", asy
   for (const sensor of ["sink", "sink-2"]) pi.measure(0, { kind: "leak", sensor });
   await office.run(MINUTE_MS);
   assert.match(await alerts("history", "--limit", "1"), /^CRITICAL from .*\(6 min\).*--limit 2/s);
-  assert.match(await alerts("silence", "sink-2", "--for", "1d"), /^Silenced/);
+  assert.match(await alerts("silences", "add", "sink-2", "--for", "1d"), /^Silenced/);
 });
 
 test("each mistake says what to do, and silences nothing", async (context) => {
   const { run, alerts } = await startWetOffice(context);
   const mistakes = [
-    ["silence leak --for 1h", EXIT.failed, /Use one of these IDs: \S+sink, \S+sink-2/],
-    ["silence frost --for 1h", EXIT.failed, /run "watercooler alerts"/],
-    ["silence sink-2 --for soon", EXIT.usage, /from 1min to 365d/],
-    ["silence sink-2", EXIT.usage, /--for/],
-    ["unsilence sink-2", EXIT.failed, /run "watercooler alerts silences"/],
+    ["silences add leak --for 1h", EXIT.failed, /Use one of these IDs: \S+sink, \S+sink-2/],
+    ["silences add frost --for 1h", EXIT.failed, /run "watercooler alerts"/],
+    ["silences add sink-2 --for soon", EXIT.usage, /from 1min to 365d/],
+    ["silences add sink-2", EXIT.usage, /--for/],
+    ["silences remove sink-2", EXIT.failed, /run "watercooler alerts silences"/],
   ] as const;
   for (const [words, expectedCode, message] of mistakes) {
     const { code, stderr } = await run("alerts", ...words.split(" "));

@@ -147,7 +147,8 @@ test("the demo starts with people, history, hosts and a discovered device to add
   assert.doesNotMatch(JSON.stringify(problems), /administrator-added|token-/);
 
   const { env } = administrator;
-  const device = (...words: string[]) => run(["device", ...words, "--node", office.dashboard], env);
+  const device = (...words: string[]) =>
+    run(["devices", ...words, "--node", office.dashboard], env);
   let found: DiscoveredDeviceDocument | undefined;
   await until("the air monitor is heard", async () => {
     const headers = { ...administrator.headers };
@@ -209,11 +210,11 @@ test("the demo starts with people, history, hosts and a discovered device to add
     const host = await speaker();
     return [host?.name, host?.watched === true];
   };
-  assert.deepEqual(await label("name", "192.0.2.6", "Box"), ["Box", false]);
+  assert.deepEqual(await label("rename", "192.0.2.6", "Box"), ["Box", false]);
   assert.deepEqual(await label("watch", "Box"), ["Box", true]);
-  assert.deepEqual(await label("name", "Box", "Speaker"), ["Speaker", true]);
+  assert.deepEqual(await label("rename", "Box", "Speaker"), ["Speaker", true]);
   assert.deepEqual(await label("unwatch", "Speaker"), ["Speaker", false]);
-  assert.deepEqual(await label("unname", "Speaker"), [undefined, false]);
+  assert.deepEqual(await label("remove-name", "Speaker"), [undefined, false]);
 
   assert.match((await cli("people", "remove", "chloe")).stdout, /^Removed Chloé and their MAC /);
   assert.equal((await get<PersonDocument[]>("/v1/people")).length, 4);

@@ -42,7 +42,7 @@ async function output(line: string, env: object = {}): Promise<string> {
 }
 
 const idOf = async (name: string): Promise<string> =>
-  JSON.parse(await output(`device show ${name} --json`)).id;
+  JSON.parse(await output(`devices show ${name} --json`)).id;
 
 const waitForOutput = (line: string, pattern: RegExp) =>
   until(`${line} shows ${pattern}`, async () => pattern.test(await output(line)));
@@ -59,41 +59,41 @@ function importSettings(text: string, options = "", env: object = {}): Promise<E
 }
 
 test("a sensor on another Pi can be added, moved, calibrated, configured, renamed and removed", async () => {
-  const added = await output("device add push --name Window --pi lab-pi --room Küche");
+  const added = await output("devices add push --name Window --pi lab-pi --room Küche");
   const windowId = await idOf("window");
   assert.match(windowId, /^window-\w{4}$/);
   assert.equal(added, `Saved "Window" (${windowId}) in the new room Küche, connected to lab-pi.\n`);
 
-  await output("device add push --name Desk --pi lab-pi");
-  assert.match(await output("device move desk küche"), /in Küche, /);
+  await output("devices add push --name Desk --pi lab-pi");
+  assert.match(await output("devices move desk küche"), /in Küche, /);
   await push("window", 24);
   await push("desk", 21);
   await waitForOutput(
-    "device list",
+    "devices",
     /^window-\w+ +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m,
   );
 
-  assert.match(await output("device calibrate window --reference Desk --for 0"), /offset of -3\./);
+  assert.match(await output("devices calibrate window --reference Desk --for 0"), /offset of -3\./);
   await push("window", 25);
   await waitForOutput(
-    "device show window",
+    "devices show window",
     /temperature 22 °C\n.*offsets:\n {2}temperature: -3\n/s,
   );
-  const again = await output("device calibrate window --reference 22.5 --for 0 --json");
+  const again = await output("devices calibrate window --reference 22.5 --for 0 --json");
   assert.equal(JSON.parse(again).offset, -2.5);
 
-  await output("device set window counts_for_room.temperature=false");
+  await output("devices set window counts_for_room.temperature=false");
   const room = await hall.get<RoomDocument>("/v1/rooms/kuche");
   assert.deepEqual([room?.name, room?.readings.temperature?.value], ["Küche", 21]);
 
-  assert.match(await output("device rename window Sill"), /"Sill" \(window-\w+\)/);
-  await output("device remove sill");
+  assert.match(await output("devices rename window Sill"), /"Sill" \(window-\w+\)/);
+  await output("devices remove sill");
   assert.equal((await importSettings(await output("settings export"))).code, 0, "after a removal");
-  assert.doesNotMatch(await output("device list"), /window/);
+  assert.doesNotMatch(await output("devices"), /window/);
 });
 
 test("calibration fails if the sensor's value changes while it is being measured", async () => {
-  const calibrating = cli("device calibrate desk --reference 22 --for 3");
+  const calibrating = cli("devices calibrate desk --reference 22 --for 3");
   let isOver = false;
   void calibrating.then(() => {
     isOver = true;
@@ -121,23 +121,23 @@ test("the error for a mistyped device command suggests a correction or the allow
     ["set desk room", 2, /KEY=VALUE/],
     ["set desk password=hush", 2, /Use --password/],
     ["calibrate desk --reference 400 --kind co2", 1, /"co2"\. Choose from: temperature/],
-    ["channel desk temperature probe", 1, /no temperature channels to choose from/],
+    ["set-channel desk temperature probe", 1, /no temperature channels to choose from/],
     ["adopt nothing", 1, /no discovered device "nothing"/],
   ];
   for (const [line, code, expected] of mistakes)
-    assertFailed(await cli(`device ${line}`), code, expected);
-  assertFailed(await cli("device remove desk", { WATERCOOLER_TOKEN: "" }), 77, /login/);
+    assertFailed(await cli(`devices ${line}`), code, expected);
+  assertFailed(await cli("devices remove desk", { WATERCOOLER_TOKEN: "" }), 77, /login/);
 });
 
 const PLUG = "{ platform: tasmota, name: Heater, pi: lab-pi, kind: heating, address: 127.0.0.1:9";
 
 test("an export contains no secrets, and importing it again leaves the stored secrets alone", async (context) => {
-  const words = "device add tasmota address=127.0.0.1:9 kind=heating --name Heater --pi lab-pi";
+  const words = "devices add tasmota address=127.0.0.1:9 kind=heating --name Heater --pi lab-pi";
   const adding = start(context, [...words.split(" "), "--password"], signedIn());
   adding.child.stdin?.end("hush\n");
   assert.equal((await adding.ended).code, 0, adding.stderr);
-  await waitForOutput("device list", /^heater-\w+ .* unconfirmed /m);
-  assert.match(await output("why lab HEATER"), /^Heater in Lab: unconfirmed/m);
+  await waitForOutput("devices", /^heater-\w+ .* unconfirmed /m);
+  assert.match(await output("actuators show lab HEATER"), /^Heater in Lab: unconfirmed/m);
 
   await hall.setOffice({ mqtt: { username: "pi", password: "hush" } });
   const text = await output("settings export");
@@ -168,7 +168,7 @@ test("a room's calendar is tested when it is set, and is exported without its UR
   context.after(() => server.close());
   const SECRET = `http://127.0.0.1:${(server.address() as AddressInfo).port}/hush`;
 
-  const setting = start(context, ["rooms", "lab", "--calendar"], signedIn());
+  const setting = start(context, ["rooms", "set", "lab", "--calendar"], signedIn());
   setting.child.stdin?.end(`${SECRET}\n`);
   assert.match((await setting.ended).stderr, /^Connected to the calendar\. .* 7 days: 0/);
 
@@ -181,27 +181,27 @@ test("a room's calendar is tested when it is set, and is exported without its UR
     );
   }
 
-  await output("rooms lab --no-calendar");
+  await output("rooms set lab --no-calendar");
   assert.match((await importSettings(text)).stderr, /yaml:\d+: rooms\.lab\.calendar: .*secret/);
 });
 
 test("commands change one field of a device, a host or the working hours, and keep the rest", async () => {
-  await output("device set heater max_run_time=2h min_off_time=1min");
-  const { settings } = JSON.parse(await output("device set heater min_off_time= --json"));
+  await output("devices set heater max_run_time=2h min_off_time=1min");
+  const { settings } = JSON.parse(await output("devices set heater min_off_time= --json"));
   assert.deepEqual([settings.max_run_time, settings.min_off_time], ["2h", undefined]);
 
   const mac = "3c:2a:f4:01:02:03";
   const host = () => administrator.send<HostDocument>(hall.api ?? "", "GET", `/v1/network/${mac}`);
-  await output(`network name ${mac} Printer`);
+  await output(`network rename ${mac} Printer`);
   await output("network watch Printer");
-  await output("network name Printer Copier");
+  await output("network rename Printer Copier");
   assert.equal((await host()).watched, true);
   await output("network unwatch Copier");
   const { name, watched } = await host();
   assert.deepEqual([name, watched], ["Copier", undefined]);
 
-  await output("target lab hours mon closed");
-  assert.match(await output("target lab hours tue closed"), /mon, tue, sat, sun closed/);
+  await output("thermostats set lab hours mon closed");
+  assert.match(await output("thermostats set lab hours tue closed"), /mon, tue, sat, sun closed/);
 });
 
 test("settings test finds a destination by its type, unless several have that type", async () => {

@@ -38,8 +38,6 @@ test("the number of top-level commands stays within its limit", () => {
 
 test("every command's help has an example and mentions --json", () => {
   for (const [name, command] of allCommands) {
-    // Skip commands that only group subcommands.
-    if (command.options.length === 0 && command.commands.length > 0) continue;
     const help = helpOf(command);
     assert.match(help, new RegExp(`Examples?:\\n {2}.*watercooler ${name}`), name);
     assert.match(help, /--json/, name);

@@ -44,7 +44,7 @@ test("history import previews a file, stores it once, and can be undone", async 
   assert.equal(again.imports[0].outcome, "already-imported");
   assert.match((await lab.cli("history", "imports")).stdout, /old\.csv\.gz +2 /);
 
-  assert.equal((await lab.cli("history", "undo", id)).code, 0);
+  assert.equal((await lab.cli("history", "imports", "remove", id)).code, 0);
   assert.deepEqual([await list(), await means()], [[], []]);
 });
 

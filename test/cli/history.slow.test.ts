@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { fakeNode, run } from "../support/cli-harness.ts";
 
-const PATH = "/v1/history?room=lab&kind=temperature&from=-7200s&step=600";
+const PATH = "/v1/history?room=lab&kind=temperature&from=-2h&step=600";
 const timeAt = (minutes: number) => new Date(Date.UTC(2026, 10, 21, 8, minutes)).toISOString();
 const SERIES = {
   room: "lab",
@@ -14,7 +14,7 @@ const SERIES = {
   points: [0, 1, 2, 3, 7, 8, 9, 10, 11].map((step) => [timeAt(10 * step), 20 + step, 19, 32]),
 };
 const CSV = "time,mean (degC),min (degC),max (degC)\r\n2026-11-21T08:00:00.000Z,20,19,32\r\n";
-const ARGS = ["history", "lab", "temperature", "--since", "2h", "--step", "10min"];
+const ARGS = ["history", "lab", "temperature", "--from", "-2h", "--step", "10min"];
 
 test("history draws a chart with gaps, the value range and a time axis", async (context) => {
   const { url, asked } = await fakeNode(context, { [PATH]: SERIES });

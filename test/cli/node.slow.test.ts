@@ -67,16 +67,19 @@ test("the everyday commands work with a real node, and Ctrl-C stops it cleanly",
     return ended.stdout;
   };
 
-  await ask("device", "add", "push", "--name", "box");
+  await ask("devices", "add", "push", "--name", "box");
   await push({ cli, api, dir }, 21.5);
   assert.match(await ask("status"), /lab-pi in Lab\n1 Pi online/);
   assert.match(await ask("rooms"), /Lab +21\.5 °C/);
-  assert.match(await ask("rooms", "lab"), /temperature +21\.5 °C/);
+  assert.match(await ask("rooms", "show", "lab"), /temperature +21\.5 °C/);
   assert.match(await ask("network"), /No hosts have been found.*neighbours\.record/s);
 
   assert.equal(JSON.parse(await ask("status", "--json")).node.name, "lab-pi");
   assert.equal(JSON.parse(await ask("rooms", "--json"))[0].room, "lab");
-  assert.equal(JSON.parse(await ask("rooms", "lab", "--json")).readings.temperature.value, 21.5);
+  assert.equal(
+    JSON.parse(await ask("rooms", "show", "lab", "--json")).readings.temperature.value,
+    21.5,
+  );
   assert.deepEqual(JSON.parse(await ask("network", "--json")), []);
 
   await ask("settings", "set", "office.temperature_unit", "F");
@@ -93,10 +96,21 @@ test("the everyday commands work with a real node, and Ctrl-C stops it cleanly",
   assert.match(await report(), empty);
   assert.match(await report("--csv"), /^period,level,.*\r\n"20\d\d-W\d\d","office",,,,,,/);
 
-  const set = await run(["target", "lab", "temperature", "70F", "--data", join(dir, "data")]);
+  const set = await run([
+    "targets",
+    "set",
+    "lab",
+    "temperature",
+    "70F",
+    "--data",
+    join(dir, "data"),
+  ]);
   assert.match(set.stdout, /temperature target for Lab to 70 °F/);
   assert.match(set.stderr, /^warning: Nothing in Lab uses this target/);
-  assert.equal(JSON.parse(await ask("rooms", "lab", "--json")).readings.temperature.value, 21.5);
+  assert.equal(
+    JSON.parse(await ask("rooms", "show", "lab", "--json")).readings.temperature.value,
+    21.5,
+  );
 
   assert.equal(
     await ask("settings", "show", "office.temperature_unit"),
@@ -111,7 +125,11 @@ test("the everyday commands work with a real node, and Ctrl-C stops it cleanly",
 
   await ask("settings", "set", "office.temperature_unit", "C");
   for (const format of [[], ["--json"]]) {
-    assertFailed(await run(["rooms", "la", "--node", api, ...format]), 1, /Did you mean lab\?/);
+    assertFailed(
+      await run(["rooms", "show", "la", "--node", api, ...format]),
+      1,
+      /Did you mean lab\?/,
+    );
   }
 
   const text = start(context, ["watch", "--node", api]);

@@ -45,7 +45,7 @@ test("1,000 devices are imported, exported and removed", async (context) => {
   writeFileSync(file, stringify({ devices: Object.fromEntries(devices) }));
   await cli("settings", "import", file);
   assert.equal(await countOnOther(), DEVICE_COUNT);
-  assert.equal((await cli("device", "list")).stdout.trimEnd().split("\n").length, DEVICE_COUNT + 1);
+  assert.equal((await cli("devices")).stdout.trimEnd().split("\n").length, DEVICE_COUNT + 1);
 
   writeFileSync(file, (await cli("settings", "export")).stdout);
   assert.equal(

@@ -176,7 +176,7 @@ const expectedOutputs: Readonly<Record<string, readonly RegExp[]>> = {
     /kitchen-pi +direct +1\.3 ms +900 B +12 MB/,
   ],
   rooms: [/^ROOM +TEMP/, /Lab +21\.5 °C +in use +3 s ago/],
-  "rooms lab": [/temperature +21\.5 °C +21 °C +3 s ago +box \(lab-pi\)/, /turn the AC on/],
+  "rooms show lab": [/temperature +21\.5 °C +21 °C +3 s ago +box \(lab-pi\)/, /turn the AC on/],
   network: [
     /53:01 +192\.0\.2\.1 \+1 +Printer +Brother +now +watched/,
     /00:02 +- +Bob +private address +2026-11-2\d \d\d:\d\d\n/,
@@ -199,7 +199,7 @@ for (const [words, patterns] of Object.entries(expectedOutputs)) {
     const json = await run([...args, "--json"], { WATERCOOLER_NODE: url.replace("http://", "") });
     assert.equal(json.code, 0, json.stderr);
     const document = JSON.parse(json.stdout);
-    const path = words === "rooms lab" ? "/v1/rooms/lab" : `/v1/${words}`;
+    const path = words === "rooms show lab" ? "/v1/rooms/lab" : `/v1/${words}`;
     if (args[0] === "status") {
       assert.deepEqual(Object.keys(document), ["node", "mesh", "nodes", "health", "alerts"]);
       assert.deepEqual(document.node, ANSWERS["/v1/node"]);
@@ -211,11 +211,11 @@ for (const [words, patterns] of Object.entries(expectedOutputs)) {
 const COMMANDS = [
   "status",
   "rooms",
-  "rooms lab",
+  "rooms show lab",
   "network",
   "ask help",
-  "why lab",
-  "target lab co2 900",
+  "actuators show lab",
+  "targets set lab co2 900",
   "watch",
 ];
 /**
@@ -241,7 +241,7 @@ for (const words of COMMANDS) {
     assertFailed(await ask(`127.0.0.1:${port}`), 69, /watercooler up.*--node/);
 
     for (const format of [[], ["--json"]]) {
-      for (const [status, code] of words === "rooms lab" ? REFUSALS : REFUSALS.slice(0, 2)) {
+      for (const [status, code] of words === "rooms show lab" ? REFUSALS : REFUSALS.slice(0, 2)) {
         const { url } = await fakeNode(context, { "*": refusing(status, "Do this instead.") });
         assertFailed(await ask(url, ...format), code, /Do this instead\./);
       }
@@ -275,16 +275,20 @@ test("network looks up a host by its MAC address, IP address or name", async (co
   const network = (...words: string[]) => run(["network", ...words, "--node", url]);
 
   for (const host of ["00-00-5E-00-53-01", "192.0.2.9"]) {
-    assert.match((await network(host)).stdout, /192\.0\.2\.1 192\.0\.2\.9 +Printer/);
+    assert.match((await network("show", host)).stdout, /192\.0\.2\.1 192\.0\.2\.9 +Printer/);
   }
-  assert.deepEqual(JSON.parse((await network("Printer", "--json")).stdout), [PRINTER]);
-  assertFailed(await network("192.0.2.77"), 1, /No known host has the address 192\.0\.2\.77/);
-  assertFailed(await network("name", "Bob", "Phone"), 1, /matches several hosts/);
+  assert.deepEqual(JSON.parse((await network("show", "Printer", "--json")).stdout), [PRINTER]);
+  assertFailed(
+    await network("show", "192.0.2.77"),
+    1,
+    /No known host has the address 192\.0\.2\.77/,
+  );
+  assertFailed(await network("rename", "Bob", "Phone"), 1, /matches several hosts/);
 });
 
 test("a command fails if the node's response has an unexpected shape", async (context) => {
   const { url } = await fakeNode(context, { "*": { hello: "world" } });
-  for (const words of ["status", "rooms", "rooms lab", "network", "history lab co2"]) {
+  for (const words of ["status", "rooms", "rooms show lab", "network", "history lab co2"]) {
     assertFailed(await run([...words.split(" "), "--node", url]), 1, /unexpected response/);
   }
 });
@@ -298,7 +302,7 @@ test("control characters from a node are not printed", async (context) => {
     "/v1/alerts": alerts,
   });
 
-  const { stdout, code } = await run(["rooms", "lab", "--node", url]);
+  const { stdout, code } = await run(["rooms", "show", "lab", "--node", url]);
   assert.equal(code, 0);
   assert.doesNotMatch(stdout.replace(/\n/g, ""), /\p{Cc}/u);
 });
@@ -320,38 +324,44 @@ test("rooms lists two rooms with the same name by their labels", async (context)
 });
 
 const usageErrors: readonly (readonly [args: string, expected: RegExp])[] = [
-  ["device lsit", /Unknown command 'lsit' .* run "watercooler device --help"/],
-  ["why", /Missing required argument .* run "watercooler why --help"/],
-  ["target lab --clear", /Specify the room and the kind of target to clear/],
-  ["target lab mode", /Specify a value for mode/],
+  [
+    "devices shwo x",
+    /Did you mean "watercooler devices show"\?.* run "watercooler devices --help"/,
+  ],
+  ["actuators show", /<room> is missing.* run "watercooler actuators show --help"/],
+  ["thermostats set lab mode", /The argument <value> is missing/],
+  ["targets set lab", /Specify a value for the target/],
   [
     "stauts",
-    /Unknown command 'stauts' \(Did you mean status\?\) For help, run "watercooler --help"/,
+    /no command called "stauts"\. Did you mean "watercooler status"\? For help, run "watercooler --help"/,
   ],
-  ["xyzzyq", /Unknown command 'xyzzyq'/],
-  ["help xyzzyq", /Unknown command 'xyzzyq'\. For help, run "watercooler --help"/],
-  ["help stauts", /Did you mean status\?/],
-  ["target lab temperature 21 --clear", /Use either --clear or the value 21, not both/],
-  ["target lab 21 --clear", /Use either --clear or the value 21, not both/],
+  ["xyzzyq", /no command called "xyzzyq"/],
+  ["help xyzzyq", /no command called "xyzzyq"\. For help, run "watercooler --help"/],
+  ["help stauts", /Did you mean "watercooler status"\?/],
   ["actuators try-rule lab hot", /Can't read the rule\. .* for example "kind: /],
-  ["actuators try-rule lab kind: co2 --since 7days", /--since must be a duration from 1h.*"7days"/],
-  ["settings edit presence", /Too many arguments.* run "watercooler settings edit --help"/],
-  ["rooms --jsn", /Unknown option '--jsn' \(Did you mean --json\?\)/],
-  ["ask", /Missing required argument 'question'/],
-  ["rooms --floor 2", /Specify the room/],
-  ["rooms lab hall", /Too many arguments/],
-  ["rooms --node", /argument missing/],
+  ["actuators try-rule lab kind: co2 --from -7days", /"-7days" for --from.* from 1h/],
+  [
+    "settings edit presence",
+    /expect the argument "presence".* run "watercooler settings edit --help"/,
+  ],
+  ["rooms --jsn", /no option --jsn\. Did you mean --json\?/],
+  ["ask", /The argument <question> is missing/],
+  ["rooms set lab", /Specify what you want to change/],
+  ["rooms show lab hall", /expect the argument "hall"/],
+  ["rooms --node", /The option --node needs a value/],
   ["rooms --node ftp://x", /not a valid address for a Pi/],
   ["rooms --node 127.0.0.1:99999", /not a valid address for a Pi/],
   ["history lab", /Specify a kind of reading, as in "watercooler history lab temperature"/],
-  ["history lab co2 --since ever", /"ever" is not a valid duration for --since/],
-  ["history lab co2 --step 0s", /"0s" is not a valid duration for --step/],
+  ["history lab co2 --step ever", /You can't use "ever" for --step\. It must be a duration/],
+  ["history lab co2 --step 0s", /--step must be at least 1s/],
   ["history lab co2 --csv --json", /not both/],
   ["demo --nodes 0", /whole number from 1 to 32/],
   ["demo --nodes many", /whole number from 1 to 32/],
   ["demo --port 0", /whole number from 1 to 65535/],
   ["completion tcsh", /bash, zsh/],
-  ["device lsit", /Did you mean list\?/],
+  ["devices list", /To see the list, run "watercooler devices"/],
+  ["rooms lab", /Did you mean "watercooler rooms show lab"\?/],
+  ["tokens create TV --role view", /no command called "create"\. Use one of these: add, remove/],
 ];
 test("wrong usage prints a one-line error with a suggestion, and exits with 2", async () => {
   for (const [args, expected] of usageErrors) assertFailed(await run(args.split(" ")), 2, expected);
@@ -362,13 +372,10 @@ test("--version prints the version", async () => {
 });
 
 test("without a command, the program prints its help and exits with 2", async () => {
-  for (const args of [[], ["device"]]) {
-    const { code, stdout, stderr } = await run(args);
-    assert.equal(code, 2);
-    assert.match(stdout, /Usage: watercooler/);
-    const command = ["watercooler", ...args, "--help"].join(" ");
-    assert.equal(stderr, `watercooler: Specify a command. For help, run "${command}".\n`);
-  }
+  const { code, stdout, stderr } = await run([]);
+  assert.equal(code, 2);
+  assert.match(stdout, /Usage: watercooler/);
+  assert.equal(stderr, 'watercooler: Specify a command. For help, run "watercooler --help".\n');
 });
 
 /** Starts a fake node with a live socket. `send` writes a message to the newest connection. */

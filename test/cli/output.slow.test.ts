@@ -36,11 +36,11 @@ test("no command prints the hidden characters in a name, not even in errors", as
   });
   const commands = [
     ["rooms"],
-    ["rooms", "lab"],
-    ["rooms", "typo"],
-    ["rooms", "typo", "--json"],
-    ["target", "typo", "temperature", "21"],
-    ["pi", "remove", NAME],
+    ["rooms", "show", "lab"],
+    ["rooms", "show", "typo"],
+    ["rooms", "show", "typo", "--json"],
+    ["targets", "set", "typo", "temperature", "21"],
+    ["pis", "remove", NAME],
     ["status"],
     ["ask", "who"],
     ["rooms", "--json"],

@@ -81,7 +81,7 @@ test("the README's commands run two nodes on one computer", {
   await first.prints(/Scanning 10\.77\.0\.0\/24: \d\d%.*Found 3 hosts:.*10\.77\.0\.254 /s);
   assertWithin(performance.now() - startedMs, 10_000);
 
-  const token = await type("node bin/watercooler.js token create TV --role view").output;
+  const token = await type("node bin/watercooler.js tokens add TV --role view").output;
   assert.match(token, /http:\/\/10\.77\.0\.1:8081\/#token=/);
 
   const added = await type(add).output;
@@ -121,7 +121,7 @@ test("the README's commands run two nodes on one computer", {
   await until("the nodes are connected", async () => /2 of 2 Pis online/.test(await status()));
 
   const readme = readFileSync(join(REPOSITORY, "README.md"), "utf8");
-  const [, leave = ""] = /`(node \S+ pi remove[^`]*)`/.exec(readme) ?? [];
+  const [, leave = ""] = /`(node \S+ pis remove[^`]*)`/.exec(readme) ?? [];
   assert.match(await type(leave).output, /^Permanently removed/);
   await until("the second node is alone", async () => /^1 Pi online/m.test(await status()));
 });

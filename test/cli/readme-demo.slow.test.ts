@@ -22,7 +22,7 @@ const CHANGING_FIELDS = ["value", "age_s", "in", "since"];
 const OUTPUTS: Readonly<Record<string, RegExp>> = {
   rooms: /^Kitchen .*\d\d\.\d/m,
   ask: /Meeting room.* \d\d/i,
-  target: /Lab.* 23/,
+  targets: /Lab.* 23/,
 };
 
 function resembles(real: Fields, shown: Fields): boolean {

@@ -38,12 +38,12 @@ async function signedIn(context: TestContext) {
 
 test("a saved login is only sent to the address that it is for", async (context) => {
   const { cli, pi } = await signedIn(context);
-  await cli("admin", "list");
+  await cli("admins");
   assert.deepEqual(pi.tokens, [`Bearer ${TOKEN}`]);
 
   // The second Pi claims to belong to the same office.
   const other = await recordingPi(context);
-  assert.equal((await cli("admin", "list", "--node", other.url)).code, 0);
+  assert.equal((await cli("admins", "--node", other.url)).code, 0);
   assert.deepEqual(other.tokens, []);
 });
 
@@ -51,7 +51,7 @@ test("a saved login is not sent to another office at the same address", async (c
   const { cli, pi } = await signedIn(context);
   pi.access.office = "did:key:z2";
 
-  assert.equal((await cli("admin", "list")).code, 0);
+  assert.equal((await cli("admins")).code, 0);
   assert.equal((await cli("logout")).code, 0);
   assert.deepEqual(pi.tokens, []);
 });

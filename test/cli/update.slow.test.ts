@@ -25,24 +25,27 @@ test("the pi commands show a failed rollout, resume, start and cancel one, and r
   const getUpdates = () => pi.get<UpdatesDocument>("/v1/updates");
   await until("it has read the status", async () => (await getUpdates())?.state === "stopped");
 
-  const { stdout } = await pi.cli("pi", "versions");
+  const { stdout } = await pi.cli("pis", "updates");
   assert.match(
     stdout,
     /lab-pi .* rolled back.*99\.0\+\d+ is available.*couldn't update .*sensor.*\.\n {2}last line/s,
   );
 
-  const resumed = JSON.parse((await pi.cli("pi", "resume", "--json")).stdout);
+  const resumed = JSON.parse((await pi.cli("pis", "updates", "resume", "--json")).stdout);
   assert.deepEqual([resumed.skipped[0].name, (await getUpdates())?.state], ["lab-pi", "idle"]);
 
-  assert.equal((await pi.cli("pi", "restart", "lab-pi")).code, 0);
+  assert.equal((await pi.cli("pis", "restart", "lab-pi")).code, 0);
   const request = join(pi.plan.data, "update-request");
   await until("the updater has its request", () => textOrEmpty(request) === "restart\n");
 
-  assert.match((await pi.cli("pi", "update", "98.0")).stderr, /98\.0 is not the latest version/);
-  assert.equal((await pi.cli("pi", "update", "99.0")).code, 0);
+  assert.match(
+    (await pi.cli("pis", "updates", "start", "98.0")).stderr,
+    /98\.0 is not the latest version/,
+  );
+  assert.equal((await pi.cli("pis", "updates", "start", "99.0")).code, 0);
   const { state, version } = (await getUpdates()) ?? {};
   assert.deepEqual([state, version], ["running", RELEASE]);
 
-  assert.match((await pi.cli("pi", "cancel")).stdout, /Cancelled the update to 99\.0/);
+  assert.match((await pi.cli("pis", "updates", "cancel")).stdout, /Cancelled the update to 99\.0/);
   assert.equal((await getUpdates())?.state, "idle");
 });

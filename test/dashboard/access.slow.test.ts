@@ -82,7 +82,7 @@ test("the setup link creates the first administrator", { skip }, async () => {
   nora = await open(urlOf());
   assert.equal(await nora.evaluate("isSecureContext"), false);
   await openSignInDialog(nora);
-  await dialog().getByText("sudo watercooler admin add NAME").waitFor();
+  await dialog().getByText("sudo watercooler admins add NAME").waitFor();
   await button(nora, "Close").click();
 
   await nora.goto(`${urlOf()}#setup=wrong`);
@@ -157,7 +157,7 @@ test("saving a change on any Pi asks the user to sign in, and keeps what they ty
   await sendPassword(page, "Nora", "not her password");
   await page.getByText("The name or password is incorrect").waitFor();
   await page.getByText("Forgot your password?").click();
-  await page.getByText("sudo watercooler admin password NAME").waitFor();
+  await page.getByText("sudo watercooler admins set-password NAME").waitFor();
   assert.equal(await page.getByLabel("Stay signed in").count(), 0);
   await inspect(page, "sign-in");
 

@@ -54,13 +54,13 @@ test("readings can be excluded on the dashboard, and by command after their sens
   await panel.getByRole("button", { name: "Restore" }).click();
   await waitForHighest(38);
 
-  await cli("device", "remove", "script-lab");
-  const added = await cli("device", "exclude", "script-lab", "--from", "-1h", "--json");
+  await cli("devices", "remove", "script-lab");
+  const added = await cli("devices", "exclusions", "add", "script-lab", "--from", "-1h", "--json");
   const { id } = JSON.parse(added) as ExclusionDocument;
   await waitForHighest(undefined);
 
-  assert.match(await cli("device", "exclusions"), new RegExp(`script-lab .*${id}`));
-  await cli("device", "restore", id);
+  assert.match(await cli("devices", "exclusions"), new RegExp(`script-lab .*${id}`));
+  await cli("devices", "exclusions", "remove", id);
   await waitForHighest(38);
   assert.match(await cli("audit-log"), /restored the readings from .* between \d{4}-/);
 });

@@ -193,7 +193,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await desk.getByLabel("Who or what is it for?").fill("Eva");
   await desk.getByRole("button", { name: "Create token" }).click();
   assert.match((await desk.locator("code", { hasText: "#token=" }).textContent()) ?? "", office);
-  assert.match(pi.cli("token", "create", "Wall", "--role", "view").stdout, office);
+  assert.match(pi.cli("tokens", "add", "Wall", "--role", "view").stdout, office);
 
   // Another website that is open in Rui's browser can't change anything.
   await desk.route("http://evil.example/", (route) => route.fulfill({ body: "<p>Hello" }));

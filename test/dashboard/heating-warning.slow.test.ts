@@ -71,7 +71,7 @@ test("a plug without a timer warns when it is used for heating", { skip }, async
     assert.ok(plug?.may_keep_heating);
     assert.match(plug.warning ?? "", WARNING);
 
-    const warningsOf = async (...words: string[]) => (await hall.cli("device", ...words)).stderr;
+    const warningsOf = async (...words: string[]) => (await hall.cli("devices", ...words)).stderr;
     assert.match(await warningsOf("show", plug.id), WARNING);
     assert.doesNotMatch(await warningsOf("set", plug.id, "kind=light"), WARNING);
     assert.match(await warningsOf("add", "mqtt", "topic=heater", "kind=heating"), WARNING);

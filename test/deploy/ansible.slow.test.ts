@@ -120,5 +120,5 @@ test("the playbook skips offline Pis, and imports the office file only once", {
     assert.deepEqual(stdout.match(/[\w-]+(?= was skipped)/g)?.sort(), ["a-pi", "b-pi", "z-pi"]);
     assert.equal(status, 2);
   }
-  assert.match((await pi.cli("device", "list")).stdout, /^heater /m);
+  assert.match((await pi.cli("devices")).stdout, /^heater /m);
 });

@@ -128,7 +128,7 @@ async function checkAnswers(office: IntegrationsOffice): Promise<void> {
   assert.match(slackDirect()?.text ?? "", en("peopleWithheld"));
   assert.match(inSlack(where)?.text ?? "", en("peopleWithheld"));
   assert.doesNotMatch(slack.posts.map(({ text }) => text).join(), /Ana|@\w|<[!@]/);
-  assert.match(mattermostDirect()?.message ?? "", /watercooler target kitchen temperature 21/);
+  assert.match(mattermostDirect()?.message ?? "", /watercooler targets set kitchen temperature 21/);
 
   const threads = new Set(mattermost.posts.flatMap(({ root_id }) => root_id || []));
   assert.deepEqual([...threads], [id], "only the post that mentions the bot gets an answer");

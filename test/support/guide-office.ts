@@ -88,7 +88,7 @@ export class GuideOffice {
     try {
       await office.startLaptop();
       const first = await office.installFirstPi();
-      const { code } = JSON.parse(first.cli("pi", "add", "--uses", "2", "--json").stdout);
+      const { code } = JSON.parse(first.cli("pis", "add", "--uses", "2", "--json").stdout);
       await Promise.all([office.addPi(code), office.addPi(code)]);
       await office.allInContact();
       await first.change(office.pis.flatMap((pi) => pi.devices(BOX)));

@@ -4,7 +4,7 @@
 //   const [first, second] = office.nodes;
 //   await first.write("PUT", "/v1/targets/pi-0/temperature", { value: 21 });
 //   await first.end("SIGKILL");
-//   await second.cli("target", "pi-0");
+//   await second.cli("rooms", "show", "pi-0");
 //
 // `RealOffice.empty(context).add(...)` gives each Pi its own configuration. `lan.ts` puts the Pis
 // of an office into network namespaces. All of them become members through `admit`.

@@ -68,8 +68,8 @@ test("an attacker on the LAN can't read names or change anything", {
     const { status, stderr } = a.cli(...words, `--token=${token}`);
     assert.equal(status, 0, stderr);
   };
-  withToken("target", "room-0", "temperature", "21");
-  withToken("target", "room-0", "mode", "heat");
+  withToken("targets", "set", "room-0", "temperature", "21");
+  withToken("thermostats", "set", "room-0", "mode", "heat");
   withToken("actuators", "switch", "room-0", "heater", "on");
   for (const path of ["/v1/rooms", "/v1/actuators", "/v1/actuators/room-0/heater/events"]) {
     await until(`${path} names the person`, () => a.text(path).includes(PERSON));

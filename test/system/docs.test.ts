@@ -74,9 +74,8 @@ function findUsageError(typed: string): string | undefined {
   let command: Command = program;
   while (command.commands.length > 0) {
     const next = command.commands.find((subcommand) => subcommand.name() === words[0]);
-    // `watercooler device` alone means all of its subcommands.
-    // A command with options, such as `up`, also works without a subcommand.
-    const standsAlone = words[0] === undefined || command.options.length > 0;
+    // A word that isn't a subcommand must be an option, or an argument that the command takes.
+    const standsAlone = !/^["\w]/.test(words[0] ?? "") || command.registeredArguments.length > 0;
     if (next === undefined && standsAlone && command !== program) break;
     if (next === undefined) return `no command ${words[0]}`;
     words.shift();
@@ -107,6 +106,7 @@ test("every command and option in the docs exists", () => {
 
   assert.ok(calls > 100, String(calls));
   assert.equal(findUsageError("watercooler rooms --colour"), "rooms has no --colour");
+  assert.equal(findUsageError("watercooler rooms lab"), "no command lab");
   assert.equal(findUsageError("watercooler completion dance"), "no choice dance");
   assert.equal(findUsageError("sudo watercooler dance"), "no command dance");
 });
@@ -124,9 +124,11 @@ const MENTIONED = /(?:["“`]|sudo |\b(?:run|with|execute|use):? )(watercooler [
 
 test("every command, option and page that a message or a shipped file names exists", () => {
   const problems = [...SHIPPED, "CHANGELOG.md", "watercooler.example.yaml"].flatMap((file) => {
-    const text = textOf(file);
+    // Join strings that are split across lines. Versions up to 0.5.0 had other commands.
+    const text = textOf(file).replaceAll(/["'`] \+\n\s*["'`]/g, "");
+    const [current = ""] = file === "CHANGELOG.md" ? text.split(/^## 0\.5\.0/m) : [text];
     // Strings such as "watercooler entry 2" aren't commands, but prefixes of signed or hashed data.
-    const commands = [...text.matchAll(MENTIONED)].map(([, typed = ""]) =>
+    const commands = [...current.matchAll(MENTIONED)].map(([, typed = ""]) =>
       / \d$/.test(typed) ? undefined : findUsageError(typed),
     );
     const pages = [...text.matchAll(/\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)].map(

@@ -19,4 +19,4 @@ data: /var/lib/watercooler
 #  listen: "[::]:8080"
 
 # Devices, rules and other settings that apply to the whole office don't belong in this file.
-# Change them on the dashboard, or with "watercooler device" and "watercooler settings".
+# Change them on the dashboard, or with "watercooler devices" and "watercooler settings".

@@ -84,7 +84,7 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
       );
       const fix =
         "To stop a sensor from counting for its room, run: " +
-        `watercooler device set DEVICE counts_for_room.${kind}=false`;
+        `watercooler devices set DEVICE counts_for_room.${kind}=false`;
       const title = roomTitle({ room, name: label });
       return [
         warning("rooms", `The ${kind} sensors in ${title} disagree: ${values.join(", ")}.`, fix),

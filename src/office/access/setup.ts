@@ -84,7 +84,7 @@ export class FirstSetup implements Service {
     throw new Refused(
       403,
       "This setup link is not valid on this Pi, or it has already been used. Sign in instead, " +
-        'or run "sudo watercooler admin add NAME" on any Pi.',
+        'or run "sudo watercooler admins add NAME" on any Pi.',
     );
   }
 

@@ -28,7 +28,7 @@ interface Claim {
 }
 
 export const NO_SUCH_PI =
-  'The office has no Pi with this ID. Run "watercooler pi list" to see all Pis.';
+  'The office has no Pi with this ID. Run "watercooler pis" to see all Pis.';
 /** The serial ports that use the UART pins of the Pi's header. */
 const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
 

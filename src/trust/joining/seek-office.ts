@@ -30,7 +30,7 @@ const RETRY_MS_LAST = 16 * SECOND_MS;
 const REQUESTS_MAX = 4;
 const ADDRESSES_MAX = 64;
 const NEW_CODE =
-  'Create a new code with "Add a Pi" on the dashboard, or run "watercooler pi add" on a Pi in ' +
+  'Create a new code with "Add a Pi" on the dashboard, or run "watercooler pis add" on a Pi in ' +
   "the office.";
 /** Failures for which trying the same address again would give the same result. */
 const FINAL_FAILURES = [WRONG_MEMBER, NOT_TLS, OTHER_PROGRAM, PUBLIC_ADDRESS];

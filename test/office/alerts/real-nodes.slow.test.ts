@@ -62,7 +62,7 @@ test("every node shows a rule's alert, until it no longer applies", async (conte
 
   const [first, second, third] = nodes;
   assert.deepEqual(await readMessages(first, "meeting-room"), []);
-  const { stdout } = await first.cli("rooms", "kitchen");
+  const { stdout } = await first.cli("rooms", "show", "kitchen");
   assert.match(stdout, /You might want to turn the AC on\.\n$/);
 
   const target = "/v1/targets/kitchen/temperature";

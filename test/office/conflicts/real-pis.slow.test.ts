@@ -125,7 +125,7 @@ test("changes on two Pis that can't reach each other are merged or shown", {
   assert.equal(valueAt(device, ["settings", "max_run_time"]), "30min");
 
   for (const { id } of await hall.send<ConflictDocument[]>("GET", "/v1/conflicts")) {
-    assert.equal((await hall.cli("settings", "conflicts", "--dismiss", id)).code, 0);
+    assert.equal((await hall.cli("settings", "conflicts", "dismiss", id)).code, 0);
   }
   await page.getByRole("heading", { name: "Conflicting changes" }).waitFor({ state: "detached" });
 });

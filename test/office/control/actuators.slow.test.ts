@@ -50,14 +50,11 @@ test("people see on every node why a heater is on, and switch it only with permi
   await waitForState("off", { type: "thermostat-off" });
   const reading = { sensor: "box", kind: "temperature", value: 19.4 };
   assert.equal(await lab.write("POST", "/v1/readings", reading), 202);
-  const target = async (...words: string[]) => (await cli("target", ...words)).stdout;
+  const set = async (...words: string[]) => (await cli("thermostats", "set", ...words)).stdout;
+  assert.match(await set("lab", "hours", "mon-sun", "00:00-24:00"), /room's hours .*sun 00:00-24/);
+  assert.match(await set("lab", "comfort", "21"), /To turn it on, run: .* mode heat/);
   assert.match(
-    await target("lab", "hours", "mon-sun", "00:00-24:00"),
-    /room's hours .*sun 00:00-24/,
-  );
-  assert.match(await target("lab", "comfort", "21"), /To turn it on, run: .* mode heat/);
-  assert.match(
-    await target("lab", "mode", "heat"),
+    await set("lab", "mode", "heat"),
     /Mode: heat\. Comfort temperature: 21 °C\. Eco temperature: 16 °C/,
   );
   await waitForState("on", tooCold(19.4));
@@ -71,7 +68,10 @@ test("people see on every node why a heater is on, and switch it only with permi
   await waitForState("off", BY_ROOT);
   const byRoot = explainInEnglish(BY_ROOT, "off");
   const end = textPattern("actuator-reasons", "until", { until: /\d{4}-\d\d-\d\d \d\d:\d\d/ });
-  assert.match((await cli("why", "lab", "heater")).stdout, pattern`${byRoot} ${end}\n`);
+  assert.match(
+    (await cli("actuators", "show", "lab", "heater")).stdout,
+    pattern`${byRoot} ${end}\n`,
+  );
   const [now] = (await hall.get<ActuatorDocument[]>("/v1/actuators")) ?? [];
   assert.equal(now?.mode, "manual");
   assert.equal(now?.who, "root");
@@ -91,7 +91,7 @@ test("people see on every node why a heater is on, and switch it only with permi
 
   assert.equal((await cli("actuators", "confirm", "lab", "heater")).code, 0);
   await waitForState("on", tooCold(19.4));
-  const why = await cli("why", "lab", "heater");
+  const why = await cli("actuators", "show", "lab", "heater");
   const working = textPattern("thermostat-states", "sentences.working", { setpoint: "21 °C" });
   assert.match(why.stdout, pattern`^Thermostat in Lab: heating\. ${working}\n`);
   assert.match(why.stdout, pattern`\nheater in Lab: on\. ${isTooCold}`);
@@ -123,7 +123,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   // A rule is validated before it is previewed.
   const rule = "kind: temperature, below: 20, switch: light";
   assert.match(
-    (await cli("actuators", "try-rule", "lab", rule, "--since", "1h")).stdout,
+    (await cli("actuators", "try-rule", "lab", rule, "--from", "-1h")).stdout,
     /^Lab, 2\d{3}-/,
   );
   const typo = await cli(
@@ -140,8 +140,8 @@ test("people see on every node why a heater is on, and switch it only with permi
     "lab",
     "--comfort",
     "70F",
-    "--since",
-    "1h",
+    "--from",
+    "-1h",
   );
   assert.match(tried.stdout, /^Lab, 2.*: heating would have been on .*those temperatures\.\n$/s);
 
@@ -152,15 +152,15 @@ test("people see on every node why a heater is on, and switch it only with permi
   await waitForState("on", tooCold(19.9));
 
   // A thermostat that is off says so, and its mode is exported and imported with the settings.
-  assertFailed(await cli("target", "lab", "mode", "cool"), 1, /Choose off or heat/);
+  assertFailed(await cli("thermostats", "set", "lab", "mode", "cool"), 1, /Choose off or heat/);
   const asVisitor = { method: "PATCH", body: '{"mode":"off"}', headers };
   assert.equal((await fetch(`${hall.api}/v1/thermostats/lab`, asVisitor)).status, 401);
-  await target("lab", "mode", "off");
+  await set("lab", "mode", "off");
   assert.match(
-    await target("lab", "23"),
+    (await cli("targets", "set", "lab", "23")).stdout,
     /until midnight\. .* lab comfort 23\n.* Off\..*\n.* mode heat/,
   );
-  assert.match(await target(), /Lab +off +19\.9 °C +\d+ °C/);
+  assert.match((await cli("thermostats")).stdout, /Lab +off +19\.9 °C +\d+ °C/);
 
   const file = join(hall.plan.data, "office.yaml");
   const exported = await cli("settings", "export");
@@ -171,9 +171,12 @@ test("people see on every node why a heater is on, and switch it only with permi
   writeFileSync(file, exported.stdout.replace('mode: "off"', "mode: heat"));
   const imported = await cli("settings", "import", file, "--prune");
   assert.equal(imported.stdout, 'set thermostat/lab/mode\n  "off" -> "heat"\n');
-  assert.match((await cli("why", "lab")).stdout, /^Thermostat in Lab: .*\n\nheater in Lab: /);
-  assert.match(await target("lab", "standby", "3.6F"), /Standby offset: 2 °C/);
-  assert.doesNotMatch(await target("lab", "standby", "off"), /Standby/);
+  assert.match(
+    (await cli("actuators", "show", "lab")).stdout,
+    /^Thermostat in Lab: .*\n\nheater in Lab: /,
+  );
+  assert.match(await set("lab", "standby", "3.6F"), /Standby offset: 2 °C/);
+  assert.doesNotMatch(await set("lab", "standby", "off"), /Standby/);
 
   // The heater's state is unknown while its Pi is offline.
   await lab.end("SIGKILL");

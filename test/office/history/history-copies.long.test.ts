@@ -118,7 +118,7 @@ test("each day is stored on its origin and three other nodes, also after one is 
 
   // The origin is offline, so new copies must come from the other holders.
   await Promise.all([den.end("SIGTERM"), holder.end("SIGKILL")]);
-  const removed = await attic.cli("pi", "remove", holder.name);
+  const removed = await attic.cli("pis", "remove", holder.name);
   assert.equal(removed.code, 0, removed.stderr);
   known.delete(holder.name);
   await waitForCopies(known, nodes);

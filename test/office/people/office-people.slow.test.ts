@@ -130,7 +130,7 @@ test("a device has only one owner, and a person's name has only one spelling", a
   const withPrivateMac = await cli(first, "people", "add", "Ana", "da:a1:19:00:00:01");
   assert.match(withPrivateMac.stdout, /private MAC address/);
 
-  assertFailed(await cli(first, "people", "add", "Ana"), 2, /Missing required argument 'mac'/);
+  assertFailed(await cli(first, "people", "add", "Ana"), 2, /The argument <mac> is missing/);
   assertFailed(
     await cli(first, "people", "add", "Ana", "phone"),
     2,

@@ -13,7 +13,7 @@ const PATH = "/v1/targets/meeting-room/temperature";
 test("targets and settings are the same on all nodes, and survive a kill -9", async (context) => {
   const office = await RealOffice.start(context);
   const [first, second, third] = office.nodes as [NodeProcess, NodeProcess, NodeProcess];
-  const cli = (node: NodeProcess, ...args: string[]) => node.cli("target", ...args);
+  const cli = (node: NodeProcess, ...args: string[]) => node.cli("targets", "set", ...args);
 
   assert.equal(await second.status(PATH), 404);
   const live = new LiveReader(Number(third.api?.split(":").at(-1)));
@@ -24,10 +24,10 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   assertFailed(
     unknown,
     1,
-    /There is no room called "Meeting Room".* To create the room, add --create/,
+    /There is no room called "Meeting Room".* To create the room, add --allow-new-room/,
   );
 
-  const set = await cli(first, "Meeting Room", "temperature", "21,5", "--create", "--json");
+  const set = await cli(first, "Meeting Room", "temperature", "21,5", "--allow-new-room", "--json");
   assert.equal(set.code, 0, set.stderr);
   const { at, ...stored } = JSON.parse(set.stdout) as RoomTargetDocument;
   const target = { room: "meeting-room", kind: "temperature", value: 21.5, unit: "degC" };
@@ -78,8 +78,8 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
     assert.equal(room?.targets.temperature?.at, at);
   }
 
-  const rename = (room: string) =>
-    first.cli("rooms", room, "--rename", "Meeting room", "--floor", "2");
+  const rename = (room: string) => first.cli("rooms", "rename", room, "Meeting room");
+  await first.cli("rooms", "set", "meeting-room", "--floor", "2");
   assertFailed(await rename("pi-0"), 1, /already refers to the room "[^"]+"\. Choose another name/);
   assert.match((await rename("meeting-room")).stdout, /^Meeting room \(floor 2\)/);
 
@@ -89,7 +89,11 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   await office.agreed();
   assert.equal((await first.get<RoomTargetDocument>(PATH))?.value, 19);
 
-  assertFailed(await cli(first, "meeting-room", "temperature"), 2, /Specify a value.* --clear/);
+  assertFailed(
+    await cli(first, "meeting-room", "temperature"),
+    2,
+    /Specify a value for the target/,
+  );
   assertFailed(
     await cli(first, "meeting-room", "temperature", "warm"),
     1,
@@ -109,14 +113,14 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   assert.equal(await first.write("DELETE", "/v1/targets/pi-0/motion"), 204);
   assert.equal(await first.write("DELETE", "/v1/targets/pi-0/motion"), 204);
 
-  const cleared = await cli(third, "meeting-room", "temperature", "--clear");
+  const cleared = await third.cli("targets", "remove", "meeting-room");
   assert.equal(cleared.code, 0, cleared.stderr);
   await office.agreed();
   for (const node of office.nodes) assert.equal(await node.status(PATH), 404);
 
-  const added = await first.cli("rooms", "Quiet room", "--add", "--floor", "3");
+  const added = await first.cli("rooms", "add", "Quiet room", "--floor", "3");
   assert.match(added.stdout, /^quiet.room \(floor 3\)/i);
-  assertFailed(await first.cli("rooms", "pi-0", "--delete"), 1, /still contains "pi-0"/);
-  assert.equal((await first.cli("rooms", "Quiet room", "--delete")).code, 0);
+  assertFailed(await first.cli("rooms", "remove", "pi-0"), 1, /still contains "pi-0"/);
+  assert.equal((await first.cli("rooms", "remove", "Quiet room")).code, 0);
   assert.equal(await first.status("/v1/rooms/quiet-room"), 404);
 });

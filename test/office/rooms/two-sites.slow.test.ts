@@ -126,7 +126,7 @@ test("two sites that each have a kitchen work as one office", {
         () => labels()?.join() === "Kitchen (Boston),Kitchen (Lisbon)",
       );
 
-      const { status, stderr } = lisbon.pi.cli("target", "kitchen", "25");
+      const { status, stderr } = lisbon.pi.cli("targets", "set", "kitchen", "25");
       assert.equal(status, 1);
       assert.match(stderr, /Kitchen \(Boston\).*Kitchen \(Lisbon\)/s);
     },

@@ -295,7 +295,14 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
   });
 
   const target = async (degrees: number) => {
-    const { ok, text } = await watercooler(pi, "target", ROOM, "temperature", String(degrees));
+    const { ok, text } = await watercooler(
+      pi,
+      "targets",
+      "set",
+      ROOM,
+      "temperature",
+      String(degrees),
+    );
     assert.ok(ok, text);
   };
   const relayIs = (level: "high" | "low") =>
@@ -307,7 +314,7 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
 
   await step("a relay follows the target, and switches off after kill -9", async () => {
     await target(28);
-    const turnedOn = await watercooler(pi, "target", ROOM, "mode", "auto");
+    const turnedOn = await watercooler(pi, "thermostats", "set", ROOM, "mode", "auto");
     assert.ok(turnedOn.ok, turnedOn.text);
     await relayIs("high");
 

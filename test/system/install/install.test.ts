@@ -106,17 +106,17 @@ test("the Debian package installs, runs, upgrades and uninstalls on a Pi", { ski
 
     // This Debian image has no curl, so only the code is used here. The tests in containers run the
     // whole installation command.
-    const { code } = JSON.parse(await pi.shell("watercooler pi add --json")) as { code: string };
+    const { code } = JSON.parse(await pi.shell("watercooler pis add --json")) as { code: string };
     const output = await second.install(older, `--join ${code}`);
     assert.match(output, /kitchen-pi in Kitchen/, `${output}\n${await second.journal()}`);
     assert.doesNotMatch(output, /#setup=/);
 
-    const isOnline = async () => /kitchen-pi.*online/.test(await pi.shell("watercooler pi list"));
+    const isOnline = async () => /kitchen-pi.*online/.test(await pi.shell("watercooler pis"));
     await until(isOnline, WAIT_MS_MAX, () => "the second Pi");
     assert.equal((await second.attempt("test -e /var/lib/watercooler/join-code")).ok, false);
     report("joined, boot included");
 
-    await pi.shell("watercooler pi remove kitchen-pi");
+    await pi.shell("watercooler pis remove kitchen-pi");
     const knows = async () => /has been removed from the office/.test(await second.journal());
     await until(knows, WAIT_MS_MAX, () => "the removal on the second Pi");
 

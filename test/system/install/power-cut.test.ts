@@ -34,7 +34,7 @@ test("a Pi survives power cuts during updates", { skip }, async (t) => {
   await releases.publish(await releases.variant(installed));
   await setHealthCheck(pi, HEALTH_CHECK_S);
   await pi.shell(`curl -fsSL ${releases.url}/install.sh | sh`);
-  await pi.shell("watercooler device add simulated --name Climate");
+  await pi.shell("watercooler devices add simulated --name Climate");
   const { id } = await pi.answers();
   const keySums = () => pi.shell("cd /var/lib/watercooler; sha256sum identity.pem membership.json");
   const keys = await keySums();

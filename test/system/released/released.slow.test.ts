@@ -42,7 +42,7 @@ for (const version of readdirSync(RELEASES)) {
 
     // The password still works, and the API token is still there.
     await pi.send("POST", "/v1/sessions", ADMINISTRATOR);
-    const removal = await pi.cli("token", "revoke", "Wall");
+    const removal = await pi.cli("tokens", "remove", "Wall");
     assert.equal(removal.code, 0, removal.stderr);
     assert.doesNotMatch(pi.log, /^\S+ (warn|error)/m);
   });

@@ -11,11 +11,11 @@ import { until } from "../../support/until.ts";
 import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
 
 const COMMANDS = [
-  "token create Wall --role view",
-  "device add push --name Box --room lab",
+  "tokens add Wall --role view",
+  "devices add push --name Box --room lab",
   "people add Ana 3c:22:fb:01:02:03",
   "settings set presence.away_after 20min",
-  "target lab 21.5",
+  "targets set lab 21.5",
 ];
 
 async function setUp(pi: NodeProcess): Promise<void> {

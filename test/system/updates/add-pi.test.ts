@@ -83,7 +83,7 @@ test("a new Pi downloads the package from a running Pi", async (t) => {
     "a removed Pi can rejoin with a new install command, and gets a new identity",
     async () => {
       const { id } = (await selfOf(second)) ?? assert.fail();
-      await first.shell("watercooler pi remove kitchen-pi");
+      await first.shell("watercooler pis remove kitchen-pi");
       const knows = async () =>
         (await second.shell("watercooler status 2>&1 || true")).includes("has been removed");
       await until("the Pi knows of its removal", knows);

@@ -52,12 +52,12 @@ test("Ansible installs two Pis, changes nothing the next time, and updates them"
   await build("1.1");
   await play([lab], { watercooler_join_code: "new" });
 
-  const { code } = JSON.parse(await lab.shell("watercooler pi add --json"));
+  const { code } = JSON.parse(await lab.shell("watercooler pis add --json"));
   const climate = { platform: "simulated", name: "Climate", pi: "hall-pi" };
   const variables = { watercooler_join_code: code, watercooler_office: { devices: { climate } } };
   await play(pis, variables);
   await untilAllRun(pis, "1.1");
-  assert.match(await hall.shell("watercooler device list"), /Climate/);
+  assert.match(await hall.shell("watercooler devices"), /Climate/);
   const id = (await selfOf(hall))?.id;
 
   assert.doesNotMatch(await play(pis, variables), /changed=[1-9]/);

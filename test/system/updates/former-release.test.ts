@@ -43,6 +43,7 @@ class OfficeData {
 
   constructor(private readonly olivia: Administrator) {}
 
+  /** Uses the names that the commands have in version 0.5.0. */
   async setUp(pi: Container): Promise<void> {
     await this.command(pi, "device add push --name Box --room lab");
     await this.command(pi, "settings set presence.away_after 20min");

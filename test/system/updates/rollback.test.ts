@@ -31,7 +31,7 @@ const keySums = () => pi.shell("cd /var/lib/watercooler; sha256sum identity.pem 
 
 async function setTarget(): Promise<void> {
   target += 0.5;
-  await pi.shell(`watercooler target lab temperature ${target} --create`);
+  await pi.shell(`watercooler targets set lab temperature ${target} --allow-new-room`);
 }
 
 before(async () => {
@@ -43,9 +43,9 @@ before(async () => {
 
   const install = `curl -fsSL ${releases.url}/install.sh | sh -s --`;
   await pi.shell(install);
-  const { code } = JSON.parse(await pi.shell("watercooler pi add --json"));
+  const { code } = JSON.parse(await pi.shell("watercooler pis add --json"));
   await neighbour.shell(`${install} --join ${code} --peer ${pi.address}`);
-  await pi.shell("watercooler device add simulated --name Climate");
+  await pi.shell("watercooler devices add simulated --name Climate");
   await setTarget();
   id = (await self()).id;
   keys = await keySums();
@@ -181,7 +181,7 @@ test("a package that an administrator has put on hold in apt is not updated", as
 });
 
 test("a good build stays, despite a power cut and a sensor that never worked", async () => {
-  await pi.shell("watercooler device add serial path=/dev/ttyACM0 --name Broken");
+  await pi.shell("watercooler devices add serial path=/dev/ttyACM0 --name Broken");
   const version = await publish();
   await assertEnds("updated null", version, async () => {
     await holds(pi, WATCHING);

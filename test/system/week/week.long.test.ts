@@ -186,8 +186,8 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
         await nora.reads(pi, "", "2 of 4 Pis online", warning, "Sensor offline");
       }
 
-      await nora.runs(kitchen, ["target", "lab", "23", asAdmin]);
-      await nora.runs(hall, ["rooms", "studio", "--rename", "Atelier", asAdmin]);
+      await nora.runs(kitchen, ["targets", "set", "lab", "23", asAdmin]);
+      await nora.runs(hall, ["rooms", "rename", "studio", "Atelier", asAdmin]);
 
       await time.skipTo("Thu 13:00");
       for (const pi of [kitchen, meeting]) pi.network = "office";
@@ -233,7 +233,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     await meeting.powerOn();
     await time.pass(2);
     // The other Pis refuse the stolen Pi, so it learns of its removal and stops working.
-    const set = await nora.runs(meeting, ["target", "lab", "28", "--data", meeting.data]);
+    const set = await nora.runs(meeting, ["targets", "set", "lab", "28", "--data", meeting.data]);
     assert.equal(set.code, 1);
     assert.match(set.stderr, /removed from/);
 
@@ -264,7 +264,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     const phone = "3c:22:fb:00:00:02";
     building.phones.push(phone);
     await nora.runs(hall, ["people", "add", "Rui", phone, asAdmin]);
-    const words = ["token", "create", "Rui", "--role", "use", "--room", "lab", asAdmin];
+    const words = ["tokens", "add", "Rui", "--role", "use", "--room", "lab", asAdmin];
     const [link] = /#token=\S+/.exec((await nora.runs(hall, words)).stdout) ?? [];
     await time.pass(2);
 
@@ -300,7 +300,7 @@ test("the dashboard, alerts and report stay accurate through an eventful week", 
     await nora.sees(page, "The name or password is incorrect.");
 
     const password = "walnut lantern orbit meadow";
-    const words = ["admin", "password", "Nora", "--password-stdin", "--data", spare.data];
+    const words = ["admins", "set-password", "Nora", "--password-stdin", "--data", spare.data];
     assert.equal((await nora.runs(spare, words, `${password}\n`)).code, 0);
     await time.pass(0.2);
     await sendPassword(page, "Nora", password);

@@ -206,7 +206,8 @@ async function checkDiscovery(site: Site): Promise<void> {
     NAMES.toSorted(),
   );
 
-  for (const { id } of discoveredDevices) await site.followGuide("device adopt", { DEVICE_ID: id });
+  for (const { id } of discoveredDevices)
+    await site.followGuide("devices adopt", { DEVICE_ID: id });
   await site.obeys("valve", { occupiedHeatingSetpoint: FROST * 100, systemMode: MODE_AUTO });
   await site.shows("valve", { problem: problemSentence(fault("valve-mode-auto"), "en") });
 
@@ -274,7 +275,7 @@ async function checkBrokerRestart(site: Site): Promise<void> {
 
 async function checkSharedBoiler(site: Site): Promise<void> {
   // The plug was switched off a moment ago, and a heater would wait for a minute.
-  await site.cli("device", "set", "plug", "min_off_time=0s", "min_run_time=0s");
+  await site.cli("devices", "set", "plug", "min_off_time=0s", "min_run_time=0s");
   await site.cli("actuators", "switch", "lab", "plug", "auto");
   await site.followGuide("for_rooms", { boiler: "plug" });
   await site.shows("plug", { kind: "heating", state: "on" });

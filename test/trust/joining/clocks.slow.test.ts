@@ -29,14 +29,13 @@ test("a Pi whose clock is years ahead creates a valid join code that only it con
   );
 
   // The command line runs with the same wrong clock as its Pi.
-  const made = ahead.cli("pi", "add", "--expires", "1h", "--json");
+  const made = ahead.cli("pis", "add", "--expires", "1h", "--json");
   assert.equal(made.status, 0, made.stderr);
   const { code, expires_at } = JSON.parse(made.stdout) as { code: string; expires_at: string };
   assert.equal(Math.round((Date.parse(expires_at) - Date.now()) / HOUR_MS), 1);
 
   const state = (host: Host) =>
-    (JSON.parse(host.cli("pi", "list", "--codes", "--json").stdout) as JoinCodeDocument[])[0]
-      ?.state;
+    (JSON.parse(host.cli("pis", "codes", "--json").stdout) as JoinCodeDocument[])[0]?.state;
   await until("the code everywhere", () => members.every(state), STEP_MS_MAX);
   assert.deepEqual(members.map(state), ["open", "open", "expired"]);
 

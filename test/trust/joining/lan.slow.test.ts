@@ -36,7 +36,7 @@ test("on a LAN, a Pi never joins or merges by itself, and joins with one command
   assert.doesNotMatch(late.log, /created a new office/);
 
   alone.plug("br0");
-  const made = first.cli("pi", "add", "--json");
+  const made = first.cli("pis", "add", "--json");
   assert.equal(made.status, 0, made.stderr);
   const { code } = JSON.parse(made.stdout) as { code: string };
   // Without an address, DNS-SD finds the office by the tag in the code.
@@ -56,7 +56,7 @@ test("on a LAN, a Pi never joins or merges by itself, and joins with one command
   // The other office ceases to exist when its only Pi leaves it, so it no longer claims the name
   // either.
   await alone.kill("SIGKILL");
-  const second = JSON.parse(first.cli("pi", "add", "--json").stdout) as { code: string };
+  const second = JSON.parse(first.cli("pis", "add", "--json").stdout) as { code: string };
   assert.equal(alone.cli("join", second.code, "--leave", "--config", alone.configPath).status, 0);
   alone.start();
   await until("the office forgets the other one", () => !warnsOfOtherOffice(), STEP_MS_MAX);

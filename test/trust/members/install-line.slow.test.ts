@@ -47,12 +47,12 @@ test("a new Pi downloads the package from a running Pi", { skip }, async (contex
   await node.up();
   const api = node.api ?? "";
   const paste = newMachine(office.folder);
-  const add = async () => JSON.parse((await node.cli("pi", "add", "--json")).stdout);
+  const add = async () => JSON.parse((await node.cli("pis", "add", "--json")).stdout);
 
   await context.test(
     "a Pi without a package says so, and prints only the join command",
     async () => {
-      const { stdout } = await node.cli("pi", "add");
+      const { stdout } = await node.cli("pis", "add");
       assert.match(stdout, /have an installation package.*sudo watercooler join \S+\n$/s);
       assert.doesNotMatch(stdout, /curl/);
     },

@@ -91,7 +91,7 @@ test("a new Pi replaces a dead one", async (t) => {
     await until("the new node knows the old one and its own name", knowsBoth);
     await agreeOn([a, b, c, d], "a online,b online,c online,d online");
 
-    const replace = (name: string) => d.cli("pi", "replace", name);
+    const replace = (name: string) => d.cli("pis", "replace", name);
     assertFailed(await replace("c"), 1, /c is still online\. Switch it off/);
     assertFailed(await replace("x"), 1, /no Pi called "x"/);
     assertFailed(await replace("d"), 1, /no Pi called "d"/);

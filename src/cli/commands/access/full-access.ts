@@ -12,11 +12,11 @@ type Item = FullAccessDocument;
 type Removal = Record<string, string>;
 
 const KINDS: Record<Item["kind"], { readonly label: string; readonly command: string }> = {
-  administrator: { label: "Administrator", command: "admin remove" },
-  session: { label: "Session of", command: "admin sign-out" },
-  token: { label: "API token", command: "token revoke" },
-  "join-code": { label: "Join code", command: "pi remove --code" },
-  pi: { label: "Pi", command: "pi remove --lost" },
+  administrator: { label: "Administrator", command: "admins remove" },
+  session: { label: "Session of", command: "admins sign-out" },
+  token: { label: "API token", command: "tokens remove" },
+  "join-code": { label: "Join code", command: "pis codes remove" },
+  pi: { label: "Pi", command: "pis remove --lost" },
 };
 
 export function fetchFullAccess(cli: Cli, removal: Removal = {}) {
@@ -58,7 +58,7 @@ export function formatFullAccess(title: string, items: readonly Item[]): string 
       'Items marked "!" came from the person or Pi that you are removing, and keep working.',
     items.some(({ is_offline }) => is_offline) &&
       "Access that was created on an offline Pi may be missing. When all Pis are online, run " +
-        '"watercooler admin access".',
+        '"watercooler admins access".',
   ];
   return `${section(`${title} (newest first):`, lines)}\n${notes.filter(Boolean).join("\n")}\n`;
 }

@@ -20,7 +20,7 @@ export async function listExclusions(cli: Cli): Promise<void> {
     { title: "NOTE", cell: ({ note }) => note ?? "" },
   ]);
   const none =
-    'No readings are excluded. To exclude some, see "watercooler device exclude --help".\n';
+    'No readings are excluded. To exclude some, see "watercooler devices exclusions add --help".\n';
   cli.report(exclusions, exclusions.length > 0 ? table : none);
 }
 
@@ -37,7 +37,7 @@ export async function exclude(
   { from, to, note }: ExcludeOptions,
 ): Promise<void> {
   const exclusion = await cli.api.post(PATH, { device, kind, from, to, note }, exclusionSchema);
-  const undo = `To undo this, run "watercooler device restore ${exclusion.id}".`;
+  const undo = `To undo this, run "watercooler devices exclusions remove ${exclusion.id}".`;
   cli.report(exclusion, `Excluded ${readingsText(exclusion)}.\n${undo}\n`);
 }
 

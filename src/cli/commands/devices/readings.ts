@@ -1,4 +1,4 @@
-// The subcommands of `device` that work with readings: showing, discovering and calibrating
+// The subcommands of `devices` that work with readings: showing, discovering and calibrating
 // devices, and choosing their channels.
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,7 +16,7 @@ import { signalQuality } from "#office/devices/shared/signal";
 import { piName } from "#office/nodes/shared/pi-name";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { formatReading, quantity, terminalFormats } from "../../format.ts";
+import { duration, formatReading, quantity, terminalFormats } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 import { stateText } from "../office/actuators.ts";
 import { deviceOf, fetchDeviceSettings, fetchDevices, fetchPis, findByNameOrId } from "./lookup.ts";
@@ -87,7 +87,7 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
   if (first === undefined)
     return cli.report(
       [],
-      'There are no devices yet. To look for some, run "watercooler device discover".\n',
+      'There are no devices yet. To look for some, run "watercooler devices discover".\n',
     );
   if (wanted === undefined) return cli.report(rows, table);
 
@@ -95,7 +95,7 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
   const text = settings && `\n${stringify({ ...settings, pi: piName(pis, settings.pi) })}`;
   const choices = (first.channels ?? []).map(({ kind, names, used }) => {
     const channelList = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
-    const command = `watercooler device channel ${first.id} ${kind} NAME`;
+    const command = `watercooler devices set-channel ${first.id} ${kind} NAME`;
     return `\nChannels for ${kind}: ${channelList}\nTo use another channel, run: ${command}\n`;
   });
 
@@ -104,10 +104,10 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
 }
 
 /** Prints the devices that the Pis have discovered, but that haven't been added yet. */
-export async function discover(cli: Cli, { wait }: { readonly wait: number }): Promise<void> {
-  if (wait > 0 && !cli.json) cli.stderr(`Looking for new devices for ${wait} seconds ...\n`);
+export async function discover(cli: Cli, { for: waitS }: { readonly for: number }): Promise<void> {
+  if (waitS > 0 && !cli.json) cli.stderr(`Looking for new devices for ${duration(waitS)} ...\n`);
 
-  const discovered = await scanForDevices(cli, wait);
+  const discovered = await scanForDevices(cli, waitS);
   const pis = await fetchPis(cli);
   const degrees = await cli.degrees();
   const table = cli.table<DiscoveredDeviceDocument>(discovered, [
@@ -122,7 +122,7 @@ export async function discover(cli: Cli, { wait }: { readonly wait: number }): P
   const none =
     "No new devices have been found so far. The Pis are still looking, so try again in a " +
     "moment.\n" +
-    `If your device doesn't appear, add it manually with "watercooler device add".\n`;
+    `If your device doesn't appear, add it manually with "watercooler devices add".\n`;
   cli.report(discovered, discovered.length === 0 ? none : table);
 }
 

@@ -24,7 +24,7 @@ export const commands = {
       .option("--new", "on first start, create a new office even if the network already has one")
       .option(
         "--join <code>",
-        'on first start, join an office with a code from "watercooler pi add"',
+        'on first start, join an office with a code from "watercooler pis add"',
       )
       .option(
         "--scan",

@@ -11,7 +11,7 @@ export const commands = {
     localCommand(command, { example: "watercooler join CODE 10.0.0.7" })
       .argument(
         "[code]",
-        'the join code, from "Add a Pi" on the dashboard or from "watercooler pi add"',
+        'the join code, from "Add a Pi" on the dashboard or from "watercooler pis add"',
       )
       .argument(
         "[address]",

@@ -16,27 +16,36 @@ import { actuatorPath } from "#office/control/shared/actuator-path";
 import { roomSchema } from "#office/rooms/schemas";
 import { besidesOverride } from "#office/thermostats/shared/next-change";
 import type { Cli } from "../../cli.ts";
-import { localTime, nextChangeLine, quantity, whyText } from "../../format.ts";
+import { forShell, localTime, nextChangeLine, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
-import { fetchThermostats, thermostatText } from "./thermostat.ts";
+import { fetchThermostats, thermostatText } from "./thermostats.ts";
 import { tryRule, tryThermostat } from "./try-rule.ts";
+
+const ACTUATOR_HELP = "the actuator's ID, name or kind (heating, cooling, ventilation or light)";
+const FROM_OPTION = [
+  "--from <time>",
+  "how long ago the preview starts, such as -7d",
+  "-30d",
+] as const;
 
 export const commands = {
   actuators(command, run) {
     apiCommand(command, { example: "watercooler actuators" }).action(run(listActuators));
+
     const action = apiAction(command);
+    action("show", "explain why a room's actuators are on or off", "lab heater")
+      .argument("<room>", "the name of the room")
+      .argument("[actuator]", `${ACTUATOR_HELP}, to explain only that actuator`)
+      .action(run(showActuators));
     action(
       "switch",
       "switch an actuator on or off with a temporary manual override",
       "lab heater on --for 2h",
     )
       .argument("<room>", "the name of the room")
-      .argument(
-        "<actuator>",
-        "the actuator's ID, name or kind (heating, cooling, ventilation or light)",
-      )
+      .argument("<actuator>", ACTUATOR_HELP)
       .addArgument(
         new Argument("<state>", "the new state, where auto cancels the override").choices([
           "on",
@@ -56,10 +65,7 @@ export const commands = {
       "lab heater",
     )
       .argument("<room>", "the name of the room")
-      .argument(
-        "<actuator>",
-        "the actuator's ID, name or kind (heating, cooling, ventilation or light)",
-      )
+      .argument("<actuator>", ACTUATOR_HELP)
       .action(run(confirm));
     action(
       "try-rule",
@@ -68,7 +74,7 @@ export const commands = {
     )
       .argument("<room>", "the name of the room")
       .argument("<rule...>", "the rule, in the same format as in your office's settings")
-      .option("--since <duration>", "how far back to look", "30d")
+      .option(...FROM_OPTION)
       .action(run(tryRule));
     action(
       "try-thermostat",
@@ -82,18 +88,8 @@ export const commands = {
       )
       .option("--eco <temperature>", "the eco temperature to try (default: the current setting)")
       .option("--cooling", "preview cooling instead of heating, in a room that has both")
-      .option("--since <duration>", "how far back to look", "30d")
+      .option(...FROM_OPTION)
       .action(run(tryThermostat));
-  },
-  why(command, run) {
-    apiCommand(command, { example: "watercooler why lab heater" })
-      .argument("<room>", "the name of the room")
-      .argument(
-        "[actuator]",
-        "explain only the actuator with this ID, name or kind (heating, cooling, ventilation " +
-          "or light)",
-      )
-      .action(run(why));
   },
 } satisfies CommandFile;
 
@@ -103,7 +99,7 @@ interface SwitchOptions {
 }
 
 const NO_ACTUATORS =
-  'There are no actuators yet. To find a plug or a relay, run "watercooler device discover".\n';
+  'There are no actuators yet. To find a plug or a relay, run "watercooler devices discover".\n';
 
 /** Prints everything that the Pis can switch. */
 async function listActuators(cli: Cli): Promise<void> {
@@ -158,7 +154,7 @@ function confirm(cli: Cli, room: string, actuator: string): Promise<void> {
 /**
  * Explains a room's thermostat and actuators, or a single actuator, with their recent switching.
  */
-async function why(cli: Cli, text: string, actuator: string | undefined) {
+async function showActuators(cli: Cli, text: string, actuator: string | undefined) {
   const typed = await resolveTypedRoom(cli, text);
   const { room } = await cli.api.get(`/v1/rooms/${encodeURIComponent(typed)}`, roomSchema);
   const thermostat = (await fetchThermostats(cli)).find((candidate) => candidate.room === room);
@@ -188,8 +184,8 @@ async function why(cli: Cli, text: string, actuator: string | undefined) {
   if (followed) parts.unshift(thermostatText(followed, degrees, titleOf(room)));
 
   const none =
-    `${titleOf(room)} has no actuators. To see the room's readings, run: watercooler rooms ` +
-    `${room}\n`;
+    `${titleOf(room)} has no actuators. To see the room's readings, run: watercooler rooms show ` +
+    `${forShell(titleOf(room))}\n`;
   const document = actuator ? actuators[0] : { actuators };
   cli.report({ ...document, thermostat: followed ?? null }, parts.join("\n") || none);
 }

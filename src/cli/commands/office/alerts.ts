@@ -34,15 +34,19 @@ export const commands = {
         wholeNumber(1, HISTORY_LENGTH.max),
       )
       .action(run(listHistory));
-    action("silence", "pause an alert's notifications", 'leak --for 4h --note "Plumber called"')
+
+    const silences = action("silences", "list the silences that haven't expired");
+    silences.action(run(listSilences));
+
+    const silenceAction = apiAction(silences);
+    silenceAction("add", "pause an alert's notifications", 'leak --for 4h --note "Plumber called"')
       .argument("<alert>", ID_HELP)
       .requiredOption("--for <duration>", "how long to pause them, such as 4h or 7d", checkDuration)
       .option("--note <text>", "the reason, for the other administrators")
       .action(run(silence));
-    action("unsilence", "end a silence, so that the alert's notifications resume", "leak")
+    silenceAction("remove", "end a silence, so that the alert's notifications resume", "leak")
       .argument("<alert>", ID_HELP)
       .action(run(unsilence));
-    action("silences", "list the silences that haven't expired").action(run(listSilences));
   },
 } satisfies CommandFile;
 

@@ -5,8 +5,8 @@ import type { Cli } from "../../cli.ts";
 import { terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { switchActuator } from "./actuators.ts";
-import { setTarget } from "./target.ts";
-import { showThermostat } from "./thermostat.ts";
+import { setTarget } from "./targets.ts";
+import { showThermostat } from "./thermostats.ts";
 
 export const commands = {
   ask(command, run) {
@@ -48,7 +48,7 @@ async function ask(cli: Cli, words: readonly string[]): Promise<void> {
   cli.stdout(`${(document as AnswerDocument).answer}\n`);
   if (alternative !== undefined) {
     const { room, kind, value } = alternative;
-    cli.stdout(`  watercooler target ${room} ${kind} ${value}C\n`);
+    cli.stdout(`  watercooler targets set ${room} ${kind} ${value}C\n`);
   }
   for (const question of suggestions ?? []) cli.stdout(`  ${question}\n`);
 }

@@ -2,26 +2,23 @@
 // on different Pis, only one change wins. The other can be restored or dismissed here.
 
 import * as v from "valibot";
-import { EXIT, ExitError } from "#base/exit";
 import { type ConflictDocument, conflictSchema } from "#office/conflicts/schemas";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
+import { apiAction, type DefineCommand } from "../../options.ts";
 
 const PATH = "/v1/conflicts";
 
-/** Lists the changes that lost to a concurrent change, or settles the conflict with a given ID. */
-export function reviewConflicts(
-  cli: Cli,
-  ids: { readonly restore?: string; readonly dismiss?: string },
-): Promise<void> {
-  if (ids.restore !== undefined && ids.dismiss !== undefined) {
-    throw new ExitError(EXIT.usage, "Use either --restore or --dismiss, not both.");
-  }
+export const addConflictCommands: DefineCommand = (settings, run) => {
+  const conflicts = apiAction(settings)(
+    "conflicts",
+    "list the changes that lost to another change made at the same time",
+  ).action(run(list));
 
-  if (ids.restore !== undefined) return restore(cli, ids.restore);
-  if (ids.dismiss !== undefined) return dismiss(cli, ids.dismiss);
-  return list(cli);
-}
+  const action = apiAction(conflicts);
+  action("restore <id>", "apply the change that lost", "ID").action(run(restore));
+  action("dismiss <id>", "keep the value that is in effect", "ID").action(run(dismiss));
+};
 
 async function list(cli: Cli): Promise<void> {
   const conflicts = await cli.api.get(PATH, v.array(conflictSchema));
@@ -49,10 +46,10 @@ function describe(conflict: ConflictDocument): string {
     field === "" ? subject : `${subject}: ${field}`,
     `  In effect:   ${current}, by ${kept.by} at ${localTime(kept.at)}`,
     `  Not applied: ${show(lost.value)}, by ${lost.by} at ${localTime(lost.at)}`,
-    `  To keep it as it is, run: watercooler settings conflicts --dismiss ${id}`,
+    `  To keep it as it is, run: watercooler settings conflicts dismiss ${id}`,
   ];
   if (conflict.can_restore) {
-    lines.push(`  To apply the other change, run: watercooler settings conflicts --restore ${id}`);
+    lines.push(`  To apply the other change, run: watercooler settings conflicts restore ${id}`);
   }
   return `${lines.join("\n")}\n`;
 }

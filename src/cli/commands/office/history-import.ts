@@ -42,7 +42,7 @@ export function addImportCommands(history: Command, run: RunWork): void {
     .argument("<file...>", "CSV files, which can be compressed with gzip, or folders of them")
     .option("-y, --yes", "import the readings without asking first")
     .option("--dry-run", "only show how the files are interpreted")
-    .option("--room <name>", "put all readings in this room", parseRoom)
+    .option("--room <room>", "put all readings in this room", parseRoom)
     .option(
       "--column <correction>",
       'correct a column, such as "T1:room=Kitchen,kind=temperature,unit=F" (can be repeated)',
@@ -59,8 +59,9 @@ export function addImportCommands(history: Command, run: RunWork): void {
       "the time zone of times that don't specify one (default: the office's time zone)",
     )
     .action(run(importFiles));
-  action("imports", "list the imports of past readings").action(run(listImports));
-  action("undo", "delete the readings of an import from all Pis", "ID")
+
+  const imports = action("imports", "list the imports of past readings").action(run(listImports));
+  apiAction(imports)("remove", "delete the readings of an import from all Pis", "ID")
     .argument("<id>", "the ID of the import")
     .action(run(undoImport));
 }
@@ -180,7 +181,8 @@ async function uploadFile(cli: Cli, { explanation, series }: UnderstoodFile) {
     });
 
     const undo =
-      result.import && `To undo the import, run "watercooler history undo ${result.import.id}".\n`;
+      result.import &&
+      `To undo the import, run "watercooler history imports remove ${result.import.id}".\n`;
     if (!cli.json) cli.stdout(`${describeResult(file, result, "en")}\n${undo ?? ""}`);
 
     const { isCopied, ...document } = result;

@@ -3,7 +3,6 @@
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { isKind } from "#base/readings/kind";
-import { parseDuration } from "#base/time/duration";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import {
   type HistoryDocument,
@@ -15,29 +14,28 @@ import { summarisePoints } from "#office/history/shared/point-figures";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { localClock, localDate, localTime, quantity } from "../../format.ts";
-import { apiCommand, type CommandFile } from "../../options.ts";
+import { apiCommand, type CommandFile, parseSeconds } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { recordedDeviceId } from "../devices/lookup.ts";
 import { addImportCommands } from "./history-import.ts";
 
+const TIME_EXAMPLES = "such as 2026-11-21T08:00:00Z or -7d (7 days before its end)";
+
 export const commands = {
   history(command, run) {
-    apiCommand(command, { example: "watercooler history meeting-room temperature --since 7d" })
+    apiCommand(command, { example: "watercooler history meeting-room temperature --from -7d" })
       .argument(
         "[room]",
         "the name of the room, or of a device if you add --device (default: all rooms)",
       )
       .argument("[kind]", "the kind of reading, such as temperature or humidity")
       .option("--device", "show the history of a device instead of a room")
-      .option("--since <duration>", "how far back to look", "24h")
-      .option(
-        "--until <time>",
-        "the end of the period, such as 2026-11-21T08:00:00Z (--since is measured back from " +
-          "this time)",
-      )
+      .option("--from <time>", `the start of the period, ${TIME_EXAMPLES}`, "-24h")
+      .option("--to <time>", "the end of the period (default: now)")
       .option(
         "--step <duration>",
         "the time between data points (default: chosen to fit the chart)",
+        parseSeconds,
       )
       .option(
         "--csv",
@@ -49,9 +47,9 @@ export const commands = {
 } satisfies CommandFile;
 
 interface HistoryOptions {
-  readonly since: string;
-  readonly until?: string;
-  readonly step?: string;
+  readonly from: string;
+  readonly to?: string;
+  readonly step?: number;
   readonly csv?: true;
   readonly device?: true;
 }
@@ -118,22 +116,13 @@ async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<vo
   cli.stdout(cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns]));
 }
 
-/** Builds the query. Its start time is relative, because the node's clock may differ from ours. */
-function buildQuery(kind: string, { since, until, step }: HistoryOptions): URLSearchParams {
-  const from = `-${wholeSeconds("--since", since, "6h, 24h or 7d")}s`;
+/** Builds the query. The Pi interprets the times, because its clock may differ from ours. */
+function buildQuery(kind: string, { from, to, step }: HistoryOptions): URLSearchParams {
   const query = new URLSearchParams({ kind, from });
-  if (until !== undefined) query.set("to", until);
-  if (step !== undefined) query.set("step", wholeSeconds("--step", step, "30s, 5min or 1h"));
+  if (to !== undefined) query.set("to", to);
+  if (step === 0) throw new ExitError(EXIT.usage, "The option --step must be at least 1s.");
+  if (step !== undefined) query.set("step", String(step));
   return query;
-}
-
-function wholeSeconds(option: string, text: string, examples: string): string {
-  const seconds = Math.round((parseDuration(text) ?? 0) / SECOND_MS);
-  if (seconds >= 1) return String(seconds);
-  throw new ExitError(
-    EXIT.usage,
-    `"${text}" is not a valid duration for ${option}. Use a value such as ${examples}.`,
-  );
 }
 
 function chart(document: HistoryDocument, degrees: Degrees, cli: Cli): string {

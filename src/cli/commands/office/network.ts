@@ -24,22 +24,20 @@ const HOST_HELP = "the host's MAC address, IP address or name";
 
 export const commands = {
   network(command, run) {
-    apiCommand(command, { example: "watercooler network 192.168.1.20" })
-      .argument(
-        "[host]",
-        "show only the hosts that match this MAC address, IP address, name, person or Pi",
-      )
-      .action(run(network));
+    apiCommand(command, { example: "watercooler network" }).action(run(listHosts));
 
     const action = apiAction(command);
+    action("show", "look up a host", "192.168.1.20")
+      .argument("<host>", "a MAC address, an IP address, or the name of a host, person or Pi")
+      .action(run(showHost));
     action("subnets", "list your office's subnets and the Pi that scans each one").action(
       run(subnets),
     );
-    action("name", "give a host a name", "192.168.1.20 Printer")
+    action("rename", "give a host a name, or change its name", "192.168.1.20 Printer")
       .argument("<host>", HOST_HELP)
-      .argument("<name>", "the new name")
+      .argument("<new-name>", "the new name")
       .action(run(giveName));
-    action("unname", "remove a host's name, and stop watching it", "Printer")
+    action("remove-name", "remove a host's name, and stop watching it", "Printer")
       .argument("<host>", HOST_HELP)
       .action(run(removeName));
     action("watch", "raise an alert when a named host disappears from the network", "Printer")
@@ -54,14 +52,15 @@ export const commands = {
 
 const hostsSchema = v.array(hostSchema);
 
-/** Prints all hosts and which subnets are covered, or only the hosts that were asked for. */
-async function network(cli: Cli, wanted: string | undefined): Promise<void> {
-  if (wanted !== undefined) {
-    const found = await lookUp(cli, wanted);
-    if (found.length === 0) throw notFound(wanted);
-    return cli.report(found, hostsText(cli, found));
-  }
+async function showHost(cli: Cli, wanted: string): Promise<void> {
+  const found = await lookUp(cli, wanted);
+  if (found.length === 0) throw notFound(wanted);
 
+  cli.report(found, hostsText(cli, found));
+}
+
+/** Prints all hosts, and which subnets are covered. */
+async function listHosts(cli: Cli): Promise<void> {
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/network"));
 
   const hosts = await cli.api.get("/v1/network", hostsSchema);
@@ -224,7 +223,7 @@ async function findNamedHost(
   const { mac, name } = await findSingleHost(cli, text);
   if (name !== undefined) return { mac, name };
 
-  const next = `To name it, run "watercooler network name ${mac} NAME".`;
+  const next = `To name it, run "watercooler network rename ${mac} NAME".`;
   throw new ExitError(EXIT.failed, `The host ${mac} hasn't been named yet. ${next}`);
 }
 
@@ -238,7 +237,7 @@ async function removeName(cli: Cli, text: string): Promise<void> {
   const { mac, name } = await findNamedHost(cli, text);
   await cli.api.send("DELETE", `/v1/network/${mac}`);
 
-  const undo = `watercooler network name ${mac} ${forShell(name)}`;
+  const undo = `watercooler network rename ${mac} ${forShell(name)}`;
   cli.report(
     { mac },
     `Removed the name of ${mac} and stopped watching it. To restore the name, run: ${undo}\n`,

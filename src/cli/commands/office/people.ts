@@ -16,7 +16,7 @@ import { whyUnknown } from "./unknown-reason.ts";
 export const commands = {
   people(command, run) {
     apiCommand(command, { example: "watercooler people" })
-      .option("--building <name>", "show only the people in this building")
+      .option("--building <building>", "show only the people in this building")
       .action(run(listPeople));
 
     const action = apiAction(command);

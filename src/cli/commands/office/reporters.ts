@@ -10,7 +10,7 @@ import { SECOND_MS } from "#base/time/time";
 import { type ReceivedDocument, receivedSchema, reporterSchema } from "#office/network/schemas";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
-import { apiAction, type RunWork, wholeNumber } from "../../options.ts";
+import { apiAction, parseSeconds, type RunWork } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";
 
 /** If the input stays open, its lines are sent after this time. */
@@ -20,7 +20,6 @@ const BATCH_MS = 2 * SECOND_MS;
  */
 const TABLE_WAITS_MAX = 30;
 const BATCH_LINES_MAX = 2_000;
-const INTERVAL_S_MAX = 3_600;
 
 export function addReporterCommands(network: Command, run: RunWork): void {
   const action = apiAction(network);
@@ -33,16 +32,20 @@ export function addReporterCommands(network: Command, run: RunWork): void {
       "--reporter <name>",
       "the name of the router or access point (default: the API token's name)",
     )
-    .option("--building <name>", "the building that the hosts are in, if the office has several")
     .option(
-      "--interval <seconds>",
-      "the number of seconds until the next report (only needed if you report less often than " +
-        "every 5 minutes)",
-      wholeNumber(1, INTERVAL_S_MAX),
+      "--building <building>",
+      "the building that the hosts are in, if the office has several",
+    )
+    .option(
+      "--interval <duration>",
+      "the time until the next report, up to 1h (only needed if it is more than 5 minutes)",
+      parseSeconds,
     )
     .action(run(report));
-  action("reporters", "list the routers and access points that report hosts").action(run(list));
-  action("remove-reporter", "remove a reporter and its hosts", "Router")
+
+  const reporters = action("reporters", "list the routers and access points that report hosts");
+  reporters.action(run(list));
+  apiAction(reporters)("remove", "remove a reporter and its hosts", "Router")
     .argument("<reporter>", "the reporter's name")
     .action(run(remove));
 }

@@ -1,4 +1,4 @@
-// Shows, adds, changes or deletes a single room. `rooms.ts` defines the command and its options.
+// The subcommands of `rooms`, which show, add, change and remove a single room.
 
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
@@ -10,40 +10,73 @@ import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import type { Cli } from "../../cli.ts";
 import { ago, formatReading, quantity, roomTitle } from "../../format.ts";
+import { apiAction, type DefineCommand } from "../../options.ts";
 import { problemLine } from "../../problem-line.ts";
 import { readLine } from "../../prompt.ts";
-import { displayRoomName, resolveTypedRoom } from "../../room-names.ts";
+import { resolveTypedRoom } from "../../room-names.ts";
 
-export interface RoomOptions {
-  readonly add?: true;
-  readonly delete?: true;
-  readonly rename?: string;
+export const addRoomCommands: DefineCommand = (rooms, run) => {
+  const action = apiAction(rooms);
+  const editAction = (usage: string, description: string) =>
+    action(usage, description, "Library --floor 2")
+      .option("--floor <floor>", "the floor that the room is on")
+      .option("--building <building>", "the building that the room is in")
+      .option("--bookable", "show the room as free when it is empty (default for a new room)")
+      .option("--no-bookable", "mark the room as a shared space, such as a kitchen")
+      .option(
+        "--calendar",
+        "connect a calendar (prompts for the iCalendar address, or reads it from standard input)",
+      );
+
+  action("show <room>", "show a room's readings and targets", "lab").action(run(showRoom));
+  editAction("add <name>", "add a room").action(run(add));
+  editAction("set <room>", "change a room's settings")
+    .option("--no-calendar", "disconnect the room's calendar")
+    .action(run(set));
+  action("rename <room> <new-name>", "rename a room", "lab Workshop").action(
+    run((cli, room: string, name: string) => set(cli, room, { name })),
+  );
+  action(
+    "remove <room>",
+    "remove a room but keep its history (move its Pis and devices out first)",
+    "lab",
+  ).action(run(remove));
+};
+
+interface RoomOptions {
+  readonly name?: string;
   readonly floor?: string;
   readonly building?: string;
   readonly calendar?: boolean;
   readonly bookable?: boolean;
 }
 
-/** Applies any changes in the options, and then prints the room with its readings and targets. */
-export async function room(cli: Cli, text: string, options: RoomOptions): Promise<void> {
-  const { rename: name, floor, building, calendar, bookable } = options;
-  if (options.delete) {
-    if ((options.add ?? name ?? floor ?? building ?? calendar ?? bookable) !== undefined) {
-      throw new ExitError(EXIT.usage, "You can't combine --delete with other changes.");
-    }
+async function showRoom(cli: Cli, text: string): Promise<void> {
+  const path = pathOf(await resolveTypedRoom(cli, text));
+  await show(cli, path, await cli.api.raw(path));
+}
 
-    const deleted = await cli.api.get(pathOf(await resolveTypedRoom(cli, text)), roomSchema);
-    await cli.api.send("DELETE", pathOf(deleted.room));
-    const done = `Deleted the room "${displayRoomName(text, deleted)}". Its history is kept.\n`;
-    return cli.report({ room: deleted.room }, done);
+async function add(cli: Cli, name: string, options: RoomOptions): Promise<void> {
+  const { floor, building, calendar, bookable } = options;
+  const added = await cli.api.post("/v1/rooms", { name, floor, building, bookable }, roomSchema);
+  await changeAndShow(cli, pathOf(added.room), calendar ? { calendar } : {});
+}
+
+async function set(cli: Cli, text: string, options: RoomOptions): Promise<void> {
+  const { name, floor, building, calendar, bookable } = options;
+  if ((name ?? floor ?? building ?? calendar ?? bookable) === undefined) {
+    throw new ExitError(EXIT.usage, "Specify what you want to change, such as --floor 2.");
   }
 
-  if (options.add) {
-    const fields = { name: name ?? text, floor, building, bookable };
-    const added = await cli.api.post("/v1/rooms", fields, roomSchema);
-    return changeAndShow(cli, pathOf(added.room), calendar ? { calendar } : {});
-  }
-  return changeAndShow(cli, pathOf(await resolveTypedRoom(cli, text)), options);
+  await changeAndShow(cli, pathOf(await resolveTypedRoom(cli, text)), options);
+}
+
+async function remove(cli: Cli, text: string): Promise<void> {
+  const found = await cli.api.get(pathOf(await resolveTypedRoom(cli, text)), roomSchema);
+  await cli.api.send("DELETE", pathOf(found.room));
+
+  const done = `Removed the room "${roomTitle(found)}". Its history is kept.\n`;
+  cli.report({ room: found.room }, done);
 }
 
 function pathOf(room: string): string {
@@ -51,7 +84,7 @@ function pathOf(room: string): string {
 }
 
 async function changeAndShow(cli: Cli, path: string, options: RoomOptions): Promise<void> {
-  const { rename: name, floor, building, calendar, bookable } = options;
+  const { name, floor, building, calendar, bookable } = options;
   if (calendar !== undefined) {
     const calendarPath = `/v1/calendars/${(await cli.api.get(path, roomSchema)).room}`;
     if (calendar)

@@ -1,8 +1,6 @@
-// The command that lists all rooms with their latest readings. If a room is named, `room.ts`
-// handles the command instead.
+// The command that lists all rooms with their latest readings. Its subcommands are in `room.ts`.
 
 import * as v from "valibot";
-import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, KINDS } from "#base/readings/kind";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
@@ -10,31 +8,12 @@ import type { Cli } from "../../cli.ts";
 import { ago, formatReading, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
-import { type RoomOptions, room, stateText } from "./room.ts";
+import { addRoomCommands, stateText } from "./room.ts";
 
 export const commands = {
   rooms(command, run) {
-    apiCommand(command, { example: "watercooler rooms meeting-room" })
-      .argument("[room]", "show only this room, with its targets")
-      .option("--add", "add a room with this name")
-      .option(
-        "--delete",
-        "delete the room but keep its history (move its Pis and devices out first)",
-      )
-      .option("--rename <name>", "rename the room")
-      .option("--floor <floor>", "set the room's floor")
-      .option("--building <building>", "set the room's building")
-      .option(
-        "--bookable",
-        "mark the room as bookable, so that it is shown as free when it is empty (default)",
-      )
-      .option("--no-bookable", "mark the room as a shared space, such as a kitchen")
-      .option(
-        "--calendar",
-        "connect a calendar (prompts for the iCalendar address, or reads it from standard input)",
-      )
-      .option("--no-calendar", "disconnect the room's calendar")
-      .action(run(rooms));
+    apiCommand(command, { example: "watercooler rooms" }).action(run(listRooms));
+    addRoomCommands(command, run);
   },
 } satisfies CommandFile;
 
@@ -51,22 +30,12 @@ const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort || kind === "lea
 );
 
 /** Prints all rooms with their newest readings. */
-async function rooms(cli: Cli, name: string | undefined, options: RoomOptions): Promise<void> {
-  if (name !== undefined) return room(cli, name, options);
-
-  const { rename, floor, building, calendar, bookable } = options;
-  if (
-    (rename ?? floor ?? building ?? calendar ?? bookable ?? options.add ?? options.delete) !==
-    undefined
-  ) {
-    throw new ExitError(EXIT.usage, "Specify the room that you want to change.");
-  }
-
+async function listRooms(cli: Cli): Promise<void> {
   if (cli.json) return cli.printJson(await cli.api.raw("/v1/rooms"));
   const documents = await cli.api.get("/v1/rooms", v.array(roomSchema));
   if (documents.length === 0) {
     return cli.stdout(
-      'There are no readings yet. To find your sensors, run "watercooler device discover".\n',
+      'There are no readings yet. To find your sensors, run "watercooler devices discover".\n',
     );
   }
 

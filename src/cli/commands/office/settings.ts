@@ -25,7 +25,7 @@ import { itemNoun } from "#office/settings/shared/item-id";
 import type { Cli } from "../../cli.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { findByNameOrId } from "../devices/lookup.ts";
-import { reviewConflicts } from "./conflicts.ts";
+import { addConflictCommands } from "./conflicts.ts";
 import { exportOffice, importOffice, readOfficeFile, withLineNumbers } from "./office-file.ts";
 
 export const commands = {
@@ -59,10 +59,7 @@ export const commands = {
         "also remove anything that the file doesn't list (only in sections that the file contains)",
       )
       .action(run(importOffice));
-    action("conflicts", "list the changes that lost to another change made at the same time")
-      .option("--restore <id>", "apply the change that lost")
-      .option("--dismiss <id>", "keep the value that is in effect")
-      .action(run(reviewConflicts));
+    addConflictCommands(command, run);
   },
 } satisfies CommandFile;
 

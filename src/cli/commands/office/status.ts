@@ -84,7 +84,7 @@ function unseenMembers(members: readonly MemberDocument[]): string {
   if (unseen.length === 0) return "";
   return (
     `These Pis have joined but have never been online: ${unseen.join(", ")}. If you don't ` +
-    'recognise them, remove them with "watercooler pi remove".\n'
+    'recognise them, remove them with "watercooler pis remove".\n'
   );
 }
 

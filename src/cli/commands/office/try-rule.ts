@@ -14,10 +14,10 @@ import { chartWidth, downsample, labelledChart } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { duration, localDate, quantity } from "../../format.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
-import { fetchThermostat, parseTemperature } from "./thermostat.ts";
+import { fetchThermostat, parseTemperature } from "./thermostats.ts";
 
 interface PreviewOptions {
-  readonly since: string;
+  readonly from: string;
   readonly comfort?: string;
   readonly eco?: string;
   readonly cooling?: true;
@@ -64,11 +64,13 @@ export async function tryThermostat(cli: Cli, text: string, options: PreviewOpti
   );
 }
 
-function checkSpan({ since }: PreviewOptions): string {
-  if (isPreviewSpan(since)) return since;
+function checkSpan({ from }: PreviewOptions): string {
+  const span = from.slice(1);
+  if (from.startsWith("-") && isPreviewSpan(span)) return span;
+
   throw new ExitError(
     EXIT.usage,
-    `--since must be ${SPAN_ALLOWED}, such as 7d, but you entered "${since}".`,
+    `You can't use "${from}" for --from. Write a minus sign and ${SPAN_ALLOWED}, such as -7d.`,
   );
 }
 

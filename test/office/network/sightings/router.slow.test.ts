@@ -126,7 +126,7 @@ test("the guide's scripts report the phones of a VLAN without a Pi", { skip }, a
   writeFileSync(leases, `0 ${PHONE_MAC} ${PHONE_IP} iPhone *\n0 ${leftMac} 192.168.20.9 left *\n`);
   addStaleEntry();
 
-  const [token = ""] = /wct_\w+/.exec(onPi(fromGuide("token create Router")).stdout) ?? [];
+  const [token = ""] = /wct_\w+/.exec(onPi(fromGuide("tokens add Router")).stdout) ?? [];
   const onRouter = fromGuide("linux-hosts.sh").replace("=TOKEN", `=${token}`);
   const fastSettings = `export PAUSE=1 PROBE_WAIT=2 LEASES=${leases} TMPDIR=${lan.folder}\n`;
   const stopScript = runIn(context, ROUTER, fastSettings + onRouter.replaceAll("/root/", ""));

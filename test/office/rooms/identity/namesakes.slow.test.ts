@@ -141,7 +141,7 @@ test("a renamed room keeps its Pi, and another room can take its former name", a
   old.measure(21, { room: "sales" });
   old.measure(25, { room: "sales-2", sensor: "other" });
   assert.match(await ask(old, "how warm is sales"), /25/);
-  assert.match(await ask(old, "set support to 22"), /watercooler target support /);
+  assert.match(await ask(old, "set support to 22"), /watercooler targets set support /);
 });
 
 test("two rooms may share a name only in different places", async (context) => {

@@ -12,15 +12,21 @@ test("after Sales is renamed to Support, commands find a new room that is called
   };
 
   await run("send", "Sales", "temperature", "21");
-  await run("rooms", "Sales", "--rename", "Support");
-  assert.match(await run("target", "sales", "20"), /^Set the temperature target for Support to /);
+  await run("rooms", "rename", "Sales", "Support");
+  assert.match(
+    await run("targets", "set", "sales", "20"),
+    /^Set the temperature target for Support to /,
+  );
 
   assert.match(await run("send", "Sales", "temperature", "21"), /^Sent to /);
-  await run("rooms", "Sales", "--add");
+  await run("rooms", "add", "Sales");
 
   // The sensor `script-sales` stays in the room that is called Support now.
   assert.match(await run("send", "Sales", "temperature", "25"), /^Sent to "Sales"/);
-  assert.match(await run("target", "sales", "23"), /^Set the temperature target for Sales to /);
+  assert.match(
+    await run("targets", "set", "sales", "23"),
+    /^Set the temperature target for Sales to /,
+  );
 
   const rooms = (await pi.get<RoomDocument[]>("/v1/rooms")) ?? [];
   const figures = rooms

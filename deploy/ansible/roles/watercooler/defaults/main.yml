@@ -7,7 +7,7 @@ watercooler_version: ""
 watercooler_name: "{{ inventory_hostname_short }}"
 watercooler_room: ""
 
-# A join code, from "watercooler pi add --uses N", or "new" for the first Pi of an office. Without
+# A join code, from "watercooler pis add --uses N", or "new" for the first Pi of an office. Without
 # one, a Pi makes an office if it sees none, and otherwise waits for "watercooler join".
 watercooler_join_code: ""
 

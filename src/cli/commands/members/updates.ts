@@ -1,4 +1,4 @@
-// The subcommands of `pi` that start, follow, resume and cancel a rollout, and that restart a Pi.
+// The subcommands of `pis` that start, follow, resume and cancel a rollout, and that restart a Pi.
 
 import { EXIT, ExitError } from "#base/exit";
 import { shortId } from "#base/id";
@@ -20,11 +20,12 @@ const ROLLOUT = "/v1/updates/rollout";
 
 export const defineUpdateActions: DefineCommand = (command, run) => {
   const action = apiAction(command);
-  action("versions", "show each Pi's version and the progress of an update", "--json").action(
-    run(versions),
-  );
-  action(
-    "update",
+  const updates = action("updates", "show each Pi's version and the progress of an update");
+  updates.action(run(versions));
+
+  const updateAction = apiAction(updates);
+  updateAction(
+    "start",
     "update all Pis a few at a time, including any whose last update was rolled back",
     "0.5.1",
   )
@@ -33,14 +34,14 @@ export const defineUpdateActions: DefineCommand = (command, run) => {
       "the version to install from the signed package source (default: the latest)",
     )
     .action(run(update));
-  action("resume", "resume a stopped update, skipping the Pis that failed", "--json").action(
+  updateAction("resume", "resume a stopped update, skipping the Pis that failed").action(
     run(resume),
   );
-  action(
+  updateAction(
     "cancel",
     "cancel the update (Pis that have already updated keep the new version)",
-    "--json",
   ).action(run(cancel));
+
   action("restart", "restart a Pi", "lab-pi")
     .argument("<pi>", "the Pi's name or ID")
     .action(run(restart));
@@ -72,13 +73,15 @@ function summary({ state, version, available, automatic_from }: UpdatesDocument)
     running: [`Updating to ${version}.`],
     stopped: [
       "The update has stopped. To continue without the Pis that failed, " +
-        'run "watercooler pi resume".',
-      'To cancel the update, run "watercooler pi cancel".',
+        'run "watercooler pis updates resume".',
+      'To cancel the update, run "watercooler pis updates cancel".',
     ],
   }[state] ?? [state];
 
   if (available !== null)
-    lines.push(`Version ${available} is available. To install it, run "watercooler pi update".`);
+    lines.push(
+      `Version ${available} is available. To install it, run "watercooler pis updates start".`,
+    );
   if (automatic_from !== null) {
     lines.push(
       "The update will start automatically on the morning of a working day after " +
@@ -112,12 +115,12 @@ async function update(cli: Cli, wanted: string | undefined): Promise<void> {
     throw new ExitError(
       EXIT.failed,
       "No newer version is available. To see the installed versions, " +
-        'run "watercooler pi versions".',
+        'run "watercooler pis updates".',
     );
   }
 
   await cli.api.send("POST", ROLLOUT, { version });
-  const next = 'To follow the progress, run "watercooler pi versions".';
+  const next = 'To follow the progress, run "watercooler pis updates".';
   const text = `Updating to ${visibleText(version)}. ${next}\n`;
   cli.report({ version }, text);
 }
@@ -131,7 +134,7 @@ function expandVersion(wanted: string, known: readonly string[]): string {
   if (found !== undefined || wanted.includes("+")) return found ?? wanted;
 
   const fix =
-    'To see the latest version, run "watercooler pi versions". To install a different version, ' +
+    'To see the latest version, run "watercooler pis updates". To install a different version, ' +
     `include its build time, as in ${wanted}+202701041200.`;
   throw new ExitError(EXIT.failed, `${wanted} is not the latest version. ${fix}`);
 }
@@ -167,7 +170,7 @@ async function restart(cli: Cli, wanted: string): Promise<void> {
     const mistake = pi === undefined ? "There is no Pi" : "There are several Pis";
     throw new ExitError(
       EXIT.failed,
-      `${mistake} called "${wanted}". To see all Pis and their IDs, run "watercooler pi list".`,
+      `${mistake} called "${wanted}". To see all Pis and their IDs, run "watercooler pis".`,
     );
   }
 

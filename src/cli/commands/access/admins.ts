@@ -5,7 +5,7 @@ import { administratorSchema, sessionSchema } from "#office/access/schemas";
 import { PASSWORD_LENGTH_MIN } from "#office/access/shared/passwords";
 import type { Cli } from "../../cli.ts";
 import { localTime, section } from "../../format.ts";
-import { apiAction, type CommandFile } from "../../options.ts";
+import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { confirm } from "../../prompt.ts";
 import { findByNameOrId } from "../devices/lookup.ts";
 import { describeItem, fetchFullAccess, formatFullAccess, reviewAfter } from "./full-access.ts";
@@ -18,19 +18,20 @@ import {
 } from "./visitors.ts";
 
 export const commands = {
-  admin(command, run) {
+  admins(command, run) {
     command.addHelpText(
       "after",
-      `\nIf you've forgotten your password, run "sudo watercooler admin password NAME" on any Pi.`,
+      `\nIf you've forgotten your password, run "sudo watercooler admins set-password NAME" on any Pi.`,
     );
+    apiCommand(command, { example: "watercooler admins" }).action(run(list));
+
     const action = apiAction(command);
-    action("list", "list the administrators").action(run(list));
     action(
       "access",
       "list the administrators, sessions, API tokens, join codes and Pis that have full access",
     ).action(run(listFullAccess));
     action("sign-out", "end one session of an administrator", "5f3a9c0e7b1d4286")
-      .argument("<session>", `the session's ID, from "watercooler admin access"`)
+      .argument("<session>", `the session's ID, from "watercooler admins access"`)
       .action(run(signOut));
     action("add", "add an administrator", "Bea")
       .argument(
@@ -46,7 +47,7 @@ export const commands = {
       .argument("<name>", "the administrator's name or ID")
       .argument("<new-name>", "the name that they will sign in with")
       .action(run(rename));
-    action("password", "set a new password, and sign the administrator out everywhere", "Bea")
+    action("set-password", "set a new password, and sign the administrator out everywhere", "Bea")
       .argument("<name>", "the administrator's name or ID")
       .option(
         PASSWORD_STDIN[0],
@@ -85,7 +86,7 @@ async function list(cli: Cli): Promise<void> {
     { title: "ADDED BY", cell: ({ created_by }) => created_by.name, dropRank: 1 },
     { title: "ID", cell: ({ id }) => id, dropRank: 2 },
   ]);
-  const none = 'There are no administrators yet. To add one, run "watercooler admin add NAME".\n';
+  const none = 'There are no administrators yet. To add one, run "watercooler admins add NAME".\n';
   cli.report(administrators, administrators.length > 0 ? table : none);
 }
 
@@ -103,7 +104,7 @@ async function signOut(cli: Cli, wanted: string): Promise<void> {
   cli.report(
     { id, name },
     `Ended this session of ${name}. If somebody else knows the password, change it with ` +
-      '"watercooler admin password".\n',
+      '"watercooler admins set-password".\n',
   );
 }
 

@@ -1,8 +1,7 @@
-// The `pi` command, which lists, adds, removes and replaces an office's Pis. Its subcommands for
-// updates are in `update.ts`.
+// The `pis` command, which lists, adds, removes and replaces an office's Pis. Its subcommands for
+// updates are in `updates.ts`.
 
 import { existsSync } from "node:fs";
-import { Option } from "commander";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { type NodeId, shortId } from "#base/id";
@@ -20,11 +19,17 @@ import {
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
-import { apiAction, type CommandFile, expiryAfter, wholeNumber } from "../../options.ts";
+import {
+  apiAction,
+  apiCommand,
+  type CommandFile,
+  expiryAfter,
+  wholeNumber,
+} from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
 import { reviewAfter } from "../access/full-access.ts";
 import { fetchDevices, findByNameOrId } from "../devices/lookup.ts";
-import { defineUpdateActions } from "./update.ts";
+import { defineUpdateActions } from "./updates.ts";
 
 const LOST_OPTION = ["--lost", "for a lost or stolen Pi, also revoke all open join codes"] as const;
 
@@ -32,18 +37,17 @@ const ADVICE_AFTER_LOSS =
   "\nAll open join codes have been revoked. Anyone who has the Pi's SD card can read the secrets " +
   "on it. Change your Wi-Fi password, the login password of your Pis, and the passwords of your " +
   "integrations, devices and administrators. Then check the list again with " +
-  '"watercooler admin access".\n';
+  '"watercooler admins access".\n';
 
 interface RemoveOptions {
   readonly lost?: true;
 }
 
 export const commands = {
-  pi(command, run) {
+  pis(command, run) {
+    apiCommand(command, { example: "watercooler pis" }).action(run(list));
+
     const action = apiAction(command);
-    action("list", "list your office's Pis or join codes", "--codes")
-      .option("--codes", "list join codes instead of Pis")
-      .action(run(list));
     action(
       "add",
       "create a join code, and print the command to run on a new Pi",
@@ -52,18 +56,9 @@ export const commands = {
       .option("--uses <n>", "how many Pis can join with the code", wholeNumber(1, USES_MAX), 1)
       .option("--expires <duration>", "how long the code is valid", "24h")
       .action(run(add));
-    action("remove", "permanently remove a Pi, or revoke a join code", "old-pi")
-      .argument(
-        "[pi]",
-        `the Pi's name or ID (with --code, an ID from "watercooler pi list --codes")`,
-      )
-      .addOption(
-        new Option(
-          "--self",
-          "remove the Pi that handles this command, such as your laptop",
-        ).conflicts("code"),
-      )
-      .option("--code", "revoke a join code, without affecting the Pis that have already used it")
+    action("remove", "permanently remove a Pi", "old-pi")
+      .argument("[pi]", "the Pi's name or ID")
+      .option("--self", "remove the Pi that handles this command, such as your laptop")
       .option(...LOST_OPTION)
       .action(run(remove));
     action(
@@ -75,6 +70,12 @@ export const commands = {
       .argument("[new]", "the name or ID of the new Pi (default: the Pi that handles this command)")
       .option(...LOST_OPTION)
       .action(run(replace));
+
+    const codes = action("codes", "list the join codes").action(run(listCodes));
+    apiAction(codes)("remove", "revoke a join code, but keep the Pis that have used it", "ID")
+      .argument("<code>", `the join code's ID, from "watercooler pis codes"`)
+      .action(run(revokeCode));
+
     defineUpdateActions(command, run);
   },
 } satisfies CommandFile;
@@ -91,9 +92,7 @@ async function fetchRows(cli: Cli, members: readonly MemberDocument[]) {
   });
 }
 
-async function list(cli: Cli, options: { readonly codes?: true }): Promise<void> {
-  if (options.codes) return listCodes(cli);
-
+async function list(cli: Cli): Promise<void> {
   const rows = await fetchRows(cli, await fetchMembers(cli));
   rows.sort((left, right) => (left.name ?? "").localeCompare(right.name ?? ""));
 
@@ -120,7 +119,7 @@ async function listCodes(cli: Cli): Promise<void> {
     codes,
     codes.length > 0
       ? table
-      : 'There are no join codes. To create one, run "watercooler pi add".\n',
+      : 'There are no join codes. To create one, run "watercooler pis add".\n',
   );
 }
 
@@ -168,13 +167,12 @@ function ownComputerText({ homedir }: Cli, code: string): string {
 async function remove(
   cli: Cli,
   given: string | undefined,
-  options: RemoveOptions & { readonly code?: true; readonly self?: true },
+  options: RemoveOptions & { readonly self?: true },
 ): Promise<void> {
   if (given === undefined && !options.self) {
     throw new ExitError(
       EXIT.usage,
-      "Name the Pi or join code to remove, or use --self. " +
-        'To see all Pis, run "watercooler pi list".',
+      "Name the Pi to remove, or use --self. " + 'To see all Pis, run "watercooler pis".',
     );
   }
   if (given !== undefined && options.self) {
@@ -182,8 +180,6 @@ async function remove(
   }
 
   const wanted = given ?? (await cli.api.get("/v1/node", selfSchema)).id;
-  if (options.code) return revokeCode(cli, wanted);
-
   const pi = await find(cli, await fetchMembers(cli), wanted);
   await removePi(cli, pi, options);
 }
@@ -272,7 +268,7 @@ async function find(
   if (only === undefined) {
     throw new ExitError(
       EXIT.failed,
-      `There is no Pi called "${wanted}". To see all Pis, run "watercooler pi list".`,
+      `There is no Pi called "${wanted}". To see all Pis, run "watercooler pis".`,
     );
   }
 

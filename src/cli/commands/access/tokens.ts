@@ -8,7 +8,7 @@ import { selfSchema } from "#office/status/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { Cli } from "../../cli.ts";
 import { localTime } from "../../format.ts";
-import { apiAction, type CommandFile, expiryAfter } from "../../options.ts";
+import { apiAction, apiCommand, type CommandFile, expiryAfter } from "../../options.ts";
 import { qr } from "../../qr.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
@@ -19,11 +19,12 @@ const ROLE_HELP =
   "(send readings and report hosts) or admin (everything)";
 
 export const commands = {
-  token(command, run) {
+  tokens(command, run) {
+    apiCommand(command, { example: "watercooler tokens" }).action(run(list));
+
     const action = apiAction(command);
-    action("list", "list the API tokens").action(run(list));
     action(
-      "create",
+      "add",
       "create an API token (its secret is shown only once)",
       '"Wall screen" --role view',
     )
@@ -37,7 +38,7 @@ export const commands = {
       )
       .option("--expires <duration>", "how long the token is valid, such as 12h or 30d", "never")
       .action(run(create));
-    action("revoke", "revoke an API token", '"Wall screen"')
+    action("remove", "revoke an API token", '"Wall screen"')
       .argument("<token>", "the token's name or ID")
       .action(run(revoke));
   },
@@ -59,7 +60,7 @@ async function list(cli: Cli): Promise<void> {
     { title: "CREATED BY", cell: ({ created_by }) => created_by.name, dropRank: 1 },
     { title: "ID", cell: ({ id }) => id },
   ]);
-  const none = 'There are no API tokens. To create one, see "watercooler token create --help".\n';
+  const none = 'There are no API tokens. To create one, see "watercooler tokens add --help".\n';
   cli.report(tokens, tokens.length > 0 ? table : none);
 }
 

@@ -1,5 +1,5 @@
-// Defines the `device` command, and implements the subcommands that add, change and remove devices.
-// The other subcommands are in `readings.ts` and `exclusions.ts`.
+// Defines the `devices` command, and implements the subcommands that add, change and remove
+// devices. The other subcommands are in `readings.ts` and `exclusions.ts`.
 
 import { EXIT, ExitError } from "#base/exit";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
@@ -11,7 +11,7 @@ import { deviceDetailsSchema } from "#office/devices/schemas";
 import { piName } from "#office/nodes/shared/pi-name";
 import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
-import { anyNumber, apiAction, type CommandFile } from "../../options.ts";
+import { apiAction, apiCommand, type CommandFile, forOption } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { exclude, listExclusions, restore } from "./exclusions.ts";
@@ -19,18 +19,19 @@ import { deviceOf, fetchDeviceSettings, fetchPis, findByNameOrId, roomsInUse } f
 import { calibrate, chooseChannel, discover, scanForDevices, show } from "./readings.ts";
 
 export const commands = {
-  device(command, run) {
+  devices(command, run) {
     command.addHelpText(
       "after",
       "\nFor all platforms and their settings, see docs/device-settings.md.",
     );
+    apiCommand(command, { example: "watercooler devices" }).action(run((cli) => show(cli)));
+
     const action = apiAction(command);
-    action("list", "list all devices with their latest readings").action(run((cli) => show(cli)));
     action("show <device>", "show a device's readings and settings", "heater").action(run(show));
     action("discover", "look for devices that you haven't added yet")
       // The default allows for MQTT devices, which only appear in a Pi's second round of discovery,
       // after up to 8 seconds.
-      .option("--wait <seconds>", "how many seconds to spend looking", anyNumber, 12)
+      .addOption(forOption("how long to look", 12))
       .action(run(discover));
 
     const editAction = (usage: string, description: string, example: string) =>
@@ -60,7 +61,7 @@ export const commands = {
       run(set),
     );
 
-    action("rename <device> <name>", "rename a device", "climate Window").action(
+    action("rename <device> <new-name>", "rename a device", "climate Window").action(
       run((cli, device: string, name: string) => set(cli, device, [], { name })),
     );
     action("move <device> <room>", "move a device to another room", "climate kitchen").action(
@@ -77,15 +78,21 @@ export const commands = {
           "next to this one",
       )
       .option("--kind <kind>", "the kind of reading to calibrate", "temperature")
-      .option("--for <seconds>", "how many seconds to measure for", anyNumber, 30)
+      .addOption(forOption("how long to measure", 30))
       .action(run(calibrate));
     action(
-      "channel <device> <kind> <name>",
+      "set-channel <device> <kind> <name>",
       "choose which reading to use if a device reports several of the same kind",
       "board temperature room",
     ).action(run(chooseChannel));
-    action(
-      "exclude <device> [kind]",
+    action("remove <device>", "remove a device but keep its history", "heater").action(run(remove));
+
+    const exclusions = action("exclusions", "list the periods in which readings are excluded");
+    exclusions.action(run(listExclusions));
+
+    const exclusionAction = apiAction(exclusions);
+    exclusionAction(
+      "add <device> [kind]",
       "exclude a period of incorrect readings from charts, reports and exports",
       'climate temperature --from 09:00 --to 11:30 --note "Left on the radiator"',
     )
@@ -97,15 +104,9 @@ export const commands = {
       .option("--to <time>", "the end of the period, in the same format (default: now)")
       .option("--note <text>", "why the readings are wrong")
       .action(run(exclude));
-    action("exclusions", "list the periods in which readings are excluded").action(
-      run(listExclusions),
-    );
-    action(
-      "restore <exclusion>",
-      "restore excluded readings, using the exclusion's ID",
-      "5f3a9c0e7b1d4286",
-    ).action(run(restore));
-    action("remove <device>", "remove a device but keep its history", "heater").action(run(remove));
+    exclusionAction("remove", "remove an exclusion, which restores its readings", "ID")
+      .argument("<exclusion>", `the exclusion's ID, from "watercooler devices exclusions"`)
+      .action(run(restore));
   },
 } satisfies CommandFile;
 

@@ -1,5 +1,6 @@
-// Parses thermostat settings from the command line, and prints thermostats.
+// The commands that list and show thermostats, and that change their settings.
 
+import { Argument } from "commander";
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
 import { groupBy } from "#base/group-by";
@@ -21,19 +22,54 @@ import {
   terminalFormats,
   usesApiFormats,
 } from "../../format.ts";
-import { roomNames } from "../../room-names.ts";
+import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 
 type Setter = (text: string, degrees: Degrees) => ThermostatUpdate;
 
 /** For each thermostat setting, converts the value that the user wrote into a request body. */
-export const SETTERS: Readonly<Record<string, Setter>> = {
+const SETTERS = {
   mode: (text) => ({ mode: oneOf(THERMOSTAT_MODES, text) }),
   comfort: (text, degrees) => ({ comfort: parseTemperature(text, degrees) }),
   "comfort-cooling": (text, degrees) => ({ comfort_cooling: parseTemperature(text, degrees) }),
   standby: (text, degrees) => ({ standby_offset: parseOffset(text, degrees) }),
   preset: (text) => ({ preset: oneOf([...PRESETS, "schedule"], text) }),
   hours: (text) => ({ hours: text === "office" ? null : parseDays(text) }),
-};
+} satisfies Record<string, Setter>;
+
+export const commands = {
+  thermostats(command, run) {
+    apiCommand(command, { example: "watercooler thermostats" }).action(run(listThermostats));
+
+    const action = apiAction(command);
+    action("show <room>", "show a thermostat's state and settings", "lab").action(
+      run(async (cli, room: string) => showThermostat(cli, await resolveTypedRoom(cli, room))),
+    );
+    action("set <room>", "change a setting of a room's thermostat", "lab mode heat")
+      .addArgument(new Argument("<setting>", "the setting to change").choices(Object.keys(SETTERS)))
+      .argument(
+        "<value...>",
+        "the new value, such as 21.5, 21C or 72F. For mode, use off, heat, cool or auto. For " +
+          "preset, use comfort, eco or schedule. Write hours as mon-fri 09:00-17:00 or sat " +
+          "closed, or use office to follow the office's hours. For standby, use off or a number " +
+          "of degrees, such as 2C or 4F",
+      )
+      .action(run(set));
+  },
+} satisfies CommandFile;
+
+async function set(
+  cli: Cli,
+  text: string,
+  setting: keyof typeof SETTERS,
+  words: readonly string[],
+): Promise<void> {
+  const { room } = await fetchThermostat(cli, await resolveTypedRoom(cli, text));
+  const update = SETTERS[setting](words.join(" "), await cli.degrees());
+
+  await cli.api.send("PATCH", `/v1/thermostats/${room}`, update);
+  await showThermostat(cli, room);
+}
 
 function oneOf<const Word extends string>(words: readonly Word[], text: string): Word {
   if (words.includes(text as Word)) return text as Word;
@@ -80,7 +116,7 @@ export const fetchThermostats = (cli: Cli) =>
 export const fetchThermostat = (cli: Cli, room: string) =>
   cli.api.get(`/v1/thermostats/${encodeURIComponent(room)}`, thermostatSchema);
 
-export async function listThermostats(cli: Cli): Promise<void> {
+async function listThermostats(cli: Cli): Promise<void> {
   const thermostats = await fetchThermostats(cli);
   const degrees = await cli.degrees();
   const shown = (value: number | null) => (value === null ? "-" : quantity(value, "degC", degrees));
@@ -97,7 +133,7 @@ export async function listThermostats(cli: Cli): Promise<void> {
 
   const none =
     "There are no thermostats yet. To create one, add a heater or an air conditioner with " +
-    '"watercooler device add".\n';
+    '"watercooler devices add".\n';
   cli.report(thermostats, thermostats.length === 0 ? none : table);
 }
 
@@ -139,7 +175,7 @@ export function thermostatText(
 ): string {
   const { mode, modes, action } = thermostat;
   const doing = thermostat.state === "off" || thermostat.state === "unknown" ? "" : `${action}. `;
-  const command = `sudo watercooler target ${forShell(title)} mode ${modes.at(-1)}`;
+  const command = `sudo watercooler thermostats set ${forShell(title)} mode ${modes.at(-1)}`;
   const hint = `To turn it on, run: ${command}\n`;
   const text = `Thermostat in ${title}: ${doing}${explanation(thermostat, degrees)}\n`;
   return mode === "off" ? text + hint : text;

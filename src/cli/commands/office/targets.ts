@@ -1,0 +1,147 @@
+// The commands that list, set and remove the rooms' targets, such as a temperature for today.
+
+import * as v from "valibot";
+import { EXIT, ExitError } from "#base/exit";
+import { isRoomKind, ROOM_KINDS } from "#base/readings/kind";
+import { ok } from "#base/result";
+import { asSentence } from "#base/text/as-sentence";
+import { isRoomName, roomKey } from "#base/text/room-name";
+import { roomSchema, roomTargetSchema } from "#office/rooms/schemas";
+import { parseTarget } from "#office/rooms/shared/target-value";
+import type { Cli } from "../../cli.ts";
+import { ApiError } from "../../client.ts";
+import { forShell, quantity, roomTitle } from "../../format.ts";
+import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
+import { displayRoomName, resolveTypedRoom, roomNames } from "../../room-names.ts";
+import { fetchThermostats, thermostatText } from "./thermostats.ts";
+
+const KIND_HELP = "the kind of reading, such as temperature (the default), humidity or co2";
+
+export const commands = {
+  targets(command, run) {
+    apiCommand(command, { example: "watercooler targets" }).action(run(listTargets));
+
+    const action = apiAction(command);
+    action("set", "set a target (a thermostat follows it until midnight)", "meeting-room 21")
+      .argument("<room>", "the name of the room")
+      .argument("[kind]", KIND_HELP)
+      .argument("[value...]", "the new value, such as 21.5, 21C or 72F (or yes or no for motion)")
+      .option("--allow-new-room", "set the target even if the room doesn't exist yet")
+      .action(run(set));
+    action("remove", "remove a target, so that the thermostat follows its schedule again", "lab")
+      .argument("<room>", "the name of the room")
+      .argument("[kind]", KIND_HELP)
+      .action(run(remove));
+  },
+} satisfies CommandFile;
+
+interface TargetOptions {
+  readonly allowNewRoom?: true;
+}
+
+async function listTargets(cli: Cli): Promise<void> {
+  const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
+  const targets = rooms.flatMap(({ room, targets: byKind }) =>
+    Object.entries(byKind).map(([kind, target]) => ({ room, kind, ...target })),
+  );
+  const [degrees, titleOf] = await Promise.all([cli.degrees(), roomNames(cli)]);
+
+  const table = cli.table(targets, [
+    { title: "ROOM", cell: ({ room }) => titleOf(room) },
+    { title: "KIND", cell: ({ kind }) => kind },
+    { title: "TARGET", cell: ({ value, unit }) => quantity(value, unit, degrees) },
+  ]);
+  const none =
+    'No targets are set. To see the scheduled temperatures, run "watercooler thermostats".\n';
+  cli.report(targets, targets.length > 0 ? table : none);
+}
+
+async function set(
+  cli: Cli,
+  room: string,
+  first: string | undefined,
+  others: readonly string[],
+  options: TargetOptions,
+): Promise<void> {
+  // The kind is optional. No kind starts with a digit, so such a word must be a temperature.
+  const isValue = /^\d/.test(first ?? "");
+  const [kind, ...words] = isValue ? ["temperature", first, ...others] : [first, ...others];
+  if (kind === undefined || words.length === 0) {
+    throw new ExitError(
+      EXIT.usage,
+      'Specify a value for the target, as in "watercooler targets set lab 21".',
+    );
+  }
+
+  await setTarget(cli, await resolveTypedRoom(cli, room), kind, words.join(" "), options);
+}
+
+async function remove(cli: Cli, room: string, kind: string | undefined): Promise<void> {
+  await setTarget(cli, await resolveTypedRoom(cli, room), kind ?? "temperature", undefined);
+}
+
+/**
+ * Sets a target from a value as the user wrote it, such as "72F". Without a value, it clears it.
+ */
+export async function setTarget(
+  cli: Cli,
+  roomName: string,
+  kind: string,
+  written: string | undefined,
+  { allowNewRoom }: TargetOptions = {},
+): Promise<void> {
+  if (!isRoomKind(kind)) {
+    throw new ExitError(
+      EXIT.failed,
+      `You can't set that kind of target. Use one of these: ${ROOM_KINDS.join(", ")}. ` +
+        `To change a thermostat's settings, use "watercooler thermostats set".`,
+    );
+  }
+
+  const degrees = await cli.degrees();
+  const value = written === undefined ? ok(null) : parseTarget(kind, written, degrees);
+  if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
+
+  const path = `/v1/rooms/${encodeURIComponent(roomName)}`;
+  const existing = await cli.api.get(path, roomSchema).catch((error: unknown) => {
+    if (!(error instanceof ApiError) || error.status !== 404) throw error;
+    if (written === undefined) throw error;
+    if (allowNewRoom && isRoomName(roomName)) return undefined;
+    throw new ExitError(
+      EXIT.failed,
+      `${asSentence(error.message)} To create the room, add --allow-new-room.`,
+    );
+  });
+
+  const room = existing?.room ?? roomKey(roomName);
+  const name = displayRoomName(roomName, existing);
+  const targetPath = `/v1/targets/${encodeURIComponent(existing?.room ?? roomName)}/${kind}`;
+  if (value.value !== null) {
+    await cli.api.send("PUT", existing ? targetPath : `${targetPath}?create=yes`, {
+      value: value.value,
+    });
+  } else if (existing) await cli.api.send("DELETE", targetPath);
+
+  const thermostats = kind === "temperature" ? await fetchThermostats(cli) : [];
+  const thermostat = thermostats.find((candidate) => candidate.room === existing?.room);
+  const note = thermostat
+    ? thermostatText(thermostat, degrees, roomTitle(existing ?? { room, name: "" }))
+    : "";
+  if (value.value === null) {
+    const cleared = `Cleared the ${kind} target for ${name}.\n`;
+    return cli.report({ room, kind, value: null }, cleared + note);
+  }
+
+  const stored = await cli.api.get(targetPath, roomTargetSchema);
+  const amount = quantity(stored.value, stored.unit, degrees);
+  const shown = `Set the ${kind} target for ${name} to ${amount}`;
+  const roomArgument = roomKey(name) === room ? room : forShell(name);
+  const comfort =
+    "To make this the comfort temperature, run: " +
+    `sudo watercooler thermostats set ${roomArgument} comfort ${written}`;
+  const lasts = thermostat ? ` until midnight. ${comfort}` : ".";
+  // Skip the warning if there is a thermostat. If it is off, `note` already says so, and explains
+  // how to turn it on.
+  if (stored.warning !== undefined && !thermostat) cli.stderr(`warning: ${stored.warning}\n`);
+  cli.report(stored, `${shown}${lasts}\n${thermostat?.state === "today" ? "" : note}`);
+}
