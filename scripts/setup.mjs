@@ -138,6 +138,15 @@ function prepareSqlite() {
     return;
   }
 
+  // From Node.js 24.19 on, version 12 crashes when one of its objects is garbage-collected.
+  if (major >= 24) {
+    fail(
+      `SQLite can't be loaded with Node.js ${process.versions.node} on this computer. ` +
+        'Run "npm ci --include=dev" and try again. If that fails too, use Node.js 22, for which ' +
+        "SQLite can be compiled.",
+    );
+  }
+
   rmSync(dirname(SQLITE_LINK), { recursive: true, force: true });
   const needsOptimised = process.argv.includes("--optimised-sqlite");
   const isTooSlow = needsOptimised && existsSync(UNOPTIMISED_FILE);

@@ -13,7 +13,6 @@ import {
   schemaVersion,
   VERSIONS_TABLE,
 } from "./migrations.ts";
-import { pin, readPragma, setPragma } from "./pin.ts";
 import { Rows } from "./rows.ts";
 
 /**
@@ -61,7 +60,7 @@ export function connect(
   // Check the version before SQLite opens the file, because opening it would already write to it.
   if (age === "old" && wasMigrated(path)) refuseNewer(headerVersion(path), steps.length);
   repairWriteVersion(path);
-  const db = pin(new SQLite(path, { timeout: BUSY_MS_MAX, fileMustExist: true }));
+  const db = new SQLite(path, { timeout: BUSY_MS_MAX, fileMustExist: true });
   try {
     configure(db);
     check(db);
@@ -79,29 +78,29 @@ export function connect(
 }
 
 function configure(db: Database): void {
-  setPragma(db, `page_size = ${PAGE_BYTES}`);
+  db.pragma(`page_size = ${PAGE_BYTES}`);
   // In exclusive mode, SQLite keeps the WAL index in memory. Otherwise, the index is a
   // memory-mapped file, and a full or failing disk would kill the process.
-  setPragma(db, "locking_mode = EXCLUSIVE");
-  setPragma(db, "mmap_size = 0");
-  if (readPragma(db, "journal_mode = WAL") !== "wal") {
+  db.pragma("locking_mode = EXCLUSIVE");
+  db.pragma("mmap_size = 0");
+  if (db.pragma("journal_mode = WAL", { simple: true }) !== "wal") {
     throw new Damage("it can't be switched to write-ahead logging");
   }
   // Set this explicitly, because better-sqlite3 defaults to NORMAL in WAL mode.
-  setPragma(db, "synchronous = FULL");
+  db.pragma("synchronous = FULL");
   // Deleted data is overwritten with zeros.
-  setPragma(db, "secure_delete = ON");
-  setPragma(db, `wal_autocheckpoint = ${LOG_PAGES_MAX}`);
-  setPragma(db, `journal_size_limit = ${LOG_FILE_BYTES_MAX}`);
-  setPragma(db, `cache_size = -${CACHE_KIB_MAX}`);
-  setPragma(db, "temp_store = MEMORY");
-  setPragma(db, "cell_size_check = ON");
+  db.pragma("secure_delete = ON");
+  db.pragma(`wal_autocheckpoint = ${LOG_PAGES_MAX}`);
+  db.pragma(`journal_size_limit = ${LOG_FILE_BYTES_MAX}`);
+  db.pragma(`cache_size = -${CACHE_KIB_MAX}`);
+  db.pragma("temp_store = MEMORY");
+  db.pragma("cell_size_check = ON");
   // Acquire the exclusive lock now instead of at the first write.
   db.exec("BEGIN IMMEDIATE; COMMIT");
 }
 
 function check(db: Database): void {
-  const result = readPragma(db, "quick_check(1)");
+  const result = db.pragma("quick_check(1)", { simple: true });
   if (result !== "ok") throw new Damage(String(result).replaceAll("\n", " "));
 }
 
@@ -111,7 +110,7 @@ function updateSchema(db: Database, version: number, steps: readonly Step[]): vo
   refuseNewer(version, steps.length);
   migrate(db, steps);
   // Run a checkpoint, so that `headerVersion` can read the new version without the WAL.
-  setPragma(db, "wal_checkpoint(TRUNCATE)");
+  db.pragma("wal_checkpoint(TRUNCATE)");
 }
 
 function refuseNewer(version: number, highest: number): void {

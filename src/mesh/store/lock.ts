@@ -4,7 +4,6 @@
 import SQLite from "better-sqlite3";
 import { err, ok, type Result } from "#base/result";
 import { codeOf } from "./failure.ts";
-import { pin } from "./pin.ts";
 
 /** Why a store can't be locked. */
 interface LockFailure {
@@ -14,7 +13,10 @@ interface LockFailure {
   readonly isHeld: boolean;
 }
 
-/** A held lock. It is released by `release`, or when the process exits for any reason. */
+/**
+ * A held lock. It is released by `release`, or when the process exits for any reason. Keep a
+ * reference to it, because garbage collection releases it too.
+ */
 export interface Lock {
   release(): void;
 }
@@ -29,7 +31,7 @@ export interface Lock {
 export function acquireLock(path: string): Result<Lock, LockFailure> {
   let db: SQLite.Database | undefined;
   try {
-    db = pin(new SQLite(`${path}.lock`, { timeout: 0 }));
+    db = new SQLite(`${path}.lock`, { timeout: 0 });
     // With the journal in memory, nothing is written, so this also works on a full disk.
     db.exec("PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
   } catch (error) {

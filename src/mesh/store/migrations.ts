@@ -2,7 +2,6 @@
 // designed to make a flipped bit detectable.
 
 import type { Database } from "better-sqlite3";
-import { pin, readPragma, setPragma } from "./pin.ts";
 
 /**
  * The SQL that migrates a database from one schema version to the next. Never change a step that
@@ -60,7 +59,7 @@ export function named(columns: string): string {
 }
 
 export function schemaVersion(db: Database): number {
-  return readPragma(db, "user_version") as number;
+  return db.pragma("user_version", { simple: true }) as number;
 }
 
 /**
@@ -70,15 +69,15 @@ export function schemaVersion(db: Database): number {
 export function repairVersion(db: Database): number {
   const stored = schemaVersion(db);
   const found = versionOfTables(db);
-  if (stored !== found) setPragma(db, `user_version = ${found}`);
+  if (stored !== found) db.pragma(`user_version = ${found}`);
   return found;
 }
 
 function versionOfTables(db: Database): number {
-  const named = pin(db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'")).all();
+  const named = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all();
   if (named.length === 0) return 0;
   if (!named.some((row) => (row as { name: string }).name === VERSIONS_TABLE)) return 1;
-  const newest = pin(db.prepare(`SELECT max(version) AS version FROM ${VERSIONS_TABLE}`)).get();
+  const newest = db.prepare(`SELECT max(version) AS version FROM ${VERSIONS_TABLE}`).get();
   return (newest as { version: number | null }).version ?? 1;
 }
 
@@ -90,12 +89,12 @@ export function migrate(db: Database, steps: readonly Step[]): void {
     db.transaction(() => {
       db.exec(step);
       if (at > 0) recordVersion(db, at + 1);
-      setPragma(db, `user_version = ${at + 1}`);
+      db.pragma(`user_version = ${at + 1}`);
     })();
   }
 }
 
 function recordVersion(db: Database, version: number): void {
   db.exec(`CREATE TABLE IF NOT EXISTS ${VERSIONS_TABLE} (version INTEGER PRIMARY KEY) STRICT`);
-  pin(db.prepare(`INSERT OR REPLACE INTO ${VERSIONS_TABLE} VALUES (?)`)).run(version);
+  db.prepare(`INSERT OR REPLACE INTO ${VERSIONS_TABLE} VALUES (?)`).run(version);
 }

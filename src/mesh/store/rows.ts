@@ -5,7 +5,6 @@ import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
 import type { Address, NodeId } from "#base/id";
 import { named } from "./migrations.ts";
-import { pin } from "./pin.ts";
 import type { Batch, OriginChange, Snapshot, StoredEntry } from "./port.ts";
 
 /** The maximum number of remembered peers. We keep those that were connected most recently. */
@@ -47,7 +46,7 @@ export class Rows {
   readonly commit: (batch: Batch) => void;
 
   constructor(db: Database) {
-    this.statements = pin(prepare(db));
+    this.statements = prepare(db);
     this.commit = db.transaction((batch: Batch) => this.write(batch));
   }
 
@@ -64,7 +63,7 @@ export class Rows {
       byNumber.set(number, list);
       return { origin, coverage, entries: list };
     });
-    for (const row of pin(entries.iterate())) {
+    for (const row of entries.iterate()) {
       const { key, heard_wall_ms: heardWallMs } = row;
       // Copy the bytes, because a Buffer from the native addon has extra memory overhead.
       const body = new Uint8Array(row.body);
@@ -86,18 +85,18 @@ export class Rows {
   damage(): string | undefined {
     const { origins, entries, peers, meta } = this.statements;
     const names = new Map<number, string>();
-    for (const row of pin(origins.iterate())) {
+    for (const row of origins.iterate()) {
       names.set(row.number, row.origin);
       if (row.sum !== sumOfOrigin(row)) return "an origin's row does not match its checksum";
     }
-    for (const row of pin(entries.iterate())) {
+    for (const row of entries.iterate()) {
       const sum = sumOfEntry(names.get(row.origin) ?? "", row, row.heard_wall_ms);
       if (row.sum !== sum) return "an entry's row does not match its checksum";
     }
-    for (const row of pin(peers.iterate())) {
+    for (const row of peers.iterate()) {
       if (row.sum !== sumOfPeer(row)) return "a peer's row does not match its checksum";
     }
-    for (const row of pin(meta.iterate())) {
+    for (const row of meta.iterate()) {
       if (row.sum !== sumOfMeta(row)) return "a metadata row does not match its checksum";
     }
     return undefined;
@@ -134,11 +133,9 @@ export class Rows {
   }
 }
 
-// Each statement is pinned as soon as it exists, because preparing a later statement can throw if
-// the file is corrupt.
 function prepare(db: Database) {
   const select = <Row>(columns: string, from: string) =>
-    pin(db.prepare<[], Row>(`SELECT ${named(`${columns}, sum`)} FROM ${from}`));
+    db.prepare<[], Row>(`SELECT ${named(`${columns}, sum`)} FROM ${from}`);
   return {
     origins: select<OriginRow>("origin, number, coverage", "origins ORDER BY number"),
     entries: select<EntryRow>(
@@ -149,30 +146,26 @@ function prepare(db: Database) {
     meta: select<MetaRow>("key, value", "meta"),
     numberOf: single<[string]>(db, "SELECT number FROM origins WHERE origin = ?"),
     highest: single<[]>(db, "SELECT MAX(number) FROM origins"),
-    setOrigin: pin(db.prepare("INSERT OR REPLACE INTO origins VALUES (?, ?, ?, ?)")),
-    put: pin(db.prepare("INSERT OR REPLACE INTO entries VALUES (?, ?, ?, ?, ?, ?)")),
-    drop: pin(db.prepare("DELETE FROM entries WHERE origin = ? AND key = ?")),
-    forgetEntries: pin(
-      db.prepare(
-        "DELETE FROM entries WHERE origin = (SELECT number FROM origins WHERE origin = ?)",
-      ),
+    setOrigin: db.prepare("INSERT OR REPLACE INTO origins VALUES (?, ?, ?, ?)"),
+    put: db.prepare("INSERT OR REPLACE INTO entries VALUES (?, ?, ?, ?, ?, ?)"),
+    drop: db.prepare("DELETE FROM entries WHERE origin = ? AND key = ?"),
+    forgetEntries: db.prepare(
+      "DELETE FROM entries WHERE origin = (SELECT number FROM origins WHERE origin = ?)",
     ),
-    forgetOrigin: pin(db.prepare("DELETE FROM origins WHERE origin = ?")),
-    peer: pin(db.prepare("INSERT OR REPLACE INTO peers VALUES (?, ?, ?, ?)")),
-    trimPeers: pin(
-      db.prepare(
-        `DELETE FROM peers WHERE id IN
+    forgetOrigin: db.prepare("DELETE FROM origins WHERE origin = ?"),
+    peer: db.prepare("INSERT OR REPLACE INTO peers VALUES (?, ?, ?, ?)"),
+    trimPeers: db.prepare(
+      `DELETE FROM peers WHERE id IN
            (SELECT id FROM peers ORDER BY last_linked_wall_ms DESC LIMIT -1 OFFSET ?)`,
-      ),
     ),
-    setMeta: pin(db.prepare("INSERT OR REPLACE INTO meta VALUES (?, ?, ?)")),
+    setMeta: db.prepare("INSERT OR REPLACE INTO meta VALUES (?, ?, ?)"),
     changes: single<[]>(db, "SELECT total_changes()"),
   };
 }
 
 /** Prepares a statement that returns a single number or nothing. */
 function single<Parameters extends unknown[]>(db: Database, sql: string) {
-  return pin(db.prepare<Parameters, number | null>(sql).pluck());
+  return db.prepare<Parameters, number | null>(sql).pluck();
 }
 
 // Encoding the parts as JSON keeps them separate, so different rows never produce the same text.

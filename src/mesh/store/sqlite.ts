@@ -12,7 +12,6 @@ import { copyDatabase } from "./copy.ts";
 import { codeOf, failureOf, invalidatesConnection } from "./failure.ts";
 import { acquireLock, type Lock } from "./lock.ts";
 import { SCHEMA_VERSION } from "./migrations.ts";
-import { readPragma, setPragma } from "./pin.ts";
 import type {
   Batch,
   Copyable,
@@ -120,7 +119,7 @@ export class SqliteStore implements Store, Copyable {
    */
   private setDurability(durability: Durability): void {
     if (this.synchronous === durability) return;
-    setPragma(this.connection.db, `synchronous = ${durability === "durable" ? "FULL" : "NORMAL"}`);
+    this.connection.db.pragma(`synchronous = ${durability === "durable" ? "FULL" : "NORMAL"}`);
     this.synchronous = durability;
   }
 
@@ -136,14 +135,14 @@ export class SqliteStore implements Store, Copyable {
   }
 
   private forceWrite(): void {
-    setPragma(this.connection.db, `user_version = ${SCHEMA_VERSION}`);
+    this.connection.db.pragma(`user_version = ${SCHEMA_VERSION}`);
   }
 
   /** Truncates the WAL to remove deleted data. If this fails, the next durable commit retries. */
   private emptyLog(): void {
     this.wipe((db) => {
       // The first column is "busy", which is 0 if the checkpoint completed.
-      this.hasResidue = readPragma(db, "wal_checkpoint(TRUNCATE)") !== 0;
+      this.hasResidue = db.pragma("wal_checkpoint(TRUNCATE)", { simple: true }) !== 0;
     });
   }
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import test, { type TestContext } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { silentLog } from "#base/log";
 import { ok } from "#base/result";
 import { backUp } from "#daemon/backup/back-up";
@@ -30,18 +31,29 @@ function runningNode(context: TestContext, history: Copyable = { copyTo: async (
   return { data, store, copies, timers, folder: join(data, `backup-${REQUEST.id}`) };
 }
 
+/** Waits until a copy has begun. It advances by one step in each turn of the event loop. */
+async function waitForFirstPages(path: string): Promise<void> {
+  while (!existsSync(path)) await setImmediate();
+
+  // The first step only counts the pages.
+  await setImmediate();
+  await setImmediate();
+}
+
 test("a database copy includes the changes and deletions made while it is being written", async (t) => {
   const { store, folder } = runningNode(t);
-  store.commit({ meta: { mark: "Deleted Name", large: "x".repeat(2_000_000) } }, "durable");
+  store.commit({ meta: { mark: "Deleted Name", large: "x".repeat(4_000_000) } }, "durable");
   mkdirSync(folder);
 
   const copying = store.copyTo(join(folder, "state.db"));
+  await waitForFirstPages(join(folder, "state.db"));
   store.commit({ meta: { mark: "b" }, scrub: "file" }, "durable");
   await copying;
   assert.ok(!readFileSync(join(folder, "state.db")).includes("Deleted Name"));
   assert.equal(markIn(folder), "b");
 
   const cancelled = store.copyTo(join(folder, "other.db"));
+  await waitForFirstPages(join(folder, "other.db"));
   rmSync(folder, { recursive: true });
   await assert.rejects(cancelled, /cancelled/);
 });

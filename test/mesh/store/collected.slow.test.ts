@@ -8,9 +8,9 @@ import { fileURLToPath } from "node:url";
 import { WITH_TSX } from "../../support/repository.ts";
 
 const PROGRAM = fileURLToPath(new URL("./store-at-rest.ts", import.meta.url));
-/** Without `keep`, the process crashes within 1 s on Node 24.19 and newer. */
 const LIMIT_MS = 60_000;
 
+// With better-sqlite3 12 on Node.js 24.19 or later, the process crashes within a second.
 test("garbage collection does not crash an idle process that has used a store", () => {
   const folder = mkdtempSync(join(tmpdir(), "watercooler-collected-"));
   const args = [WITH_TSX, PROGRAM, join(folder, "state.db")];

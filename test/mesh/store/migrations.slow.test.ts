@@ -7,7 +7,6 @@ import { silentLog } from "#base/log";
 import { connect, NewerSchema } from "#mesh/store/connection";
 import { migrate, STATE_STEPS, type Step } from "#mesh/store/migrations";
 import { openStore } from "#mesh/store/open";
-import { pin, readPragma, setPragma } from "#mesh/store/pin";
 import type { Snapshot } from "#mesh/store/port";
 import { prepareHistory } from "#office/history/storage/file-rows";
 import { tempFolder } from "../../daemon/backup/backup-files.ts";
@@ -39,14 +38,14 @@ function makeStore(path: string): Snapshot {
 
 /** Migrates a database to the next version. */
 function upgrade(path: string): void {
-  const db = pin(new SQLite(path));
+  const db = new SQLite(path);
   migrate(db, STEPS);
   db.close();
 }
 
 function columns(path: string, what: string): unknown {
-  const db = pin(new SQLite(path));
-  const rows = pin(db.prepare(what)).all();
+  const db = new SQLite(path);
+  const rows = db.prepare(what).all();
   db.close();
   return rows;
 }
@@ -89,7 +88,7 @@ test("the next version migrates a database of this version", (t) => {
 test("after a rollback, this version keeps a table that was added without a step", (t) => {
   const path = join(tempFolder(t), "state.db");
   const snapshot = makeStore(path);
-  const db = pin(new SQLite(path));
+  const db = new SQLite(path);
   db.exec("CREATE TABLE later (what TEXT); INSERT INTO later VALUES ('kept')");
   db.close();
 
@@ -119,8 +118,8 @@ test("a schema number that does not match the tables is corrected", (t) => {
     assert.equal(readFileSync(path).readInt32BE(60), STATE_STEPS.length);
   }
   upgrade(path);
-  const newer = pin(new SQLite(path));
-  setPragma(newer, "user_version = 1");
+  const newer = new SQLite(path);
+  newer.pragma("user_version = 1");
   newer.close();
   assertRefused(path);
 });
@@ -130,7 +129,7 @@ test("a newer database is refused, and not changed", (t) => {
   for (const steps of [STEPS, [...STEPS, ""]]) {
     rmSync(path, { force: true });
     makeStore(path);
-    const db = pin(new SQLite(path));
+    const db = new SQLite(path);
     migrate(db, steps);
     db.close();
 
@@ -143,10 +142,10 @@ test("a newer database is refused, and not changed", (t) => {
 /** The files of a database whose last change is in the log, but not yet in the database. */
 function filesDuring(from: string, to: string, change: (db: Database) => void) {
   copyFileSync(from, to);
-  const db = pin(new SQLite(to));
-  setPragma(db, "locking_mode = EXCLUSIVE");
-  assert.equal(readPragma(db, "journal_mode = WAL"), "wal");
-  setPragma(db, "wal_autocheckpoint = 0");
+  const db = new SQLite(to);
+  db.pragma("locking_mode = EXCLUSIVE");
+  assert.equal(db.pragma("journal_mode = WAL", { simple: true }), "wal");
+  db.pragma("wal_autocheckpoint = 0");
   change(db);
   const before = readFileSync(from);
   const log = readFileSync(`${to}-wal`);
@@ -198,7 +197,7 @@ test("a power cut during a migration loses no data", (t) => {
 });
 
 test("the history's database is migrated too, and a newer one is refused", (t) => {
-  const db = pin(new SQLite(join(tempFolder(t), "history.db")));
+  const db = new SQLite(join(tempFolder(t), "history.db"));
   assert.equal(prepareHistory(db), "ready");
   db.exec("INSERT INTO series VALUES (1, 'o', 's', 'co2', 'r')");
 
@@ -206,8 +205,8 @@ test("the history's database is migrated too, and a newer one is refused", (t) =
   assert.equal(prepareHistory(db, ["", "ALTER TABLE series ADD COLUMN unit TEXT"]), "ready");
   assert.equal(prepareHistory(db), "newer");
 
-  assert.equal(readPragma(db, "user_version"), 2);
-  const rows = pin(db.prepare("SELECT room, unit FROM series")).all();
+  assert.equal(db.pragma("user_version", { simple: true }), 2);
+  const rows = db.prepare("SELECT room, unit FROM series").all();
   assert.deepEqual(rows, [{ room: "r", unit: null }]);
   db.close();
 });

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import SQLite from "better-sqlite3";
 import { createEntryCodec, IdentityTable } from "#mesh/protocol/replica/entry-codec";
-import { pin } from "#mesh/store/pin";
 import type { Pi } from "./pi.ts";
 
 interface Row {
@@ -45,10 +44,10 @@ export class Dots {
 
 function dotsIn(path: string): readonly (readonly [string, string])[] {
   try {
-    const db = pin(new SQLite(path, { fileMustExist: true }));
+    const db = new SQLite(path, { fileMustExist: true });
     try {
       const codec = createEntryCodec(new IdentityTable());
-      const query = pin(db.prepare<[], Row>("SELECT body, signature FROM entries"));
+      const query = db.prepare<[], Row>("SELECT body, signature FROM entries");
       const rows = query.all();
       return rows.flatMap(({ body, signature }) => {
         const entry = codec.decode(new Uint8Array(body), new Uint8Array(signature));

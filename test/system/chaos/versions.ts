@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import SQLite from "better-sqlite3";
 import { schemaVersion } from "#mesh/store/migrations";
-import { pin } from "#mesh/store/pin";
 import { PROGRAM } from "../../support/cli-harness.ts";
 import type { Dots } from "./dots.ts";
 import type { Pi } from "./pi.ts";
@@ -38,7 +37,7 @@ export async function changeVersion(
 
 function leaveLaterTable(path: string): void {
   if (!existsSync(path)) return;
-  const db = pin(new SQLite(path));
+  const db = new SQLite(path);
   try {
     // Ignore a file whose schema the node has not created yet.
     if (schemaVersion(db) > 0) db.exec(LATER_TABLE);

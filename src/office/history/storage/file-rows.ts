@@ -7,7 +7,6 @@ import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
 import type { Millis } from "#base/time/time";
 import { migrate, named, repairVersion, type Step } from "#mesh/store/migrations";
-import { pin } from "#mesh/store/pin";
 import type { DayRow, HistoryBatch, Seal, SegmentHead, SegmentId, TierSize } from "./file-port.ts";
 import { hasImportTables, prepareImportRows } from "./import-rows.ts";
 import type { SeriesName } from "./segment.ts";
@@ -143,7 +142,7 @@ interface CoverParameters {
 export type Statements = ReturnType<typeof prepareStatements>;
 
 export function prepareStatements(db: Database) {
-  const sql = <In extends unknown[], Out = never>(text: string) => pin(db.prepare<In, Out>(text));
+  const sql = <In extends unknown[], Out = never>(text: string) => db.prepare<In, Out>(text);
   const range = "tier = ? AND series = ? AND start_ms >= ? AND start_ms < ?";
   const head = named("tier, start_ms, series, sealed, hash");
   type Range = [number, number, Millis, Millis];

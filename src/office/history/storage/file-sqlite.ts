@@ -12,7 +12,6 @@ import type { Millis } from "#base/time/time";
 import { copyDatabase } from "#mesh/store/copy";
 import { codeOf, failureOf, invalidatesConnection } from "#mesh/store/failure";
 import { repairWriteVersion } from "#mesh/store/header";
-import { pin, readPragma, setPragma } from "#mesh/store/pin";
 import type { Copyable, StoreFailure } from "#mesh/store/port";
 import { FILE_ENDS, quarantine } from "#mesh/store/quarantine";
 import { fileIdOf } from "#mesh/store/sqlite";
@@ -235,7 +234,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     limitSize(db, Math.min(bytesMax, availableBytes));
 
     // No other Pi may have a copy of imported readings yet, so they must survive a power cut.
-    setPragma(db, `synchronous = ${batch.blocks === undefined ? "NORMAL" : "FULL"}`);
+    db.pragma(`synchronous = ${batch.blocks === undefined ? "NORMAL" : "FULL"}`);
     if (batch.blocks !== undefined) statements.imports ??= prepareImportRows(db);
 
     try {
@@ -243,7 +242,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     } catch (error) {
       if (codeOf(error) !== "SQLITE_FULL") throw error;
       // On a full card, the WAL can't grow. After a checkpoint, SQLite reuses it from the start.
-      readPragma(db, "wal_checkpoint(RESTART)");
+      db.pragma("wal_checkpoint(RESTART)");
       write(batch);
     }
 
@@ -278,7 +277,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
     assertWritable(path);
     repairWriteVersion(path);
 
-    const db = pin(new SQLite(path, { fileMustExist: true }));
+    const db = new SQLite(path, { fileMustExist: true });
     try {
       configure(db, bytesMax);
       this.fileId = fileIdOf(path);
@@ -289,7 +288,7 @@ export class SqliteHistory implements HistoryFile, Copyable {
         );
       }
 
-      const statements = pin(prepareStatements(db));
+      const statements = prepareStatements(db);
       const write = db.transaction((batch: HistoryBatch) => writeBatch(statements, batch));
       return { db, statements, write };
     } catch (error) {
@@ -301,7 +300,9 @@ export class SqliteHistory implements HistoryFile, Copyable {
   private bytesInUse(): number {
     const db = this.connection?.db;
     if (db === undefined) return 0;
-    const pages = Number(readPragma(db, "page_count")) - Number(readPragma(db, "freelist_count"));
+    const pages =
+      Number(db.pragma("page_count", { simple: true })) -
+      Number(db.pragma("freelist_count", { simple: true }));
     return pages * PAGE_BYTES;
   }
 
@@ -371,17 +372,17 @@ function freeBytesAt(path: string): number {
 
 /** Returns the size that the file will have after the next checkpoint. */
 function allocatedBytes(db: Database): number {
-  return Number(readPragma(db, "page_count")) * PAGE_BYTES;
+  return Number(db.pragma("page_count", { simple: true })) * PAGE_BYTES;
 }
 
 /** Limits the size of the file. SQLite never sets the limit below the current size. */
 function limitSize(db: Database, bytes: number): void {
-  setPragma(db, `max_page_count = ${Math.floor(bytes / PAGE_BYTES)}`);
+  db.pragma(`max_page_count = ${Math.floor(bytes / PAGE_BYTES)}`);
 }
 
 function tryCheckpoint(db: Database): void {
   try {
-    readPragma(db, "wal_checkpoint(PASSIVE)");
+    db.pragma("wal_checkpoint(PASSIVE)");
   } catch {
     // The batch is already in the WAL. If the card stays full, a later write reports that.
   }
@@ -392,16 +393,16 @@ function isDamage(error: unknown): boolean {
 }
 
 function configure(db: Database, bytesMax: number): void {
-  setPragma(db, `page_size = ${PAGE_BYTES}`);
-  setPragma(db, "locking_mode = EXCLUSIVE");
+  db.pragma(`page_size = ${PAGE_BYTES}`);
+  db.pragma("locking_mode = EXCLUSIVE");
   // With a memory-mapped file, a full or failing disk would kill the process.
-  setPragma(db, "mmap_size = 0");
-  readPragma(db, "journal_mode = WAL");
+  db.pragma("mmap_size = 0");
+  db.pragma("journal_mode = WAL");
   // Commits don't wait for the card. A power cut may lose some minutes, but peers have them.
-  setPragma(db, "synchronous = NORMAL");
+  db.pragma("synchronous = NORMAL");
   limitSize(db, bytesMax);
-  setPragma(db, `wal_autocheckpoint = ${LOG_PAGES_MAX}`);
-  setPragma(db, `journal_size_limit = ${LOG_PAGES_MAX * PAGE_BYTES}`);
-  setPragma(db, `cache_size = -${CACHE_KIB_MAX}`);
-  setPragma(db, "temp_store = MEMORY");
+  db.pragma(`wal_autocheckpoint = ${LOG_PAGES_MAX}`);
+  db.pragma(`journal_size_limit = ${LOG_PAGES_MAX * PAGE_BYTES}`);
+  db.pragma(`cache_size = -${CACHE_KIB_MAX}`);
+  db.pragma("temp_store = MEMORY");
 }

@@ -3,7 +3,6 @@
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
 import { named } from "#mesh/store/migrations";
-import { pin } from "#mesh/store/pin";
 import type { BlockRange, HistoryBatch, ImportedSeries, StoredBlock } from "./file-port.ts";
 
 /** These tables aren't a migration step, so that an earlier release can still open the file. */
@@ -31,8 +30,7 @@ type CheckedBlock = StoredBlock & { readonly sum: number };
 /** The tables only exist after the first import, because a full file has no space for them. */
 export function hasImportTables(db: Database): boolean {
   return (
-    pin(db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'imported_by_day'")).get() !==
-    undefined
+    db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'imported_by_day'").get() !== undefined
   );
 }
 
@@ -43,7 +41,7 @@ export function hasImportTables(db: Database): boolean {
 export function prepareImportRows(db: Database) {
   db.exec(TABLES);
 
-  const sql = <In extends unknown[], Out = never>(text: string) => pin(db.prepare<In, Out>(text));
+  const sql = <In extends unknown[], Out = never>(text: string) => db.prepare<In, Out>(text);
   const select = (tier: BlockRange["tier"]) =>
     `SELECT ${named("number")}, ${tier} AS body, ${tier}_sum AS sum FROM imported_blocks`;
   const ofDays = "WHERE series = @series AND day_ms >= @fromMs AND day_ms < @toMs ORDER BY day_ms";
