@@ -9,8 +9,7 @@ import type { ConfigMistake } from "./check.ts";
 /**
  * The keys that version 0.4.0 exported, each with the new name of its last part. A `*` stands for
  * every item of a list or a mapping. The entries apply from top to bottom, so a key inside a
- * renamed section comes after that section and uses its new name. docs/scripting.md has the same
- * table.
+ * renamed section comes after that section and uses its new name.
  */
 export const RENAMED_KEYS = {
   advice: "rules",
