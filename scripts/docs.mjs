@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { toJsonSchema } from "@valibot/to-json-schema";
 import { createProgram } from "#cli/program";
 import { jsonSchema, officeJsonSchema } from "#config/json-schema";
-import { deviceSchema, roleOf } from "#firmware-bridge/catalogue";
+import { deviceSchema } from "#firmware-bridge/catalogue";
 import { commandsReference } from "./reference/commands.mjs";
 import { configurationReference, deviceReference } from "./reference/configuration.mjs";
 import { httpReference } from "./reference/http.mjs";
@@ -29,7 +29,7 @@ function configuration() {
 
 function devices() {
   const options = { errorMode: "ignore", typeMode: "input", target: "draft-07" };
-  return deviceReference(toJsonSchema(deviceSchema, options), roleOf);
+  return deviceReference(toJsonSchema(deviceSchema, options));
 }
 
 /** Starts a node, and reads the description of the API from it. */

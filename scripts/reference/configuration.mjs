@@ -1,5 +1,6 @@
 // Writes docs/configuration.md and docs/device-settings.md from their JSON Schemas.
 
+import { PLATFORMS, roleOf } from "#firmware-bridge/catalogue";
 import { cell, code, table } from "./markdown.mjs";
 import { kindOf, ownKeys } from "./parts.mjs";
 
@@ -20,42 +21,6 @@ const MORE_IN = {
   mqtt: "[Integrations](integrations.md#home-assistant-and-mqtt)",
   heartbeat: "[Protect a closed office](closed-office.md#detect-a-power-cut)",
   influx: "[Integrations](integrations.md#influxdb-and-victoriametrics)",
-};
-
-/** What each platform is for. */
-const PLATFORMS = {
-  bme280: "A BME280 temperature, humidity and air pressure sensor.",
-  gpio: "A motion sensor, a door or window contact, or a leak sensor that is wired to a GPIO pin.",
-  door_counter: "Two light barriers that count the people who pass through a door.",
-  ads1115: "An analogue sensor that is connected through an ADS1115 converter.",
-  scd30: "An SCD30 CO₂ sensor.",
-  sen5x: "A SEN50, SEN54 or SEN55 air quality sensor.",
-  sen66: "A SEN66 air quality sensor.",
-  scd4x: "An SCD40 or SCD41 CO₂ sensor.",
-  sht3x: "An SHT3x temperature and humidity sensor.",
-  sht4x: "An SHT4x temperature and humidity sensor.",
-  aht20: "An AHT20 temperature and humidity sensor.",
-  bh1750: "A BH1750 light sensor.",
-  iio: "A sensor that has a Linux Industrial I/O (IIO) driver.",
-  w1: "A 1-Wire thermometer, such as the DS18B20.",
-  serial: "A microcontroller board that sends readings over USB or another serial port.",
-  bluetooth: "A sensor that broadcasts its readings over Bluetooth.",
-  mqtt_sensor:
-    "A sensor that is discovered over MQTT, such as a Zigbee sensor, or added by its topic.",
-  esphome: "A sensor that runs ESPHome.",
-  shelly_sensor: "A Shelly device that measures something.",
-  airgradient: "An AirGradient air quality monitor.",
-  push: "A sensor whose readings are sent by your own script.",
-  simulated: "A simulated sensor, for trying Watercooler without hardware.",
-  relay: "A relay that is wired to a GPIO pin.",
-  shelly: "A Shelly plug or relay.",
-  tasmota: "A plug or relay that runs Tasmota.",
-  esphome_switch: "A plug or relay that runs ESPHome.",
-  http: "Any device that can be switched with an HTTP request.",
-  mqtt: "Any device that can be switched with an MQTT message.",
-  mqtt_switch: "A plug or relay that is discovered over MQTT, such as a Zigbee plug.",
-  ir: "A device with an infrared remote control, such as an air conditioner.",
-  simulated_switch: "A simulated actuator, for trying Watercooler without hardware.",
 };
 
 const isFlag = ({ anyOf = [] }) => anyOf.some(({ type }) => type === "boolean");
@@ -154,7 +119,7 @@ function kindsText({ oneOf: kinds }, filters) {
       const own = Object.fromEntries(Object.entries(ownKeys(kind)).filter(isOwn));
       const found = rows({ properties: own, required: kind.required }, "", filters);
       const title = `### ${code(`${key}: ${value}`)}`;
-      const about = key === "platform" && value in PLATFORMS ? [PLATFORMS[value]] : [];
+      const about = key === "platform" ? [PLATFORMS[value].description] : [];
       const keys = found.length === 0 ? "There are no additional keys." : keysTable(found);
       return [title, ...about, keys];
     }),
@@ -213,8 +178,8 @@ function filtersText(schema, filters) {
   ];
 }
 
-/** The page of all platforms. `roleOf` tells sensors from actuators. */
-export function deviceReference(schema, roleOf) {
+/** The page of all platforms. */
+export function deviceReference(schema) {
   const [[name, filter]] = Object.entries(schema.$defs ?? schema.definitions);
   const filters = `#/${schema.$defs === undefined ? "definitions" : "$defs"}/${name}`;
   const platforms = (role) => schema.oneOf.filter((one) => roleOf(kindOf(one).value) === role);
@@ -230,7 +195,8 @@ export function deviceReference(schema, roleOf) {
     "## Actuators",
     ...kindsText({ oneOf: platforms("actuator").filter(hasSafetyLimits) }, filters),
     "### `platform: mqtt_valve`",
-    "A radiator valve has the same keys as `mqtt_switch`, except for `for_rooms`, `safe`, " +
+    PLATFORMS.mqtt_valve.description,
+    "It has the same keys as `mqtt_switch`, except for `for_rooms`, `safe`, " +
       "`max_run_time`, `min_run_time` and `min_off_time`. Its `kind` is always `heating`.",
     "Some valves hold a fixed temperature in `heat` mode, and others in `auto` mode. Set " +
       "`regulates_in` to [the mode that your valve uses](radiator-valves.md).",

@@ -140,6 +140,8 @@ export function completeActuator(
 
 /** Describes a platform for the configuration and the documentation. */
 export interface ActuatorPlatform {
+  /** One sentence that says which devices the platform is for. It appears in the manual. */
+  readonly description: string;
   readonly settings: v.ObjectEntries;
   /** The fail-safe for when all Pis fail. People are warned about a heater that would stay on. */
   readonly failSafe: FailSafe;
@@ -233,6 +235,7 @@ const transmitter = v.pipe(
  */
 export const ACTUATOR_PLATFORMS = {
   relay: platform({
+    description: "A relay that is wired to a GPIO pin.",
     failSafe: { type: "wiring" },
     settings: {
       pin,
@@ -249,6 +252,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   shelly: platform({
+    description: "A Shelly plug or relay.",
     failSafe: { type: "timer" },
     isInNetwork: true,
     settings: plugSettings,
@@ -262,6 +266,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   tasmota: platform({
+    description: "A plug or relay that runs Tasmota.",
     failSafe: { type: "off-timer" },
     isInNetwork: true,
     products: ["sonoff"],
@@ -272,18 +277,21 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   esphome_switch: platform({
+    description: "A plug or relay that runs ESPHome.",
     failSafe: { type: "none" },
     ...esphomeEntity("switch", "desk_lamp"),
     create: async (config, deps) =>
       (await import("../wifi/esphome.ts")).esphomeSwitch(config, deps),
   }),
   esphome_climate: platform({
+    description: "An air conditioner that is controlled through ESPHome.",
     failSafe: { type: "thermostat" },
     ...esphomeEntity("cooling", "air_conditioner"),
     create: async (config, deps) =>
       (await import("../wifi/esphome.ts")).esphomeClimate(config, deps),
   }),
   http: platform({
+    description: "Any device that can be switched with an HTTP request.",
     failSafe: { type: "command-timer", on: "on_url", off: "off_url" },
     isInNetwork: true,
     settings: {
@@ -304,6 +312,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt: platform({
+    description: "Any device that can be switched with an MQTT message.",
     failSafe: { type: "command-timer", on: "on_text", off: "off_text" },
     isInNetwork: true,
     settings: {
@@ -326,6 +335,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt_switch: platform({
+    description: "A plug or relay that is discovered over MQTT, such as a Zigbee plug.",
     failSafe: { type: "none" },
     isInNetwork: true,
     products: ["zigbee2mqtt"],
@@ -337,6 +347,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt_valve: platform({
+    description: "A radiator valve that is discovered over MQTT, such as a Zigbee valve.",
     failSafe: { type: "thermostat" },
     isInNetwork: true,
     settings: {
@@ -359,6 +370,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   mqtt_climate: platform({
+    description: "An air conditioner that is discovered over MQTT.",
     failSafe: { type: "thermostat" },
     isInNetwork: true,
     settings: entitySettings,
@@ -366,6 +378,7 @@ export const ACTUATOR_PLATFORMS = {
     create: async (config, deps) => (await import("../mqtt/climate.ts")).mqttClimate(config, deps),
   }),
   ir: platform({
+    description: "A device with an infrared remote control, such as an air conditioner.",
     failSafe: { type: "none" },
     products: ["infrared", "lirc"],
     settings: {
@@ -382,6 +395,7 @@ export const ACTUATOR_PLATFORMS = {
     },
   }),
   simulated_switch: platform({
+    description: "A simulated actuator, for trying Watercooler without hardware.",
     failSafe: { type: "wiring" },
     settings: {},
     create: async ({ safe }) => {

@@ -25,6 +25,7 @@ const hardwareSettings = {
 };
 
 export const bluetoothPlatform = platform({
+  description: "A sensor that broadcasts its readings over Bluetooth.",
   reach: "radio",
   settings: { ...hardwareSettings, mounted_on: mountedOn, channels },
   discoverable: { settings: hardwareSettings, id: ({ mac }) => `ble-${macDigits(mac)}` },

@@ -164,6 +164,8 @@ export interface PlatformDeps extends SensorDeps {
 
 /** Describes a sensor platform for the configuration, the bus scan and the command line. */
 export interface Platform {
+  /** One sentence that says which devices the platform is for. It appears in the manual. */
+  readonly description: string;
   readonly settings: v.ObjectEntries;
   /** Chip names that people might enter as the platform. The error then suggests this one. */
   readonly products?: readonly string[];
@@ -185,7 +187,7 @@ export interface Platform {
 }
 
 interface OwnParts<E extends v.ObjectEntries>
-  extends Pick<Platform, "products" | "reach" | "discoverable"> {
+  extends Pick<Platform, "description" | "products" | "reach" | "discoverable"> {
   readonly settings: E;
 }
 
@@ -195,6 +197,7 @@ interface OwnParts<E extends v.ObjectEntries>
  * @example
  * // A polled driver that reads a temperature in thousandths of a degree from a kernel file.
  * const cpuPlatform = platform({
+ *   description: "The thermometer in the Pi's processor.",
  *   settings: { zone: v.optional(whole(0, 9), 0) },
  *   create: async ({ zone }, { hardware }) => ({
  *     async measure() {

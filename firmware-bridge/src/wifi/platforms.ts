@@ -34,12 +34,14 @@ export const discoveredInLan = { mac: discoveredMac, address: lanAddress };
 
 export const WIFI_SENSORS = {
   esphome: platform({
+    description: "A sensor that runs ESPHome.",
     reach: "network",
     settings: { ...lanSettings, mounted_on: mountedOn, channels },
     discoverable: { settings: discoveredInLan, id: ({ mac }) => `esphome-${macDigits(mac)}` },
     create: async (config, deps) => (await import("./esphome.ts")).esphomeSensor(config, deps),
   }),
   shelly_sensor: platform({
+    description: "A Shelly device that measures something.",
     reach: "network",
     settings: {
       ...lanSettings,
@@ -53,6 +55,7 @@ export const WIFI_SENSORS = {
     create: async (config, deps) => (await import("./shelly-sensor.ts")).shellySensor(config, deps),
   }),
   airgradient: platform({
+    description: "An AirGradient air quality monitor.",
     reach: "network",
     settings: lanSettings,
     discoverable: { settings: discoveredInLan, id: ({ mac }) => `airgradient-${macDigits(mac)}` },

@@ -109,6 +109,7 @@ const temperatureOffset = v.exactOptional(
 /** All sensor platforms. To support a new chip, add an entry here and write a driver. */
 export const SENSOR_PLATFORMS = {
   bme280: i2cPlatform({
+    description: "A BME280 temperature, humidity and air pressure sensor.",
     addresses: [0x76, 0x77],
     products: ["bmp280"],
     settings: {
@@ -122,6 +123,8 @@ export const SENSOR_PLATFORMS = {
     load: async () => (await import("./bme280.ts")).Bme280Driver,
   }),
   gpio: platform({
+    description:
+      "A motion sensor, a door or window contact, or a leak sensor that is wired to a GPIO pin.",
     products: ["am312", "hc-sr501", "pir"],
     settings: {
       pin,
@@ -150,6 +153,7 @@ export const SENSOR_PLATFORMS = {
     },
   }),
   door_counter: platform({
+    description: "Two light barriers that count the people who pass through a door.",
     settings: {
       pin_outside: v.pipe(pin, v.description("The GPIO (BCM) number of the outer sensor's pin.")),
       pin_inside: v.pipe(pin, v.description("The GPIO (BCM) number of the inner sensor's pin.")),
@@ -163,6 +167,7 @@ export const SENSOR_PLATFORMS = {
     },
   }),
   ads1115: i2cPlatform({
+    description: "An analogue sensor that is connected through an ADS1115 converter.",
     addresses: [0x48, 0x49, 0x4a, 0x4b],
     toChoose: { channel: 0, kind: "voltage" },
     lacksThermometer: true,
@@ -193,52 +198,61 @@ export const SENSOR_PLATFORMS = {
     load: async () => (await import("./ads1115.ts")).Ads1115Driver,
   }),
   scd4x: i2cPlatform({
+    description: "An SCD40 or SCD41 CO₂ sensor.",
     addresses: [0x62],
     products: ["scd40", "scd41"],
     settings: { ...co2Settings, temperature_offset: temperatureOffset },
     load: async () => (await import("./scd4x.ts")).Scd4xDriver,
   }),
   scd30: i2cPlatform({
+    description: "An SCD30 CO₂ sensor.",
     addresses: [0x61],
     settings: { ...co2Settings, temperature_offset: temperatureOffset },
     load: async () => (await import("./scd30.ts")).Scd30Driver,
   }),
   sen5x: i2cPlatform({
+    description: "A SEN50, SEN54 or SEN55 air quality sensor.",
     addresses: [0x69],
     products: ["sen50", "sen54", "sen55"],
     settings: {},
     load: async () => (await import("./sen.ts")).Sen5xDriver,
   }),
   sen66: i2cPlatform({
+    description: "A SEN66 air quality sensor.",
     addresses: [0x6b],
     settings: co2Settings,
     load: async () => (await import("./sen.ts")).Sen66Driver,
   }),
   sht3x: i2cPlatform({
+    description: "An SHT3x temperature and humidity sensor.",
     addresses: [0x44, 0x45],
     products: ["sht30", "sht31", "sht35"],
     settings: {},
     load: async () => (await import("./sht3x.ts")).Sht3xDriver,
   }),
   sht4x: i2cPlatform({
+    description: "An SHT4x temperature and humidity sensor.",
     addresses: [0x44, 0x45, 0x46],
     products: ["sht40", "sht41", "sht45"],
     settings: {},
     load: async () => (await import("./sht4x.ts")).Sht4xDriver,
   }),
   aht20: i2cPlatform({
+    description: "An AHT20 temperature and humidity sensor.",
     addresses: [0x38],
     products: ["aht21", "aht25", "aht30", "dht20"],
     settings: {},
     load: async () => (await import("./aht20.ts")).Aht20Driver,
   }),
   bh1750: i2cPlatform({
+    description: "A BH1750 light sensor.",
     addresses: [0x23, 0x5c],
     lacksThermometer: true,
     settings: {},
     load: async () => (await import("./bh1750.ts")).Bh1750Driver,
   }),
   iio: platform({
+    description: "A sensor that has a Linux Industrial I/O (IIO) driver.",
     products: [
       ...["aht10", "bme680", "bme688", "bmp180", "bmp388", "bmp390", "hdc1080", "htu21"],
       ...["mcp9808", "si7021", "sps30"],
@@ -257,6 +271,7 @@ export const SENSOR_PLATFORMS = {
     },
   }),
   w1: platform({
+    description: "A 1-Wire thermometer, such as the DS18B20.",
     products: ["ds18b20"],
     settings: { id: v.exactOptional(thermometer) },
     create: async ({ id }, { hardware }) => {
@@ -265,6 +280,7 @@ export const SENSOR_PLATFORMS = {
     },
   }),
   serial: platform({
+    description: "A microcontroller board that sends readings over USB or another serial port.",
     settings: {
       path: serialPath,
       baud: withDefault(whole(BAUD_MIN, BAUD_MAX), 115_200, "The speed of the serial port."),
@@ -282,6 +298,8 @@ export const SENSOR_PLATFORMS = {
   }),
   bluetooth: bluetoothPlatform,
   mqtt_sensor: platform({
+    description:
+      "A sensor that is discovered over MQTT, such as a Zigbee sensor, or added by its topic.",
     reach: "broker",
     settings: {
       topic: v.exactOptional(
@@ -312,6 +330,7 @@ export const SENSOR_PLATFORMS = {
   }),
   ...WIFI_SENSORS,
   push: platform({
+    description: "A sensor whose readings are sent by your own script.",
     settings: { mounted_on: mountedOn, update_interval: sendInterval },
     create: async (config, deps) => {
       const { PushSensor } = await import("../push.ts");
@@ -319,6 +338,7 @@ export const SENSOR_PLATFORMS = {
     },
   }),
   simulated: platform({
+    description: "A simulated sensor, for trying Watercooler without hardware.",
     settings: {
       kinds: withDefault(
         list(oneOf(SIMULATED_KINDS)),
