@@ -12,7 +12,7 @@ import { Bridge } from "#integrations/home-assistant/bridge";
 import type { BrokerEvents, BrokerWill, OpenBroker } from "#integrations/home-assistant/broker";
 import { Readiness } from "#integrations/readiness";
 import type { ActuatorView } from "#office/control/actuator-views";
-import type { SwitchRequest } from "#office/control/changes";
+import type { SwitchRequest } from "#office/control/actuators";
 import type { FullRoomView, ReadingView } from "#office/rooms/views";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { ManualClock, ManualTimers } from "../support/manual-time.ts";

@@ -26,8 +26,9 @@ import { Encoded, orRefuse, Refused } from "#feature/operation";
 import { ACTUATOR_PLATFORMS, type ActuatorPlatform } from "#firmware-bridge/actuators/catalogue";
 import { accessFeature } from "#office/access/feature";
 import type { NewSessionDocument, NewTokenDocument } from "#office/access/schemas";
-import { type SwitchRequest, switchChange } from "#office/control/changes";
+import type { SwitchRequest } from "#office/control/actuators";
 import { controlFeature } from "#office/control/feature";
+import { switchTable } from "#office/control/tables";
 import { sampleTable } from "#office/devices/tables";
 import { type HostRecord, hostTable, subnetTable } from "#office/network/tables";
 import { sensorsFeature } from "#office/sensors/feature";
@@ -294,7 +295,10 @@ export class MemoryPi {
   async switch(room: string, name: string, request: SwitchRequest, sender = ROOT): Promise<void> {
     const { actuators } = this.use(controlFeature);
     const actuator = orRefuse(actuators.find(room, name));
-    const change = switchChange({ ...actuator, ticket: actuators.ticketOf(actuator) }, request);
+    const change = switchTable.change(actuator, {
+      ...request,
+      ticket: actuators.ticketOf(actuator),
+    });
     await this.change([change], sender);
   }
 

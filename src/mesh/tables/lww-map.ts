@@ -76,6 +76,12 @@ export interface LwwMapDeclaration<K, V> extends TableDeclaration<K>, Pick<Table
    */
   readonly log?: "with value" | "without key" | "never" | readonly string[];
   /**
+   * The category in which the audit log keeps administrators' changes, if not the general one.
+   * "access" is for tables that decide who has access to the office. "routine" is for tables that
+   * change every day, or only along with another table.
+   */
+  readonly logCategory?: "access" | "routine";
+  /**
    * Whether a key holds a person's name or a secret. All Pis drop the replaced values of such a key
    * and wipe them from their files, even if the Pi that wrote them is offline.
    */
@@ -193,6 +199,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   readonly usesReserve: Table["usesReserve"];
   readonly example: LwwMapDeclaration<K, V>["example"];
   readonly log: LwwMapDeclaration<K, V>["log"];
+  readonly logCategory: LwwMapDeclaration<K, V>["logCategory"];
   private readonly schema: LwwMapDeclaration<K, V>["schema"];
   private readonly whyTooLong: LwwMapDeclaration<K, V>["whyTooLong"];
   private readonly rules: Pick<LwwMapDeclaration<K, V>, "hasFields" | "isDeletion">;
@@ -203,6 +210,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     this.usesReserve = declaration.usesReserve;
     this.example = declaration.example;
     this.log = declaration.log;
+    this.logCategory = declaration.logCategory;
     this.schema = declaration.schema;
     this.whyTooLong = declaration.whyTooLong;
     this.rules = declaration;

@@ -40,6 +40,7 @@ export const administratorTable = lwwMap({
   schema: v.object({ name: accountName, created: creationSchema }),
   log: ["name"],
   hasFields: () => true,
+  logCategory: "access",
   example: { key: EXAMPLE_ID, value: { name: "Bea", created: EXAMPLE_CREATION } },
   lists,
 });
@@ -63,6 +64,7 @@ export const passwordTable = lwwMap({
   }),
   isPrivate: () => true,
   usesReserve: true,
+  logCategory: "access",
   example: {
     key: EXAMPLE_ID,
     value: {
@@ -123,6 +125,7 @@ export const tokenTable = lwwMap({
     created: creationSchema,
   }),
   log: ["name", "role"],
+  logCategory: "access",
   example: {
     key: EXAMPLE_ID,
     value: { name: "Wall", role: "view", sha256: "0".repeat(64), created: EXAMPLE_CREATION },
@@ -139,6 +142,7 @@ export const revokedTokenTable = lwwMap({
   schema: v.object({ name: accountName }),
   log: "with value",
   usesReserve: true,
+  logCategory: "access",
   example: { key: EXAMPLE_ID, value: { name: "Wall" } },
   lists,
 });
@@ -170,6 +174,7 @@ export const removedAdministratorTable = lwwMap({
   }),
   log: ["name"],
   usesReserve: true,
+  logCategory: "access",
   example: { key: EXAMPLE_ID, value: { name: "Bea", kept: [] } },
   lists,
 });

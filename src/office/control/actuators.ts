@@ -7,6 +7,7 @@ import { oncePer } from "#base/once-per";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { isCalled } from "#base/text/readable-id";
+import type { Millis } from "#base/time/time";
 import { HOUR_MS } from "#base/time/time";
 import { BY_MQTT } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
@@ -19,11 +20,21 @@ import { roomsFeature } from "../rooms/feature.ts";
 import { lastModeChoice } from "../rooms/targets/equipment.ts";
 import { generationTable } from "../settings/device-generations.ts";
 import { type ActuatorView, actuatorViews, isWaiting, switchEventViews } from "./actuator-views.ts";
-import type { SwitchRequest } from "./changes.ts";
 import { ticketFor } from "./last-request.ts";
 import type { SwitchEventDocument } from "./schemas.ts";
 import { checkSwitchEvent } from "./switch-event.ts";
 import { switchTable } from "./tables.ts";
+
+/** A person's request to start or end a manual override. */
+export interface SwitchRequest {
+  /** "auto" ends the manual override, so that rules and targets decide again. */
+  readonly state: "on" | "off" | "auto";
+  /**
+   * The duration, from 1 minute to 7 days. The default is an hour. For "on", the default is capped
+   * at the actuator's maximum run time.
+   */
+  readonly forMs?: Millis | undefined;
+}
 
 /** Lists the office's actuators, and validates and stores requests to switch them. */
 export class Actuators {

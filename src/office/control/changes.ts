@@ -1,10 +1,8 @@
-// Builds the change that requests a manual override. The change is stored in `switchTable`, and the
-// Pi that serves the actuator applies it in `last-request.ts`. This file also cleans up after a
-// deleted actuator.
+// Keeps the manual overrides and rules of a deleted actuator from switching another device that
+// later gets the same ID.
 
 import type { Change } from "#base/change";
 import { mappingOf } from "#base/settings/values";
-import type { Millis } from "#base/time/time";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { endedDevices } from "../devices/changes.ts";
 import { isDeletedDevice } from "../devices/devices.ts";
@@ -13,25 +11,6 @@ import { settingRemoval } from "../settings/changes.ts";
 import { generationTable, switchedDevice } from "../settings/device-generations.ts";
 import { settingsTable } from "../settings/tables.ts";
 import { switchTable } from "./tables.ts";
-
-/** A person's request to start or end a manual override. */
-export interface SwitchRequest {
-  /** "auto" ends the manual override, so that rules and targets decide again. */
-  readonly state: "on" | "off" | "auto";
-  /**
-   * The duration, from 1 minute to 7 days. The default is an hour. For "on", the default is capped
-   * at the actuator's maximum run time.
-   */
-  readonly forMs?: Millis | undefined;
-}
-
-/** Returns the change for a request. "On" only works if it reaches the Pi within 5 minutes. */
-export function switchChange(
-  { room, actuator, ticket }: Readonly<Record<"room" | "actuator" | "ticket", string>>,
-  { state, forMs }: SwitchRequest,
-): Change {
-  return switchTable.change({ room, actuator }, { state, forMs, ticket });
-}
 
 /**
  * Returns the changes that delete the manual overrides and rules of the devices that `changes`

@@ -15,7 +15,6 @@ import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { ActuatorView } from "./actuator-views.ts";
 import { actuatorDocument, withCurrentValue } from "./actuator-views.ts";
 import type { Actuators } from "./actuators.ts";
-import { switchChange } from "./changes.ts";
 import { conditionOf } from "./decide.ts";
 import { replay } from "./replay.ts";
 import type { ActuatorDocument } from "./schemas.ts";
@@ -28,6 +27,7 @@ import {
   thermostatPreviewBody,
 } from "./schemas.ts";
 import { explainInEnglish } from "./shared/actuator-reason.ts";
+import { switchTable } from "./tables.ts";
 
 /** How long to wait for the serving Pi. It responds within 0.1 s, unless the network is slow. */
 const ANSWER_MS_MAX = 2_000;
@@ -86,8 +86,8 @@ export const controlOperations: readonly Operation<Control>[] = [
       const { body, caller, context } = call;
       const before = orRefuse(actuators.find(...resolveParams(call)));
       const forMs = body.for === undefined ? undefined : parseDuration(body.for);
-      const switchable = { ...before, ticket: actuators.ticketOf(before) };
-      await caller.change([switchChange(switchable, { state: body.state, forMs })]);
+      const request = { state: body.state, forMs, ticket: actuators.ticketOf(before) };
+      await caller.change([switchTable.change(before, request)]);
 
       const asked = orRefuse(actuators.find(before.room, before.actuator));
       const hasSwitched = (view: ActuatorView) =>

@@ -41,6 +41,7 @@ export const switchTable = lwwMap({
     generation: v.optional(generationSchema),
   }),
   log: "with value",
+  logCategory: "routine",
   example: { key: { room: "lab", actuator: "heater" }, value: { state: "on", ticket: "" } },
 });
 

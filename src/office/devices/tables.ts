@@ -171,6 +171,7 @@ export const successorTable = lwwMap({
   key: nodeKey,
   schema: deviceSettings.pi,
   log: "with value",
+  logCategory: "access",
   example: { key: EXAMPLE_KEY, value: EXAMPLE_KEY },
   lists,
 });

@@ -48,6 +48,7 @@ export const lastHistoryTable = lwwMap({
   name: "last-history",
   key: nodeKey,
   schema: v.pipe(v.array(v.string()), v.maxLength(TIERS.length)),
+  logCategory: "routine",
   example: { key: EXAMPLE_KEY, value: [] },
   usesReserve: true,
 });

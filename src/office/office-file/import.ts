@@ -330,16 +330,16 @@ function inputMistake({ keys, message, isUnknownKey: _, ...why }: ConfigMistake)
 function keysInFile(place: readonly string[]): readonly string[] {
   const [table, id = "", ...rest] = place;
   switch (table) {
-    case "setting":
+    case settingsTable.name:
       return [...id.split("."), ...rest];
-    case "device":
+    case deviceTable.name:
       return ["devices", id, ...rest];
-    case "device-password":
+    case passwordTable.name:
       return ["devices", id, "password"];
-    case "room":
+    case roomTable.name:
       return ["rooms", id, ...rest];
-    case "calendar":
-    case "thermostat":
+    case calendarTable.name:
+    case thermostatTable.name:
       return ["rooms", id, table, ...rest];
     default:
       return place;

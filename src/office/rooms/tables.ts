@@ -49,6 +49,7 @@ export const targetTable = lwwMap<RoomAndKind, StoredTarget>({
   schema: ({ kind }) => TARGET_SCHEMAS[kind],
   log: "with value",
   isDeletion: ({ value, preset }) => value === null && preset === undefined,
+  logCategory: "routine",
   example: { key: { room: "lab", kind: "temperature" }, value: { value: 21, before: null } },
   lists: [...lists, "thermostats"],
 });
@@ -180,6 +181,7 @@ export const picturePartTable = lwwMap({
   name: "plan-picture-part",
   key: keyOfParts({ slot: slotKey, at: numberKey(PARTS_MAX - 1) }),
   schema: v.object({ id: v.string(), data: v.string() }),
+  logCategory: "routine",
   example: { key: { slot: 0, at: 0 }, value: { id: "a", data: "iVBORw" } },
 });
 

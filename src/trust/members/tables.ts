@@ -38,6 +38,7 @@ export const joinCodeTable = lwwMap({
     created: creationSchema,
   }),
   log: ["uses"],
+  logCategory: "access",
   example: {
     key: EXAMPLE_ID,
     value: { publicKey: EXAMPLE_KEY, uses: 1, expiresMs: 1, created: EXAMPLE_CREATION },
@@ -53,6 +54,7 @@ export const revokedCodeTable = lwwMap({
   key: codeKey,
   schema: v.literal(true),
   usesReserve: true,
+  logCategory: "access",
   example: { key: EXAMPLE_ID, value: true },
   lists: ["access"],
 });
@@ -86,6 +88,7 @@ export const removedPiTable = lwwMap({
   }),
   log: ["name"],
   usesReserve: true,
+  logCategory: "access",
   example: {
     key: { node: EXAMPLE_KEY, remover: EXAMPLE_KEY },
     value: { name: "lab-pi", staying: [] },

@@ -5,7 +5,9 @@ import type { Change } from "#base/change";
 import type { Author } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
 import type { Requester } from "#feature/permission";
+import type { NodeContext } from "#mesh/node-context";
 import type { AnyLwwMap } from "#mesh/tables/lww-map";
+import { settingsTable } from "../../settings/tables.ts";
 import { officeNowMs } from "../credentials.ts";
 import type { AuditCategory, AuditEvent } from "./retention.ts";
 import { AUDIT_VALUE_BYTES_MAX } from "./tables.ts";
@@ -13,22 +15,6 @@ import { AUDIT_VALUE_BYTES_MAX } from "./tables.ts";
 export const NO_VALUE = "null";
 /** A request with more changes than this counts as a bulk change. */
 const SINGLE_CHANGES_MAX = 20;
-
-/** The beginnings of the entry keys that decide who has access to the office. */
-const ACCESS_KEYS = [
-  "administrator/",
-  "removed-administrator/",
-  "password/",
-  "token/",
-  "revoked-token/",
-  "join-code/",
-  "revoked-code/",
-  "removed-pi/",
-  "successor/",
-  "setting/access.",
-];
-/** The beginnings of the entry keys that change every day, or only accompany another change. */
-const ROUTINE_KEYS = ["target/", "switch/", "plan-picture-part/", "last-history/"];
 
 /** A change that was just stored, with the value that it replaced. */
 export interface AuditedChange extends Change {
@@ -47,7 +33,7 @@ export function describeChanges(
     .filter(({ table: { log } }) => log !== "never" && (isAdministrator || log !== "without key"))
     .map(
       ({ table, key, value, before }): AuditEvent => ({
-        category: isAdministrator ? categorise(key) : "routine",
+        category: isAdministrator ? categorise(context, key) : "routine",
         key: table.log === "without key" ? table.name : key,
         wallMs: table.winner(context.replica, key)?.wallMs ?? officeNowMs(context),
         author,
@@ -65,9 +51,9 @@ export function describeChanges(
 }
 
 /** Returns the category of an administrator's change to an entry key. */
-export function categorise(key: string): AuditCategory {
-  if (ACCESS_KEYS.some((start) => key.startsWith(start))) return "access";
-  return ROUTINE_KEYS.some((start) => key.startsWith(start)) ? "routine" : "administration";
+export function categorise({ mesh }: NodeContext, key: string): AuditCategory {
+  if (settingsTable.keyOf(key)?.startsWith("access.")) return "access";
+  return mesh.tables.lwwMapOf(key)?.logCategory ?? "administration";
 }
 
 /** Returns the part of a value that the log may show, as JSON. It never shows a private value. */

@@ -20,7 +20,8 @@ type ListedEvent = Omit<RecordedEvent, "category" | "holder">;
  * Returns the events, newest first. The changes behind the current values are included as well,
  * even if newer events have replaced theirs.
  */
-export function readAuditLog({ mesh, replica }: NodeContext): AuditEventDocument[] {
+export function readAuditLog(context: NodeContext): AuditEventDocument[] {
+  const { mesh, replica } = context;
   const recorded = selectRetained(listStoredEvents(replica));
   const recordedIds = new Set(recorded.map(({ key, wallMs }) => `${wallMs} ${key}`));
 
@@ -32,7 +33,7 @@ export function readAuditLog({ mesh, replica }: NodeContext): AuditEventDocument
       return { pi: by, count: 0, key, wallMs, author, value: serialiseValue(table, key, value) };
     }),
   );
-  const categories = groupBy(unrecorded, ({ key }) => categorise(key));
+  const categories = groupBy(unrecorded, ({ key }) => categorise(context, key));
   const newest = [...categories.values()].flatMap(selectNewest);
 
   return [...recorded, ...newest].sort(byTime).map((event) => documentOf(event, replica));
