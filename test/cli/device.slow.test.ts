@@ -269,10 +269,10 @@ test("an import only removes items with --prune, and only from the sections that
 
   await importSettings(rule("above: 30"));
   assert.deepEqual((await importSettings(text)).stdout.trimEnd().split("\n"), [
-    "set setting/rules.cold",
+    "set rules.cold",
     "  above: 30 -> (not set)",
     "  below: (not set) -> 18",
-    "set device/shed",
+    "set devices.shed",
     '  name: (not set) -> "shed"',
     '  platform: (not set) -> "push"',
     '  pi: (not set) -> "lab-pi"',
@@ -281,7 +281,7 @@ test("an import only removes items with --prune, and only from the sections that
 
   assert.match(
     (await importSettings(text, "--prune --dry-run")).stdout,
-    /^would remove device\/desk-\w+$/m,
+    /^would remove devices\.desk-\w+$/m,
   );
   assert.deepEqual(await ids(), [await idOf("desk"), await idOf("heater"), "shed"]);
 

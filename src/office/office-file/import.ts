@@ -289,7 +289,8 @@ function roomRemovals({ replica }: FeatureContext, listed: ReadonlySet<string>):
 function isAsExported({ key, value }: Change, current: Values, context: FeatureContext): boolean {
   if (isSameJson(value, findDefaults(context, key))) return true;
 
-  const exported = valueAt(current, keysInFile(key.split("/")));
+  const keys = findKeysInFile(key.split("/"));
+  const exported = keys && valueAt(current, keys);
   if (roomTable.has(key) && isMapping(exported)) {
     const { thermostat: _thermostat, calendar: _calendar, ...row } = exported;
     return isSameJson(value, row);
@@ -311,7 +312,7 @@ export function rethrowWithKeysOfFile(error: unknown): never {
 
   const mistakes = error.errors.map((mistake) => ({
     ...mistake,
-    place: keysInFile(mistake.place),
+    place: findKeysInFile(mistake.place) ?? mistake.place,
   }));
   throw refusal(error.status, mistakes);
 }
@@ -326,8 +327,11 @@ function inputMistake({ keys, message, isUnknownKey: _, ...why }: ConfigMistake)
   return { place: keys.map(String), detail: message, ...why };
 }
 
-/** Converts a path such as `["device", id]`, which starts with a table, to a path in the file. */
-function keysInFile(place: readonly string[]): readonly string[] {
+/**
+ * Converts a path such as `["device", id]`, which starts with a table, to a path in the file.
+ * Returns undefined if the file doesn't include that table.
+ */
+export function findKeysInFile(place: readonly string[]): readonly string[] | undefined {
   const [table, id = "", ...rest] = place;
   switch (table) {
     case settingsTable.name:
@@ -342,6 +346,6 @@ function keysInFile(place: readonly string[]): readonly string[] {
     case thermostatTable.name:
       return ["rooms", id, table, ...rest];
     default:
-      return place;
+      return undefined;
   }
 }

@@ -9,9 +9,13 @@ import { findDefaults } from "../access/changes.ts";
 import { nodeName } from "../nodes/node-views.ts";
 import { withoutSecret } from "../settings/secrets.ts";
 import { settingsTable } from "../settings/tables.ts";
+import { findKeysInFile } from "./import.ts";
 import type { ImportedChange } from "./schemas.ts";
 
-/** Compares changes with the office, so call it before they are stored. */
+/**
+ * Compares changes with the office, so call it before they are stored. It leaves out what a file
+ * can't contain, such as the manual override of a device that is being removed.
+ */
 export function previewChanges(
   context: FeatureContext,
   changes: readonly Change[],
@@ -19,7 +23,8 @@ export function previewChanges(
   const { mesh, replica } = context;
   return changes.flatMap(({ key, value }) => {
     const table = mesh.tables.lwwMapOf(key);
-    if (table === undefined || table.log === "never") return [];
+    const keysInFile = findKeysInFile(key.split("/"));
+    if (table === undefined || keysInFile === undefined) return [];
 
     const setting = settingsTable.keyOf(key);
     const unwrap = (row: unknown) => (setting ? (mappingOf(row).value ?? undefined) : row);
@@ -39,6 +44,6 @@ export function previewChanges(
       before: show(valueAt(before, path)),
       after: show(valueAt(after, path)),
     }));
-    return { key, action: after === undefined ? "remove" : "set", fields };
+    return { key: keysInFile.join("."), action: after === undefined ? "remove" : "set", fields };
   });
 }

@@ -20,7 +20,7 @@ export const importResultSchema = v.object({
   ),
   changes: list(
     v.object({
-      key: described(v.string(), "The item that was different, such as `device/heater`."),
+      key: described(v.string(), "The item's path in the file, such as `devices.heater`."),
       action: word(["set", "remove"]),
       fields: list(
         v.object({

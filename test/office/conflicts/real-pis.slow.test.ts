@@ -59,7 +59,7 @@ test("neither a partial import nor a deleted plug starts a heater", async (conte
   const { stdout, stderr } = await pi.cli("settings", "import", file);
   assert.match(stderr, /room: this key has no value/);
   assert.deepEqual(stdout.trimEnd().split("\n"), [
-    `set device/${lab.id}`,
+    `set devices.${lab.id}`,
     '  max_run_time: "2h" -> (not set)',
     '  min_run_time: (not set) -> "1min"',
   ]);

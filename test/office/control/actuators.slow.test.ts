@@ -170,7 +170,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   );
   writeFileSync(file, exported.stdout.replace('mode: "off"', "mode: heat"));
   const imported = await cli("settings", "import", file, "--prune");
-  assert.equal(imported.stdout, 'set thermostat/lab/mode\n  "off" -> "heat"\n');
+  assert.equal(imported.stdout, 'set rooms.lab.thermostat.mode\n  "off" -> "heat"\n');
   assert.match(
     (await cli("actuators", "show", "lab")).stdout,
     /^Thermostat in Lab: .*\n\nheater in Lab: /,

@@ -213,11 +213,11 @@ test("a preview shows old and new values without secrets, and null clears a fiel
     fields.map(({ field, before, after }) => [key, field, before, after]),
   );
   assert.deepEqual(rows.sort(), [
-    ["device-password/heater", "", null, "(set)"],
-    ["device/heater", "max_run_time", "30min", null],
-    ["room/lab", "floor", "1", "2"],
-    ["setting/mqtt.password", "", "(set)", "(set)"],
-    ["setting/presence.away_after", "", "7min", null],
-    ["thermostat/lab/comfort", "", 20, null],
+    ["devices.heater", "max_run_time", "30min", null],
+    ["devices.heater.password", "", null, "(set)"],
+    ["mqtt.password", "", "(set)", "(set)"],
+    ["presence.away_after", "", "7min", null],
+    ["rooms.lab", "floor", "1", "2"],
+    ["rooms.lab.thermostat.comfort", "", 20, null],
   ]);
 });

@@ -51,7 +51,7 @@ test("two Pis merge concurrent changes, import 500 rules, and wipe a replaced se
   const startMs = performance.now();
   const imported = await lab.cli("settings", "import", file);
   context.diagnostic(`500 rules imported in ${Math.round(performance.now() - startMs)} ms`);
-  assert.match(imported.stdout, /^set setting\/mqtt\.password$/m, imported.stderr);
+  assert.match(imported.stdout, /^set mqtt\.password$/m, imported.stderr);
 
   writeFileSync(file, `rules:\n${rules.join("")}`);
   assert.equal((await lab.cli("settings", "import", file)).stdout, "There is nothing to change.\n");
