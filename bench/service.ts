@@ -44,7 +44,7 @@ export class Pi extends NodeProcess {
   /** Starts it, and returns at its first answer. */
   override async up(): Promise<void> {
     this.start();
-    const answers = async () => (await this.status("/v1/node")) === 200;
+    const answers = async () => (await this.status("/v1/nodes/self/status")) === 200;
     await until(`${this.plan.name} answers`, answers, 2);
   }
 }

@@ -19,7 +19,7 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
   mcp: ["feature"],
   api: ["feature", "mcp"],
   integrations: ["feature", "mesh", "office", "config"],
-  doctor: ["feature", "mesh", "firmware-bridge", "config"],
+  doctor: ["feature", "mesh", "firmware-bridge", "config", "office"],
   demo: ["feature", "mesh", "firmware-bridge", "config", "office", "trust", "api", "daemon"],
   daemon: [
     "feature",

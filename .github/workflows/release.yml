@@ -101,7 +101,7 @@ jobs:
       - name: Check that the service runs, and serves the dashboard and the manual
         run: |
           sudo systemctl status --no-pager watercooler
-          for path in /v1/node / /manual/; do
+          for path in /v1/nodes/self/status / /manual/; do
             sudo nsenter --net=/run/netns/office curl -fsS -o /dev/null "http://10.78.0.2:8080$path"
           done
 

@@ -37,7 +37,7 @@ export function install(): void {
 
 export async function measure(options: Options): Promise<void> {
   const { pis, first } = await startOffice(options);
-  const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/node")));
+  const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/nodes/self/status")));
   await Promise.all(pis.map((pi) => pi.end("SIGTERM")));
 
   progress("filling the open hour");

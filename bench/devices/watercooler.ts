@@ -176,12 +176,12 @@ export async function startOffice(
       radios[(at + place) % PIS]?.hear(macOf(at), -55 - 12 * place, bthomePacket(values, round));
     }
   });
-  const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/node")));
+  const ids = await Promise.all(pis.map((pi) => pi.get<{ id: string }>("/v1/nodes/self/status")));
   const settings = devices.map((id, at) => {
     const way = isRadio(id)
       ? { platform: "bluetooth", mac: macOf(at) }
       : { platform: "mqtt_sensor", discovery_id: id };
-    const place = { pi: ids[at % PIS]?.id, room: `room-${at % rooms}` };
+    const place = { node: ids[at % PIS]?.id, room: `room-${at % rooms}` };
     return [id, { ...way, ...place, name: id }] as const;
   });
   progress("adding the devices");

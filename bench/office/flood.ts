@@ -96,8 +96,7 @@ async function findExistingItem(
   const [list = path] = path.split("/{");
   if (list === path) return undefined;
 
-  const source = list === "/v1/doctor" ? "/v1/nodes" : list;
-  const items = await session.send<Record<string, string>[]>(api, "GET", source).catch(() => []);
+  const items = await session.send<Record<string, string>[]>(api, "GET", list).catch(() => []);
   const item = items[0];
   if (item === undefined) return undefined;
   return path.replace(/\{(\w+)\}/g, (_, field) =>

@@ -21,7 +21,7 @@ const BEFORE_CHART_MS = 1_000;
 export async function measure(options: Options): Promise<void> {
   const [pi] = await startPis(new RealOffice(), [{ name: "lab" }]);
   await pi.push("lab-box", 21);
-  const node = await pi.get<{ id: NodeId }>("/v1/node");
+  const node = await pi.get<{ id: NodeId }>("/v1/nodes/self/status");
   if (node === undefined) throw new Error("The Pi does not answer.");
   reportGoal("page", (await pageBytes(pi)) / 1_000, "index.html and the files that it names");
   await pi.end("SIGTERM");

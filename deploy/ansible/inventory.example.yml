@@ -7,7 +7,7 @@ watercooler:
     # Or from a file: "{{ lookup('file', 'office.yaml') | from_yaml }}"
     watercooler_office:
       devices:
-        kitchen-motion: { platform: gpio, name: Motion, pi: kitchen-pi, pin: 17, kind: motion }
+        kitchen-motion: { platform: gpio, name: Motion, node: kitchen-pi, pin: 17, kind: motion }
       presence:
         away_after: 20min
   hosts:

@@ -10,6 +10,7 @@ import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import { err, ok, type Result } from "#base/result";
 import { type InputMistake, mistakeOf, reasonOfIssue, suchAs, typed } from "#base/settings/mistake";
 import { allowedWords, mapping, number, optional, room } from "#base/settings/schema-values";
+import { mappingOf } from "#base/settings/values";
 import { ROOM_NAME_PATTERN } from "#base/text/room-name";
 import {
   ACTUATOR_PLATFORMS,
@@ -68,7 +69,7 @@ export const deviceSettings = {
     v.regex(ROOM_NAME_PATTERN, NAME_ALLOWED),
     v.description("The name that is shown on the dashboard."),
   ),
-  pi: v.pipe(
+  node: v.pipe(
     v.string("the ID of a Pi"),
     v.check((text) => parseNodeId(text) !== undefined, "the ID of a Pi"),
     v.description(
@@ -113,8 +114,10 @@ export type ActuatorConfig = CompletedActuators<
 >;
 
 /** A device's validated settings. */
-export type DeviceConfig = v.InferOutput<v.ObjectSchema<typeof deviceSettings, undefined>> &
-  (
+export type DeviceConfig = Omit<
+  v.InferOutput<v.ObjectSchema<typeof deviceSettings, undefined>>,
+  "node"
+> & { readonly pi: NodeId } & (
     | { readonly role: "sensor"; readonly config: SensorConfig }
     | { readonly role: "actuator"; readonly config: ActuatorConfig }
   );
@@ -167,11 +170,13 @@ export const deviceSchema = v.variant(
 );
 
 /**
- * Validates a device's settings, and fills in the defaults. `id` becomes the `name` in the driver's
- * config. On failure, returns the first mistake, with the path of the setting in `place`.
+ * Validates a device's stored settings, and fills in the defaults. `id` becomes the `name` in the
+ * driver's config. On failure, returns the first mistake, with the path of the setting in `place`.
  */
 export function parseDevice(id: string, settings: unknown): Result<DeviceConfig, InputMistake> {
-  const parsed = v.safeParse(deviceSchema, settings, { abortEarly: true });
+  // The setting `node` is stored under the name `pi`.
+  const { pi: node, ...others } = mappingOf(settings);
+  const parsed = v.safeParse(deviceSchema, { ...others, node }, { abortEarly: true });
   if (!parsed.success) {
     const [issue] = parsed.issues;
     const mistake = mistakeOf(issue);
@@ -180,7 +185,7 @@ export function parseDevice(id: string, settings: unknown): Result<DeviceConfig,
     return err({ ...mistake, detail: `it must be ${allowed}`, ...reasonOfIssue(issue, allowed) });
   }
 
-  const { name, pi, room, offsets, counts_for_room, ...platformSettings } = parsed.output;
+  const { name, node: pi, room, offsets, counts_for_room, ...platformSettings } = parsed.output;
 
   // The schema skips keys such as `__proto__`, but the settings are stored as they were written.
   for (const [field, valid] of Object.entries({ offsets, counts_for_room })) {

@@ -170,7 +170,7 @@ function filtersText(schema, filters) {
     "## Filters",
     "Filters adjust a sensor's readings before they are reported. Each kind of reading has its " +
       "own list of filters, which run in order and work like ESPHome's filters of the same name.",
-    "```yaml\ndevices:\n  climate:\n    platform: bme280\n    pi: lab-pi\n    temperature:\n" +
+    "```yaml\ndevices:\n  climate:\n    platform: bme280\n    node: lab-pi\n    temperature:\n" +
       "      filters: [{ median: 5 }, { delta: 0.1 }, { heartbeat: 5min }]\n```",
     "If one kind of reading from a sensor is unreliable, you can turn it off instead, for " +
       "example with `temperature: false`.",

@@ -47,7 +47,7 @@ export function cliOf(deps: CliDeps, options: NodeApiOptions): Cli {
     },
     async degrees() {
       // Fall back to °C, so that a command that already has its data doesn't fail over the unit.
-      const self = await cli.api.get("/v1/node", selfSchema).catch(() => undefined);
+      const self = await cli.api.get("/v1/nodes/self/status", selfSchema).catch(() => undefined);
       return self?.temperature_unit === "F" ? "F" : "C";
     },
   };

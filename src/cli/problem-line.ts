@@ -33,7 +33,7 @@ export function problemList(
 
 /** Returns a line such as "Heater in lab: The battery is low (3%). Replace it soon." */
 export function problemLine(problem: Problem, degrees: Degrees): string {
-  const { subject, room, reported_by: reporters = [] } = problem;
+  const { subject, room, reported_by_names: reporters = [] } = problem;
   const sentence = problemSentence(problem, "en", {
     formats: terminalFormats("LC_TIME"),
     degrees: (degC) => quantity(degC, "degC", degrees),

@@ -7,7 +7,7 @@ import { isMapping } from "#base/settings/values";
 import type { ConfigMistake } from "./check.ts";
 
 /**
- * The keys that version 0.4.0 exported, each with the new name of its last part. A `*` stands for
+ * The keys that older versions exported, each with the new name of its last part. A `*` stands for
  * every item of a list or a mapping. The entries apply from top to bottom, so a key inside a
  * renamed section comes after that section and uses its new name.
  */
@@ -30,6 +30,7 @@ export const RENAMED_KEYS = {
   "devices.*.longest_run": "max_run_time",
   "devices.*.shortest_run": "min_run_time",
   "devices.*.shortest_pause": "min_off_time",
+  "devices.*.pi": "node",
 } as const;
 
 const RENAMES = Object.entries(RENAMED_KEYS).map(([key, newName]) => {

@@ -61,7 +61,7 @@ export class NeighbourCheck implements Service {
     this.found = failing
       .filter(({ id }) => this.suspects.has(id))
       .map(({ id, ports }) =>
-        fault("dashboard-blocked", { pi: nodeName(replica, id), ports: ports.join(", ") }),
+        fault("dashboard-blocked", { node_name: nodeName(replica, id), ports: ports.join(", ") }),
       );
     this.suspects = new Set(failing.map(({ id }) => id));
     this.cancel = timers.set(

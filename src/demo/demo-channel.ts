@@ -19,7 +19,7 @@ export type DemoRequest =
   | { readonly isWireConnected: boolean }
   | { readonly hasAddedBme280: boolean }
   | { readonly half: number; readonly targetC: number }
-  | { readonly pi: string; readonly isPluggedIn: boolean };
+  | { readonly node: string; readonly isPluggedIn: boolean };
 
 /** The reason why the demo refused a request, with the HTTP status to respond with. */
 export interface DemoRefusal {

@@ -13,6 +13,8 @@ import { operation } from "#feature/operation";
 import { CHIP_ADDRESSES } from "#firmware-bridge/emulated/description";
 import { devicesFeature } from "#office/devices/feature";
 import type { Devices } from "#office/devices/served-devices";
+import { nodesFeature } from "#office/nodes/feature";
+import { knownNode, NO_SUCH_NODE, nodeParams } from "#office/nodes/operations";
 import { targetBody } from "#office/rooms/schemas";
 import type { DemoChannel } from "./demo-channel.ts";
 import * as schemas from "./schemas.ts";
@@ -58,21 +60,24 @@ const operations: readonly Operation<DemoChannel>[] = [
       demo.ask({ half: Number(params.half), targetC: Number(body.value) }),
   }),
   operation({
-    at: "PUT /v1/demo/pis/{name}/power",
+    at: "PUT /v1/demo/nodes/{node}/power",
     summary: "Unplug or plug in one of the demo's Pis",
     needs: "view",
-    params: v.object({ name: textParameter("lab-pi") }),
+    params: nodeParams,
     body: schemas.demoPowerBody,
     returns: schemas.demoSchema,
     answers: {
       200:
         "The current state of the demo. There is no response if you unplug the Pi that " +
         "received the request.",
-      404: "The demo has no Pi with this name.",
+      404: NO_SUCH_NODE,
       409: "The last running Pi can't be unplugged.",
       ...NOT_READY,
     },
-    run: ({ params, body }, demo) => demo.ask({ pi: params.name, isPluggedIn: body.plugged_in }),
+    run: ({ params, body, context }, demo) => {
+      const { id } = knownNode(params.node, context.use(nodesFeature));
+      return demo.ask({ node: id, isPluggedIn: body.plugged_in });
+    },
   }),
   operation({
     at: "PUT /v1/demo/wire",

@@ -75,14 +75,14 @@ const ACTUATOR = { platform: "simulated_switch", min_run_time: "0s", min_off_tim
 /** Adds the devices in the rooms of a Pi, apart from its chips and those that need a fake. */
 export async function addDevices(pi: PlayedPi): Promise<void> {
   const devices = pi.rooms.flatMap((room) =>
-    devicesIn(room).map(({ id, ...device }) => [id, { ...device, pi: pi.id, room: room.name }]),
+    devicesIn(room).map(({ id, ...device }) => [id, { ...device, node: pi.id, room: room.name }]),
   );
   await pi.send("PUT", "/v1/office-file", { devices: Object.fromEntries(devices) });
 }
 
 /** Adds a leak sensor to a room that is wired to this Pi. Adding it again changes nothing. */
 export async function addLeakSensor(pi: PlayedPi, { name: room, plan }: DemoRoom): Promise<void> {
-  const device = { ...LEAK_SENSOR, name: `${plan.name} leak sensor`, pi: pi.id, room };
+  const device = { ...LEAK_SENSOR, name: `${plan.name} leak sensor`, node: pi.id, room };
   await pi.send("PUT", "/v1/office-file", { devices: { [`${room}-leak`]: device } });
 }
 

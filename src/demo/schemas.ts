@@ -10,7 +10,8 @@ const piSchema = v.object({ id: nodeId, name: v.string(), power: word(["on", "st
 export type DemoPower = v.InferOutput<typeof piSchema>["power"];
 
 const halfSchema = v.object({
-  pis: described(list(v.string()), "The names of the Pis in this half."),
+  nodes: described(list(nodeId), "The Pis in this half."),
+  node_names: described(list(v.string()), "Their names, in the same order."),
   page: described(v.nullable(v.string()), "The dashboard address of a running Pi in this half."),
   target_c: described(
     v.nullable(v.number()),
@@ -20,7 +21,11 @@ const halfSchema = v.object({
 
 const connectionSchema = v.object({ from: nodeId, to: nodeId, is_new: v.boolean() });
 
-const heaterSchema = v.object({ pi: v.string(), has_thermometer: v.boolean() });
+const heaterSchema = v.object({
+  node: nodeId,
+  node_name: v.string(),
+  has_thermometer: v.boolean(),
+});
 
 const wireSchema = v.object({
   device: described(v.string(), "The ID of the sensor."),
@@ -37,7 +42,8 @@ export interface EmergencyChange {
 
 const emergenciesSchema = v.object({
   room: v.string(),
-  pi: described(v.string(), "The name of the Pi that reads the room's sensors."),
+  node: described(nodeId, "The Pi that reads the room's sensors."),
+  node_name: v.string(),
   leak: v.boolean(),
   overheating: v.boolean(),
 });
@@ -63,7 +69,8 @@ const eventSchema = v.object({
     "overheating-ended",
   ]),
   at: time,
-  pi: optionalField(v.string(), "The name of the Pi that the event is about."),
+  node: optionalField(nodeId, "The Pi that the event is about."),
+  node_name: v.exactOptional(v.string()),
   count: optionalField(v.number(), "The number of Pis that are in sync."),
   after_s: optionalField(
     v.number(),
@@ -78,7 +85,7 @@ export type DemoEvent = v.InferOutput<typeof eventSchema>;
 
 /** The demo's Pis and network, and what has happened to them. */
 export const demoSchema = v.object({
-  pis: list(piSchema),
+  nodes: list(piSchema),
   connections: described(
     list(connectionSchema),
     "The connections between the demo's Pis. Those that opened after a recent change are " +

@@ -8,7 +8,7 @@ import { HEATER } from "./offices/small.ts";
 import { type PiProcess, runningOf } from "./pi-process.ts";
 import { addLeakSensor } from "./play-office.ts";
 import { DEMO_ADMINISTRATOR, type DemoDocument, type EmergencyChange } from "./schemas.ts";
-import { Witness } from "./witness.ts";
+import { referTo, Witness } from "./witness.ts";
 
 const STARTING = {
   status: 503,
@@ -84,8 +84,8 @@ export class Switchboard {
     if ("half" in request) return this.setTarget(request.half, request.targetC);
     if ("isWireConnected" in request) return this.setWire({ isConnected: request.isWireConnected });
 
-    const pi = this.pis.find(({ name }) => name === request.pi);
-    if (pi === undefined) return { status: 404, refusal: "The demo has no Pi with this name." };
+    const pi = this.pis.find(({ id }) => id === request.node);
+    if (pi === undefined) return { status: 404, refusal: "This Pi isn't part of the demo." };
     return request.isPluggedIn ? void this.plugIn(pi) : this.unplug(pi);
   }
 
@@ -94,7 +94,7 @@ export class Switchboard {
 
     // A failed start needs no handling here. The Pi is then off again, and the terminal reports it.
     pi.plugIn().catch(() => {});
-    this.witness.noteChange({ type: "plugged-in", pi: pi.name });
+    this.witness.noteChange({ type: "plugged-in", ...referTo(pi) });
   }
 
   private unplug(pi: PiProcess): DemoRefusal | undefined {
@@ -104,7 +104,7 @@ export class Switchboard {
     }
 
     pi.unplug();
-    this.witness.noteChange({ type: "unplugged", pi: pi.name });
+    this.witness.noteChange({ type: "unplugged", ...referTo(pi) });
     return undefined;
   }
 
@@ -144,14 +144,16 @@ export class Switchboard {
     if (room.wiring.emergencies[emergency] === isActive) return undefined;
 
     room.wiring.setEmergency(change);
-    this.witness.note({ type: `${emergency}-${isActive ? "started" : "ended"}`, pi: pi.name });
+    this.witness.note({ type: `${emergency}-${isActive ? "started" : "ended"}`, ...referTo(pi) });
     return undefined;
   }
 
   private describeEmergencies(): DemoDocument["emergencies"] {
     const pi = this.emergencyPi;
     const room = pi?.rooms[0];
-    return pi && room?.wiring ? { room: room.name, pi: pi.name, ...room.wiring.emergencies } : null;
+    return pi && room?.wiring
+      ? { room: room.name, ...referTo(pi), ...room.wiring.emergencies }
+      : null;
   }
 
   private changeNetwork(change: "partition" | "heal"): void {
@@ -195,12 +197,13 @@ export class Switchboard {
   private async describeState(): Promise<DemoDocument> {
     const targets = await Promise.all(this.halves.map((half) => this.targetIn(half)));
     return {
-      pis: this.pis.map(({ id, name, power }) => ({ id, name, power })),
+      nodes: this.pis.map(({ id, name, power }) => ({ id, name, power })),
       connections: this.witness.connectionWatch.connections(),
       partitioned: this.isPartitioned,
       apart: this.isPartitioned || this.witness.isRejoining,
       halves: this.halves.map((half, index) => ({
-        pis: half.map(({ name }) => name),
+        nodes: half.map(({ id }) => id),
+        node_names: half.map(({ name }) => name),
         page: runningOf(half)[0]?.api ?? null,
         target_c: targets[index] ?? null,
       })),

@@ -31,8 +31,8 @@ export class Witness {
   readonly connectionWatch = new ConnectionWatch(() => this.runningGroups());
   /** True from the end of a partition until the Pis agree. */
   isRejoining = false;
-  /** The name of the Pi that was last seen to switch the heater. */
-  private heaterPi: string | undefined;
+  /** The Pi that was last seen to switch the heater. */
+  private heaterPi: PiProcess | undefined;
   private upset: Upset | undefined;
   /** The sensor whose wire has been pulled, with the state that its Pi last reported. */
   private sensor: { readonly pi: PiProcess; readonly id: string; state: string } | undefined;
@@ -59,22 +59,21 @@ export class Witness {
     this.connectionWatch.noteChange();
     if (change.type === "healed") this.isRejoining = true;
 
-    const { type, pi = "" } = change;
-    const isHeaterLeft = type === "unplugged" && this.heaterPi === pi;
-    if (isHeaterLeft) this.note({ type: "heater-left", pi });
+    const isHeaterLeft = change.type === "unplugged" && this.heaterPi?.id === change.node;
+    if (isHeaterLeft) this.note({ ...change, type: "heater-left" });
   }
 
   /** Records a change to a sensor's wire, and starts watching what its Pi reports about it. */
   noteWire(type: "wire-pulled" | "wire-connected", pi: PiProcess, id: string): void {
-    this.note({ type, pi: pi.name });
+    this.note({ type, ...referTo(pi) });
     this.sensor ??= { pi, id, state: "ok" };
   }
 
   /** Returns the Pi that controls the heater, or null if no running Pi is known to do so. */
   heater(): DemoDocument["heater"] {
     const pi = this.heaterPi;
-    const group = this.runningGroups().find((pis) => pis.some(({ name }) => name === pi));
-    return pi && group ? { pi, has_thermometer: hasThermometer(group) } : null;
+    const group = this.runningGroups().find((pis) => pi && pis.includes(pi));
+    return pi && group ? { ...referTo(pi), has_thermometer: hasThermometer(group) } : null;
   }
 
   note(news: DemoNews): void {
@@ -105,10 +104,10 @@ export class Witness {
     // Both halves can reach the plug, but the half without the thermometer leaves it to the other.
     const groups = this.runningGroups();
     const deciding = groups.some(hasThermometer) ? groups.filter(hasThermometer) : groups;
-    const pi = (await Promise.all(deciding.map(findHeaterPi))).find((name) => name !== undefined);
+    const pi = (await Promise.all(deciding.map(findHeaterPi))).find(Boolean);
     if (pi === undefined || pi === this.heaterPi) return;
 
-    if (this.heaterPi !== undefined) this.note({ type: "heater-taken", pi });
+    if (this.heaterPi !== undefined) this.note({ type: "heater-taken", ...referTo(pi) });
     this.heaterPi = pi;
   }
 
@@ -124,7 +123,7 @@ export class Witness {
     if ((await pi.get<DeviceDocument>(`/v1/devices/${id}`))?.state !== expected) return;
 
     sensor.state = expected;
-    this.note({ type: expected === "ok" ? "sensor-recovered" : "sensor-failed", pi: pi.name });
+    this.note({ type: expected === "ok" ? "sensor-recovered" : "sensor-failed", ...referTo(pi) });
   }
 
   private runningGroups(): readonly (readonly PiProcess[])[] {
@@ -149,15 +148,15 @@ async function agree(pis: readonly PiProcess[]): Promise<boolean> {
   return lists.every((nodes) => nodes?.every(hasCorrectState));
 }
 
-/** Returns the name of the Pi in this group to which the heater's plug has confirmed its state. */
-async function findHeaterPi(pis: readonly PiProcess[]): Promise<string | undefined> {
+/** Returns the Pi in this group to which the heater's plug has confirmed its state. */
+async function findHeaterPi(pis: readonly PiProcess[]): Promise<PiProcess | undefined> {
   const [asked] = pis;
   const actuators = await asked?.get<ActuatorDocument[]>("/v1/actuators");
   const heater = actuators?.find(({ actuator, state }) => actuator === HEATER.id && state !== null);
-  if (heater === undefined) return undefined;
+  return pis.find(({ id }) => id === heater?.node);
+}
 
-  // Match the Pi by its ID, because an administrator may have renamed it.
-  const nodes = await asked?.get<NodeDocument[]>("/v1/nodes");
-  const id = nodes?.find(({ name }) => name === heater.node)?.id;
-  return pis.find((pi) => pi.id === id)?.name;
+/** Returns the fields with which an API document refers to a Pi. */
+export function referTo({ id, name }: PiProcess) {
+  return { node: id, node_name: name };
 }

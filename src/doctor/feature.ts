@@ -6,20 +6,20 @@
 //
 // The last findings of a Pi remain available after it goes offline, and may explain why it did.
 
-import * as v from "valibot";
 import { many, nested, oneOf, optional, record, text } from "#base/bytes/tlv";
-import { parseNodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
 import type { Service } from "#base/service";
 import { asSentence } from "#base/text/as-sentence";
 import { messageOf } from "#base/time/deadline";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Feature, FeatureContext } from "#feature/feature";
-import { list, textParameter } from "#feature/fields";
-import { operation, Refused } from "#feature/operation";
+import { list } from "#feature/fields";
+import { operation } from "#feature/operation";
 import { createHardware, type Hardware } from "#firmware-bridge/buses/hardware";
 import { ONLY, singleKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
+import { nodesFeature } from "#office/nodes/feature";
+import { knownNode, NO_SUCH_NODE, nodeParams } from "#office/nodes/operations";
 import { type Finding, unchecked } from "./finding.ts";
 import { machineChecks } from "./machine.ts";
 import { SupplyWatch } from "./power.ts";
@@ -58,20 +58,17 @@ export const doctorFeature: Feature<Doctor> = {
   schemas,
   operations: [
     operation({
-      at: "GET /v1/doctor/{pi}",
+      at: "GET /v1/nodes/{node}/doctor",
       summary: "Get the results of a Pi's most recent system check",
       needs: "admin",
-      params: v.object({ pi: textParameter("did:key:z6Mk") }),
+      params: nodeParams,
       returns: list(schemas.findingSchema),
       answers: {
         200: "The results. The list is empty for the first few seconds after a new Pi starts.",
-        404: "There is no Pi with this ID.",
+        404: NO_SUCH_NODE,
       },
-      run: ({ params, context: { replica } }) => {
-        const id = parseNodeId(params.pi);
-        if (id === undefined || replica.state(id) === undefined) {
-          throw new Refused(404, "There is no Pi with this ID. See GET /v1/nodes.");
-        }
+      run: ({ params, context: { replica, use } }) => {
+        const { id } = knownNode(params.node, use(nodesFeature));
         return findingsTable.get(replica, id, ONLY)?.findings ?? [];
       },
     }),

@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { PROBLEM_AUDIENCES, SEVERITIES } from "#base/problems/order";
 import { SUBJECT_KINDS } from "#base/problems/problem-types";
-import { described, list, optionalField, word } from "./fields.ts";
+import { described, list, nodeId, optionalField, word } from "./fields.ts";
 
 /** The schema of a `Problem` in API responses. */
 export const problemSchema = v.object({
@@ -50,7 +50,8 @@ export const problemSchema = v.object({
   ),
   text: described(v.string(), "A description of the problem and how to fix it, in English."),
   reported_by: optionalField(
-    list(v.string()),
+    list(nodeId),
     "The Pis that reported the problem, if it affects the whole office.",
   ),
+  reported_by_names: optionalField(list(v.string()), "Their names, in the same order."),
 });

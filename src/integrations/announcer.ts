@@ -290,9 +290,9 @@ export class Announcer implements Service {
   ): Promise<Delivery> {
     const { records, services } = this.context;
     const id = `${records.idOf(topics)}-${atWallMs}`;
-    const node = services.node.view().name;
+    const { id: node, name: nodeName } = services.node.view();
     try {
-      return await notifier.send({ ...(await content()), id, node, atWallMs, recipient });
+      return await notifier.send({ ...(await content()), id, node, nodeName, atWallMs, recipient });
     } catch (error) {
       return { outcome: "later", reason: reasonOf(error) };
     }

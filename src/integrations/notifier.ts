@@ -28,8 +28,9 @@ export interface Content {
 export interface Notification extends Content {
   /** An ID that stays the same across retries, so that the receiver can ignore duplicates. */
   readonly id: string;
-  /** The name of the node that sends it. */
+  /** The ID of the node that sends it. */
   readonly node: string;
+  readonly nodeName: string;
   /** The time of the notification by this node's clock. It is only meant for display. */
   readonly atWallMs: number;
   /** One of the sender's `recipients`. A test has none, and goes to all of them. */
@@ -89,5 +90,18 @@ export function sanitiseLine(line: string): string {
 export function documentOf(message: Notification): string {
   const { type, severity, id, room, kind, text, value, unit, causes, node, atWallMs } = message;
   const at = new Date(atWallMs).toISOString();
-  return JSON.stringify({ type, severity, id, room, kind, text, value, unit, causes, node, at });
+  return JSON.stringify({
+    type,
+    severity,
+    id,
+    room,
+    kind,
+    text,
+    value,
+    unit,
+    causes,
+    node,
+    node_name: message.nodeName,
+    at,
+  });
 }

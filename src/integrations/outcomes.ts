@@ -32,7 +32,9 @@ export function describeIntegration(
 
   const connections = records.online().flatMap((pi) => {
     const outcome = systemsTable.get(replica, pi, ONLY)?.outcomes.find((each) => each.id === id);
-    return outcome ? { pi: nodeName(replica, pi), error: outcome.failure ?? null } : [];
+    return outcome
+      ? { node: pi, node_name: nodeName(replica, pi), error: outcome.failure ?? null }
+      : [];
   });
   return { ...state, connections };
 }

@@ -1,6 +1,7 @@
 // The API's response formats for the status of integrations and for test notifications.
 
 import * as v from "valibot";
+import { nodeId } from "#feature/fields";
 
 export const testResultSchema = v.object({
   delivered: v.boolean(),
@@ -19,7 +20,9 @@ export const integrationSchema = v.object({
   name: v.string(),
   detail: v.string(),
   connections: v.pipe(
-    v.optional(v.array(v.object({ pi: v.string(), error: v.nullable(v.string()) }))),
+    v.optional(
+      v.array(v.object({ node: nodeId, node_name: v.string(), error: v.nullable(v.string()) })),
+    ),
     v.description(
       "The Pis that have tried to connect to this system. `error` is null for a Pi that is " +
         "connected. The field is omitted for notification destinations.",

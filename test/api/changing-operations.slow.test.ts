@@ -218,7 +218,7 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("DELETE /v1/silences/{alert}", [alert]);
   await step("POST /v1/updates/rollout/resume");
   await step("DELETE /v1/updates/rollout");
-  await step("POST /v1/nodes/{id}/restart", ["lab-pi"]);
+  await step("POST /v1/nodes/{node}/restart", ["lab-pi"]);
 
   const hall = await office.add("hall-pi", "hall");
   await agreed(office);
@@ -232,8 +232,8 @@ test("every change is audited or routine, and no limited token reaches elsewhere
     await agreed(office);
     await step(name, [await findFirstId("/v1/conflicts")]);
   }
-  await step("PATCH /v1/nodes/{id}", ["hall-pi"], { room: "lab" });
-  await step("DELETE /v1/members/{id}", [hall.host.id]);
+  await step("PATCH /v1/nodes/{node}", ["hall-pi"], { room: "lab" });
+  await step("DELETE /v1/nodes/{node}", [hall.host.id]);
   await step("DELETE /v1/sessions/{id}", ["current"]);
 
   sender = ROOT;

@@ -74,7 +74,7 @@ test("the node document reports the uptime, and the mesh document the connection
   await office.run(61_234);
   await lab.call("POST /v1/readings", { sensor: "desk", kind: "motion", value: true });
 
-  const self = await lab.call<SelfDocument>("GET /v1/node");
+  const self = await lab.call<SelfDocument>("GET /v1/nodes/self/status");
   assert.equal(self.uptime_s, 61.2);
   assert.equal(self.started, instant(lab.context.clock.wallMs() - 61_234));
 

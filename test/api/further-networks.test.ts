@@ -40,7 +40,7 @@ test("access.host_names rejects URLs, ports, wildcards and malformed names", () 
 
 test("an unknown host name is refused until it is added to access.host_names", async (context) => {
   const { port, pi } = await serve(context);
-  const open = (host: string) => ask(port, "/v1/node", { headers: { host } });
+  const open = (host: string) => ask(port, "/v1/nodes/self/status", { headers: { host } });
   assertProblem(await open("watercooler.example.com"), 421, /IP address.*access\.host_names/);
 
   await pi.setOffice({ access: { host_names: ["Watercooler.example.com"] } });

@@ -16,7 +16,8 @@ const REFUSALS: Readonly<Record<string, number>> = {
   "GET /v1/live": 426,
   "POST /v1/setup": 403,
   // The node was not installed from the package.
-  "POST /v1/nodes/{id}/restart": 409,
+  "POST /v1/nodes/{node}/restart": 409,
+  "DELETE /v1/nodes/{node}": 409,
   "POST /v1/updates/rollout/resume": 409,
 };
 
@@ -90,8 +91,9 @@ function isExpected(request: string, { status, body }: Reply): boolean {
   if (request.includes("{reporter}")) return /no reporter with this name/.test(body);
 
   // These examples name things that this node does not have.
-  const mayBeMissing =
-    /\{(id|pi|name|mac|subnet|sha256|alert|episode)\}|\/v1\/me(\/request)?$/.test(request);
+  const mayBeMissing = /\{(id|name|mac|subnet|sha256|alert|episode)\}|\/v1\/me(\/request)?$/.test(
+    request,
+  );
   return (status >= 200 && status < 300) || (mayBeMissing && status === 404);
 }
 

@@ -259,8 +259,8 @@ test("the API listens on IPv6, and reports the addresses that others can reach",
   assert.ok(addresses.every((address) => !address.startsWith("[::]") && !address.startsWith("0.")));
 
   const port = Number(/(\d+)$/.exec(addresses[0] ?? "")?.[1]);
-  assert.equal((await ask(port, "/v1/node", { host: "127.0.0.1" })).status, 200);
-  assert.equal((await ask(port, "/v1/node", { host: "::1" })).status, 200);
+  assert.equal((await ask(port, "/v1/nodes/self/status", { host: "127.0.0.1" })).status, 200);
+  assert.equal((await ask(port, "/v1/nodes/self/status", { host: "::1" })).status, 200);
 });
 
 test("the API stops within a second, and closes the live sockets", async (context) => {

@@ -47,7 +47,8 @@ test("a node serves HTTPS with its certificate, and reads it again on reload", a
   const expiry = async (ca: string) => faultsOf(await alerts(ca), "certificate-expiring");
   assert.equal((await expiry(old)).length, 1);
 
-  const statusAt = async (host: string) => (await ask(port, old, "/v1/node", { host })).status;
+  const statusAt = async (host: string) =>
+    (await ask(port, old, "/v1/nodes/self/status", { host })).status;
   assert.equal(await statusAt("pi.office.example"), 200);
   assert.equal(await statusAt("any.lab.example"), 200);
   assert.equal(await statusAt("too.deep.lab.example"), 421);

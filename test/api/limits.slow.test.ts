@@ -84,5 +84,5 @@ test("an address with too many requests gets an error with Retry-After", {
 
   assertProblem(refused, 429, /at a slower rate/);
   assert.equal(refused.headers["retry-after"], "1");
-  assert.equal((await ask(port, "/v1/node")).status, 200);
+  assert.equal((await ask(port, "/v1/nodes/self/status")).status, 200);
 });

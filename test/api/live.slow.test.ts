@@ -36,7 +36,7 @@ test("a reader receives a snapshot, then only changes", async (context) => {
     "people",
     "bookings",
     "thermostats",
-    "node",
+    "self",
     "actuators",
     "rooms",
     "alerts",

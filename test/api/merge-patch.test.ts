@@ -61,7 +61,7 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
       ["watched", true],
     ],
   },
-  "/v1/nodes/{id}": {
+  "/v1/nodes/{node}": {
     fields: [
       ["name", "desk-pi"],
       ["room", "hall"],

@@ -70,16 +70,15 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
 
   // Pis
   "GET /v1/health": "open",
-  "GET /v1/node": "read",
+  "GET /v1/nodes/self/status": "read",
   "GET /v1/mesh": "read",
   "GET /v1/nodes": "read",
-  "GET /v1/nodes/{id}": "read",
-  "PATCH /v1/nodes/{id}": "adminWrite",
-  "POST /v1/nodes/{id}/restart": "adminWrite",
-  "GET /v1/doctor/{pi}": "adminRead",
-  "GET /v1/members": "read",
-  "GET /v1/members/{id}": "read",
-  "DELETE /v1/members/{id}": "adminWrite",
+  "GET /v1/nodes/{node}": "read",
+  "PATCH /v1/nodes/{node}": "adminWrite",
+  "POST /v1/nodes/{node}/restart": "adminWrite",
+  "GET /v1/nodes/{node}/doctor": "adminRead",
+  "GET /v1/nodes/{node}/membership": "read",
+  "DELETE /v1/nodes/{node}": "adminWrite",
   "GET /v1/full-access": "adminRead",
   "GET /v1/join-codes": "adminRead",
   "POST /v1/join-codes": "adminWrite",
@@ -192,7 +191,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "POST /v1/device-scan": "adminWrite",
   "GET /v1/platforms": "read",
   "GET /v1/platforms/{name}": "read",
-  "GET /v1/pins/{pi}": "read",
+  "GET /v1/nodes/{node}/pins": "read",
 
   // Settings
   "GET /v1/settings": "read",

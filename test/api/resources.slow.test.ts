@@ -10,8 +10,8 @@ const WITHOUT_ITEMS: Readonly<Record<string, string>> = {
   "/v1/actuators/{room}/{actuator}/events": "These are the events of one actuator.",
   "/v1/history/out-of-range": "This is one column of the report, for any period.",
   "/v1/history/segments": "This is a report on the stored history.",
-  "/v1/doctor/{pi}": "These are the lines of one report.",
-  "/v1/pins/{pi}": "This is one drawing of the 40 pins.",
+  "/v1/nodes/{node}/doctor": "These are the lines of one report.",
+  "/v1/nodes/{node}/pins": "This is one drawing of the 40 pins.",
   "/v1/people/{person}/devices": "Each of these is a host in /v1/network.",
   "/v1/full-access": "Each of these has an address in the list of its own kind.",
   "/v1/integrations": "This is a summary of /v1/settings.",
@@ -65,7 +65,9 @@ test("every item of a list and every new resource can be fetched individually", 
         continue;
       }
 
-      const ids = [...itemOperation.path.matchAll(/\{(\w+)\}/g)].map(([, field = ""]) => field);
+      const ids = [...itemOperation.path.matchAll(/\{(\w+)\}/g)].map(([, field = ""]) =>
+        field === "node" ? "id" : field,
+      );
       for (const id of ids) assert.ok(itemFields.includes(id), `${path} has no field ${id}`);
 
       for (const item of await node.send<Record<string, string>[]>("GET", path)) {

@@ -324,7 +324,7 @@ test("an exception in a handler gives status 500 and one line in the log", async
 
   assert.equal(logged.length, 1);
   assert.match(logged[0] ?? "", /^error GET \/v1\/rooms failed.*secret inside/);
-  assert.equal((await ask(port, "/v1/node")).status, 200);
+  assert.equal((await ask(port, "/v1/nodes/self/status")).status, 200);
 });
 
 test("the metrics include readings, and the counters of the node and the API", async (context) => {

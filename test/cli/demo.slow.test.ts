@@ -168,7 +168,7 @@ test("the demo starts with people, history, hosts and a discovered device to add
   await until("the window is heard", async () => /kitchen-pi.* 86 %/.test(await contact()));
   assert.deepEqual(faultsOf(await get<AlertDocument[]>("/v1/alerts"), "battery-low"), []);
 
-  const added = { platform: "bme280", name: "Added", pi: "kitchen-pi" };
+  const added = { platform: "bme280", name: "Added", node: "kitchen-pi" };
   await administrator.send(origin, "POST", "/v1/devices", added);
   const wired = (await get<DeviceDocument[]>("/v1/devices")).filter(
     ({ room, where }) => room === "kitchen" && where,

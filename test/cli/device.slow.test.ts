@@ -129,7 +129,7 @@ test("the error for a mistyped device command suggests a correction or the allow
   assertFailed(await cli("devices remove desk", { WATERCOOLER_TOKEN: "" }), 77, /login/);
 });
 
-const PLUG = "{ platform: tasmota, name: Heater, pi: lab-pi, kind: heating, address: 127.0.0.1:9";
+const PLUG = "{ platform: tasmota, name: Heater, node: lab-pi, kind: heating, address: 127.0.0.1:9";
 
 test("an export contains no secrets, and importing it again leaves the stored secrets alone", async (context) => {
   const words = "devices add tasmota address=127.0.0.1:9 kind=heating --name Heater --pi lab-pi";
@@ -225,11 +225,11 @@ rooms:
 rules:
   - { kind: smell, above: 1, say: Hm }
 devices:
-  good: { platform: push, pi: lab-pi }
-  a: { platform: push, pi: lap-pi }
+  good: { platform: push, node: lab-pi }
+  a: { platform: push, node: lap-pi }
   b:
     platform: gpio
-    pi: lab-pi
+    node: lab-pi
     pin: 17
     kind: motion
     invertd:
@@ -241,14 +241,14 @@ devices:
     /:4: occupancy\.half_lfe: unknown key: did you mean half_life\?/,
     /:6: rooms\.lab\.flor: unknown key: did you mean floor\?/,
     /:8: rules\.0\.kind: "smell" is not allowed/,
-    /:11: devices\.a\.pi: .*Did you mean "lab-pi"\?/,
+    /:11: devices\.a\.node: .*Did you mean "lab-pi"\?/,
     /:17: devices\.b\.invertd: unknown key: did you mean inverted\?/,
     /:18: devices\.c\.platform: this key is missing/,
   ]) {
     assert.match(stderr, expected);
   }
 
-  const door = "{ platform: gpio, pi: lab-pi, pin: 17, kind: motion }";
+  const door = "{ platform: gpio, node: lab-pi, pin: 17, kind: motion }";
   const twice = `devices:\n  a: ${door}\n  b: ${door}`;
   assertFailed(await importSettings(twice), 78, /:3: devices\.b\.pin: .*GPIO17/);
   assertFailed(await importSettings("mqtt:\n  url: broker"), 78, /:2: mqtt\.url: .*mqtt:\/\//);
@@ -264,7 +264,7 @@ devices:
 
 test("an import only removes items with --prune, and only from the sections that the file has", async () => {
   const rule = (limit: string) => `rules:\n  cold: { kind: temperature, ${limit}, say: Brr }\n`;
-  const text = `${rule("above: null, below: 18")}devices:\n  shed: { platform: push, pi: lab-pi }\n`;
+  const text = `${rule("above: null, below: 18")}devices:\n  shed: { platform: push, node: lab-pi }\n`;
   const ids = async () => Object.keys(parse(await output("settings export")).devices);
 
   await importSettings(rule("above: 30"));
@@ -275,7 +275,7 @@ test("an import only removes items with --prune, and only from the sections that
     "set devices.shed",
     '  name: (not set) -> "shed"',
     '  platform: (not set) -> "push"',
-    '  pi: (not set) -> "lab-pi"',
+    '  node: (not set) -> "lab-pi"',
   ]);
   assert.doesNotMatch(await output("settings show rules.cold"), /above/);
 

@@ -95,7 +95,7 @@ test("doctor fails for problems that degrade this Pi, and only warns about the o
         status: localProblems.length === 0 ? "ok" : "degraded",
         problems: localProblems,
       },
-      "/v1/node": { ...SELF, id: "a" },
+      "/v1/nodes/self/status": { ...SELF, id: "a" },
       "/v1/nodes": [],
       "/v1/alerts": [...localProblems, ...others].map(asAlert),
     });

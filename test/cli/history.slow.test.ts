@@ -27,7 +27,10 @@ test("history draws a chart with gaps, the value range and a time axis", async (
   assert.match(lines[1] ?? "", /^31 °C {10,}.*█$/);
   assert.match(lines[8] ?? "", /^20 °C ▁[▁-█]{3}···█{5}$/);
   assert.match(lines[9] ?? "", /^ {6}08:00 +10:00$/);
-  assert.deepEqual(new Set(asked), new Set([PATH, "/v1/node", "/v1/rooms", "/v1/rooms/lab"]));
+  assert.deepEqual(
+    new Set(asked),
+    new Set([PATH, "/v1/nodes/self/status", "/v1/rooms", "/v1/rooms/lab"]),
+  );
 });
 
 test("history --json and --csv print the node's response unchanged", async (context) => {

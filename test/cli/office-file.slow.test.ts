@@ -31,7 +31,7 @@ test("1,000 devices are imported, exported and removed", async (context) => {
     {
       platform: "push",
       name: `Thermometer at desk ${index}`,
-      pi: `pi-${index % 2}`,
+      node: `pi-${index % 2}`,
       room: `room-${index % 100}`,
       offsets: { temperature: -0.5 },
       temperature: { filters: [{ median: 5 }, { delta: 0.1 }] },

@@ -48,7 +48,8 @@ const LAB = {
     temperature: {
       value: 21,
       unit: "degC",
-      by: "anna",
+      node: "did:key:a",
+      node_name: "anna",
       who: "Ana",
       visitor: false,
       comfort: false,
@@ -107,10 +108,10 @@ const UNSEEN = {
   reason: "no-pi",
   person: "Ana",
 };
-const SUBNET = { partly: false, pis: ["lab-pi"] };
+const SUBNET = { partly: false, nodes: ["did:key:lab-pi"], node_names: ["lab-pi"] };
 
 const ANSWERS: Answers = {
-  "/v1/node": {
+  "/v1/nodes/self/status": {
     ...SELF,
     id: ME,
     name: "lab-pi",
@@ -152,8 +153,14 @@ const ANSWERS: Answers = {
   "/v1/rooms/lab": LAB,
   "/v1/network": [PRINTER, GONE, UNSEEN],
   "/v1/subnets": [
-    { ...SUBNET, subnet: "192.0.2.0/24", state: "scanned", scanned_by: "lab-pi" },
-    { ...SUBNET, subnet: "10.0.0.0/24", state: "off", scanned_by: null },
+    {
+      ...SUBNET,
+      subnet: "192.0.2.0/24",
+      state: "scanned",
+      scanned_by: "did:key:lab-pi",
+      scanned_by_name: "lab-pi",
+    },
+    { ...SUBNET, subnet: "10.0.0.0/24", state: "off", scanned_by: null, scanned_by_name: null },
   ],
   "/v1/people": [
     { person: "Ana", in: null, reason: "no-pi", since: null, devices: [] },
@@ -202,7 +209,7 @@ for (const [words, patterns] of Object.entries(expectedOutputs)) {
     const path = words === "rooms show lab" ? "/v1/rooms/lab" : `/v1/${words}`;
     if (args[0] === "status") {
       assert.deepEqual(Object.keys(document), ["node", "mesh", "nodes", "health", "alerts"]);
-      assert.deepEqual(document.node, ANSWERS["/v1/node"]);
+      assert.deepEqual(document.node, ANSWERS["/v1/nodes/self/status"]);
     } else assert.deepEqual(document, ANSWERS[path]);
     assert.equal(text.stderr + json.stderr, "");
   });
@@ -401,7 +408,7 @@ const SNAPSHOT = {
   network: [],
   people: [BOB],
   mesh: ANSWERS["/v1/mesh"],
-  node: ANSWERS["/v1/node"],
+  self: ANSWERS["/v1/nodes/self/status"],
 };
 const temperatureChange = (value: number, room = "lab") => ({
   type: "change",

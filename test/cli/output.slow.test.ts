@@ -27,7 +27,7 @@ const room = {
 
 test("no command prints the hidden characters in a name, not even in errors", async (context) => {
   const { url } = await fakeNode(context, {
-    "/v1/node": { ...SELF, name: NAME },
+    "/v1/nodes/self/status": { ...SELF, name: NAME },
     "/v1/rooms": [room],
     "/v1/rooms/lab": room,
     "/v1/alerts": [ruleAlert(NAME, room.room)],

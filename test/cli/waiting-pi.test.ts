@@ -11,7 +11,7 @@ test("a command says that the Pi is waiting for a join code, but only while it r
   const data = mkdtempSync(join(tmpdir(), "waiting-"));
   context.after(() => rmSync(data, { recursive: true }));
   const deps = { env: {}, homedir: data, signal: context.signal } as CliDeps;
-  const ask = () => apiClient(deps, { data, node: "127.0.0.1:1" }).raw("/v1/node");
+  const ask = () => apiClient(deps, { data, node: "127.0.0.1:1" }).raw("/v1/nodes/self/status");
 
   noteWaiting(data, "run sudo watercooler join CODE");
   await assert.rejects(ask(), /isn't ready yet\. run sudo watercooler join CODE$/);

@@ -178,7 +178,7 @@ test("a real Pi answers all reads despite hostile rows, before and after removin
   }
   assert.equal(live.readyState, WebSocket.OPEN);
 
-  await node.send("DELETE", `/v1/members/${member.papers.identity.id}`);
+  await node.send("DELETE", `/v1/nodes/${member.papers.identity.id}`);
   await readAllPaths();
 
   await node.end("SIGKILL");

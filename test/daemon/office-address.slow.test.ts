@@ -180,14 +180,14 @@ test("a Pi that starts before DHCP has answered connects once it has an address"
   await office.kill(pi);
   ip("-n", pi.name, "addr", "flush", "dev", "eth0", "scope", "global");
   await office.startAgain(pi);
-  assert.equal(pi.get<SelfDocument>("/v1/node")?.office_url, OFFICE_URL);
+  assert.equal(pi.get<SelfDocument>("/v1/nodes/self/status")?.office_url, OFFICE_URL);
   pi.addAddress(`${pi.address}/24`);
   await office.allInContact();
 });
 
 test("a second office on the same network picks another name", { skip }, async () => {
   const newcomer = await office.startOtherOffice();
-  const url = () => newcomer.get<SelfDocument>("/v1/node")?.office_url ?? "";
+  const url = () => newcomer.get<SelfDocument>("/v1/nodes/self/status")?.office_url ?? "";
   await until("it takes another name", () => /^http:\/\/watercooler-\w{4}\.local$/.test(url()));
   // The answer over IPv6, with a link-local address, can arrive first.
   await until("it names a Pi of the older office", () =>
@@ -199,7 +199,7 @@ test("a second office on the same network picks another name", { skip }, async (
 
   assert.equal(office.resolve(new URL(url()).hostname), newcomer.address);
   for (const pi of office.working) {
-    assert.equal(pi.get<SelfDocument>("/v1/node")?.office_url, OFFICE_URL);
+    assert.equal(pi.get<SelfDocument>("/v1/nodes/self/status")?.office_url, OFFICE_URL);
   }
   await office.kill(newcomer);
 });

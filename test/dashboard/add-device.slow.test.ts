@@ -159,8 +159,8 @@ test("a discovered plug can be added, switched, moved to another Pi and given a 
   assert.equal(plug.isOn, true);
 
   const lamp = () => pi.get<DeviceDocument[]>("/v1/devices")?.find(({ name }) => name === "Lamp");
-  const ownId = pi.get<{ id: string }>("/v1/node")?.id;
-  const other = lamp()?.pi === ownId ? await tab.servingPi() : pi;
+  const ownId = pi.get<{ id: string }>("/v1/nodes/self/status")?.id;
+  const other = lamp()?.node === ownId ? await tab.servingPi() : pi;
   await unfold("Pi and configuration");
   await field("Pi").selectOption({ label: `pi-${other.number}` });
   await page.getByRole("button", { name: "Set (Password)" }).click();

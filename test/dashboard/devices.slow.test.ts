@@ -40,7 +40,7 @@ test("an administrator adds, renames, moves, calibrates and removes another Pi's
   const [hall, lab] = office.nodes;
   assert.ok(hall && lab);
   const olivia = await office.addAdministrator();
-  const pi = (await lab.get<SelfDocument>("/v1/node"))?.id ?? "";
+  const pi = (await lab.get<SelfDocument>("/v1/nodes/self/status"))?.id ?? "";
   const device = async (id: string) =>
     (await lab.get<DeviceDocument[]>("/v1/devices"))?.find((candidate) => candidate.id === id);
 
@@ -59,11 +59,11 @@ test("an administrator adds, renames, moves, calibrates and removes another Pi's
   // These Pis have no hardware to discover, so fake the list. Everything after that is real.
   const discovered = (id: string, role: string, settings: DeviceSettings, signal: number) => {
     const values = [{ kind: "temperature", value: 20, unit: "degC" }];
-    return { id, pi, what: settings.name, where: "here", role, settings, values, signal };
+    return { id, node: pi, what: settings.name, where: "here", role, settings, values, signal };
   };
   const json = [
-    discovered("air", "sensor", { platform: "push", name: "Govee H5075", pi }, -90),
-    discovered("plug", "actuator", { platform: "simulated_switch", name: "Plug", pi }, -60),
+    discovered("air", "sensor", { platform: "push", name: "Govee H5075", node: pi }, -90),
+    discovered("plug", "actuator", { platform: "simulated_switch", name: "Plug", node: pi }, -60),
   ];
   await page.route("**/v1/discovered-devices*", (route) => route.fulfill({ json }));
 
@@ -89,7 +89,7 @@ test("an administrator adds, renames, moves, calibrates and removes another Pi's
   await waitForText(discoveredDevices.last(), /^Govee H507568\.0.°Flab-pi · Weak signal/);
 
   // The rows keep their places when one device disappears and a nearer one appears.
-  json[1] = discovered("near", "sensor", { platform: "push", name: "Near", pi }, -40);
+  json[1] = discovered("near", "sensor", { platform: "push", name: "Near", node: pi }, -40);
   await waitForText(discoveredDevices.first(), /^PlugNo longer detected/);
   assert.deepEqual(await discoveredDevices.locator("b").allTextContents(), [
     "Plug",
@@ -173,7 +173,7 @@ test("an administrator adds, renames, moves, calibrates and removes another Pi's
   const saved = await settings();
   assert.notEqual(saved?.pi, pi);
   assert.deepEqual([saved?.name, saved?.update_interval], ["At the door", "2h"]);
-  await patchAir({ name: "By the door", pi });
+  await patchAir({ name: "By the door", node: pi });
   await sendUntilShown("77.0 °F");
 
   await page.getByRole("link", { name: "Sala de reuniões" }).click();

@@ -46,7 +46,9 @@ const dialog = () => page.getByRole("dialog", { name: "Someone else changed this
 const field = (label: string) => page.getByLabel(label, { exact: true });
 const press = (name: string) => page.getByRole("button", { name, exact: true }).last().click();
 
-/** Saves the form, checks its only conflict, chooses a value, and returns the patch that is sent. */
+/**
+ * Saves the form, checks its only conflict, chooses a value, and returns the patch that is sent.
+ */
 async function saveAndChoose(shown: RegExp, choice: "Their value" | "Your value", name?: string) {
   await press("Save");
   await waitForText(dialog().getByRole("group"), shown);
@@ -138,7 +140,7 @@ test("renaming a host doesn't stop someone else from watching it", { skip }, asy
 });
 
 test("renaming a Pi doesn't move it back to its former room", { skip }, async () => {
-  const { id } = await read("/v1/node");
+  const { id } = await read("/v1/nodes/self/status");
   await page.goto(`${api}/#/pis/${id}`);
   await chooseAction(page, "Change name or room");
   await field("Name").fill("desk-pi");

@@ -95,16 +95,16 @@ test("removing a stolen Pi also revokes all open join codes and the ticked accou
   assert.deepEqual(await listed("/v1/administrators", "name"), ["Olivia"]);
   assert.deepEqual(await listed("/v1/tokens", "name"), ["Wall screen"]);
   assert.deepEqual(await listed("/v1/join-codes", "state"), ["revoked"]);
-  assert.deepEqual(await listed("/v1/members", "name"), ["lab"]);
+  assert.deepEqual(await listed("/v1/nodes?all=yes", "name"), ["lab"]);
 });
 
 test("the open dashboard of a removed Pi explains how to add the Pi again", {
   skip,
 }, async (context) => {
   const { lab, hall, page } = await openOffice(context);
-  const removed = await lab.get<{ id: string }>("/v1/node");
+  const removed = await lab.get<{ id: string }>("/v1/nodes/self/status");
 
-  await hall.send("DELETE", `/v1/members/${removed?.id}`);
+  await hall.send("DELETE", `/v1/nodes/${removed?.id}`);
 
   await page.getByRole("heading", { name: "This Pi was removed from the office" }).waitFor();
   await page.getByText("sudo watercooler join CODE").waitFor();

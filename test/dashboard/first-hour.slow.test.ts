@@ -77,7 +77,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
 
   pi.membership = "own";
   pi.start();
-  await until("the first Pi answers", () => pi.get("/v1/node") !== undefined, MS_MAX);
+  await until("the first Pi answers", () => pi.get("/v1/nodes/self/status") !== undefined, MS_MAX);
   const setupLink = () => pi.get<AccessDocument>("/v1/access")?.setup_link;
   await until("it has a setup link", () => setupLink() !== undefined, MS_MAX);
 

@@ -17,7 +17,7 @@ test("a plug without a timer warns when it is used for heating", { skip }, async
   const office = await RealOffice.start(context, ["hall-pi"]);
   const [hall = assert.fail()] = office.nodes;
   await office.addAdministrator();
-  const pi = (await hall.get<SelfDocument>("/v1/node"))?.id;
+  const pi = (await hall.get<SelfDocument>("/v1/nodes/self/status"))?.id;
   const browser = await launch();
   context.after(() => browser.close());
   const page = await browser.newPage({ viewport: PHONE, locale: "en-GB" });
@@ -36,9 +36,9 @@ test("a plug without a timer warns when it is used for heating", { skip }, async
 
   // This Pi has no MQTT broker on which to discover the plug. Everything after the list is real.
   const entity = { discovery_id: zigbeeId(1), entity: "switch" };
-  const settings = { platform: "mqtt_switch", name: "Plug", kind: "switch", pi, ...entity };
+  const settings = { platform: "mqtt_switch", name: "Plug", kind: "switch", node: pi, ...entity };
   const json = [
-    { id: "plug", pi, what: "Plug", where: "MQTT", role: "actuator", settings, values: [] },
+    { id: "plug", node: pi, what: "Plug", where: "MQTT", role: "actuator", settings, values: [] },
   ];
   await page.route("**/v1/discovered-devices*", (route) => route.fulfill({ json }));
   await page.goto(`${hall.api}/#/devices`);

@@ -9,7 +9,7 @@ const HOSTS = [
   host(100, { name: "Impressora do 2.º andar", maker: "Brother Industries" }),
   host(10, { person: "José", private_address: true }),
   host(1, { router: true }),
-  host(2, { pi: "kitchen-pi", ips: ["10.0.0.2", "fd00::2"] }),
+  host(2, { node: "did:key:kitchen", node_name: "kitchen-pi", ips: ["10.0.0.2", "fd00::2"] }),
   host(3, { ip: null, ips: [], state: "gone" }),
   host(4),
 ];

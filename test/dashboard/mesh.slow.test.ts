@@ -83,7 +83,9 @@ async function targetOn(url: string): Promise<RoomTargetDocument> {
 
 /** Adds a push sensor to a Pi. Returns a function that sends a light reading for `room`. */
 async function addPushSensor(administrator: TokenHolder, url: string, room: string) {
-  const { id: pi, name } = (await (await fetch(`${url}/v1/node`)).json()) as NodeDocument;
+  const { id: pi, name } = (await (
+    await fetch(`${url}/v1/nodes/self/status`)
+  ).json()) as NodeDocument;
   await administrator.change(url, [deviceTable.change(name, { platform: "push", name, pi })]);
   return async (value: number) => {
     const body = JSON.stringify({ sensor: name, kind: "light", value, room });

@@ -21,7 +21,11 @@ import { openPage } from "./six-rooms.ts";
 
 const KNOWN = [
   host(1, { router: true, shared: true }),
-  host(2, { pi: "kitchen-pi", ips: ["10.0.0.2", "fd00:1234:5678:9abc:ba27:ebff:fe12:3456"] }),
+  host(2, {
+    node: "did:key:kitchen",
+    node_name: "kitchen-pi",
+    ips: ["10.0.0.2", "fd00:1234:5678:9abc:ba27:ebff:fe12:3456"],
+  }),
   host(3, { person: "Ana", private_address: true, state: "unknown", reason: "no-pi" }),
   host(1_000, {
     name: "Printer",
@@ -38,10 +42,24 @@ test("a visitor finds one of 1,000 hosts on a phone, and sees it go offline", {
   const { port, pi, refresh } = await serveKitchen(context);
   const network = pi.use(networkFeature);
   let hosts = [...KNOWN, ...Array.from({ length: 996 }, (_, index) => host(index + 4))];
-  const subnet = { partly: false, pis: ["kitchen-pi"] };
+  const subnet = { partly: false, nodes: ["did:key:kitchen-pi"], node_names: ["kitchen-pi"] };
   const subnets: readonly SubnetDocument[] = [
-    { ...subnet, subnet: "10.0.0.0/22", state: "scanned", scanned_by: "kitchen-pi" },
-    { ...subnet, subnet: "10.7.0.0/24", state: "no-pi", scanned_by: null, pis: ["hall-pi"] },
+    {
+      ...subnet,
+      subnet: "10.0.0.0/22",
+      state: "scanned",
+      scanned_by: "did:key:kitchen-pi",
+      scanned_by_name: "kitchen-pi",
+    },
+    {
+      ...subnet,
+      subnet: "10.7.0.0/24",
+      state: "no-pi",
+      scanned_by: null,
+      scanned_by_name: null,
+      nodes: ["did:key:hall-pi"],
+      node_names: ["hall-pi"],
+    },
   ];
   context.mock.method(network, "list", () => hosts);
   context.mock.method(network, "subnets", () => subnets);
@@ -100,7 +118,14 @@ test("the note about a partly scanned subnet is visible without expanding anythi
   skip,
 }, async (context) => {
   const { port, pi } = await serveKitchen(context);
-  const large = { subnet: "10.0.0.0/16", partly: true, pis: ["pi"], scanned_by: "pi" };
+  const large = {
+    subnet: "10.0.0.0/16",
+    partly: true,
+    nodes: ["did:key:pi"],
+    node_names: ["pi"],
+    scanned_by: "did:key:pi",
+    scanned_by_name: "pi",
+  };
   context.mock.method(pi.use(networkFeature), "subnets", () => [{ ...large, state: "scanned" }]);
   const { page } = await openPage(browser, context, port);
   await page.goto(`http://127.0.0.1:${port}/#/network`);

@@ -240,7 +240,7 @@ async function openManyDevices(context: TestContext) {
     name: `Sensor ${index}`,
     platform: "bluetooth",
     room: `room-${index % 60}`,
-    pi: pi.host.id,
+    node: pi.host.id,
     state: "ok",
     signal: -50 - (index % 45),
     battery: index % 25 === 0 ? 1 + index / 25 : 80,

@@ -72,7 +72,7 @@ test("through an ssh tunnel, an administrator signs in and adds a Pi", {
   pi.env = { WATERCOOLER_UPDATE_DATA: updateFolder };
   pi.start();
 
-  await until("the Pi answers", () => pi.get("/v1/node") !== undefined);
+  await until("the Pi answers", () => pi.get("/v1/nodes/self/status") !== undefined);
   assert.equal(pi.send("POST", "/v1/administrators", NORA).status, "201");
   await pi.setOffice({ access: { visitors: "none" } });
   const tunnel = await openTunnel(context, laptop, pi);

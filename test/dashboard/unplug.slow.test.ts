@@ -158,7 +158,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     await button(page, "Plug in lab-pi").click();
     await button(page, "Plug in kitchen-pi").click();
     await until("the halves are settled", async () => {
-      const { pis, events } = await state();
+      const { nodes: pis, events } = await state();
       const last = events.filter(({ type }) => type !== "heater-taken").at(-1);
       return pis.slice(1).every((pi) => pi.power === "on") && last?.type === "halves-agreed";
     });
@@ -191,7 +191,7 @@ test("the demo office keeps working while a visitor simulates failures", {
     await Promise.all([false, true, true, false, true].map((on) => power("kitchen-pi", on)));
     for (const on of [false, true, false, true, true]) await power("kitchen-pi", on);
     await until("four run", async () => {
-      return (await state()).pis.filter((pi) => pi.power === "on").length === 4;
+      return (await state()).nodes.filter((pi) => pi.power === "on").length === 4;
     });
     assert.equal(processesWith(`${data}/kitchen-pi.yaml`).length, 1);
     assert.equal(await power("attic-pi", false), 404);

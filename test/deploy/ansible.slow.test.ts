@@ -101,7 +101,7 @@ test("the playbook skips offline Pis, and imports the office file only once", {
   const program = `exec ${process.execPath} ${PROGRAM} "$@" --data ${pi.plan.data}`;
   writeFileSync(join(folder, "watercooler"), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
 
-  const heater = { platform: "tasmota", pi: "lab-pi", address: "127.0.0.1:9", kind: "heating" };
+  const heater = { platform: "tasmota", node: "lab-pi", address: "127.0.0.1:9", kind: "heating" };
   const host = {
     ansible_connection: "local",
     ansible_become: false,

@@ -32,7 +32,7 @@ test("a Pi's failed check is visible on other Pis until its cause is fixed", asy
       .find(({ name }) => name === "lab-pi");
   const failures = async () =>
     sentencesOf(await hall.call<AlertDocument[]>("GET /v1/alerts"), "machine-failing");
-  const findings = () => hall.call<readonly Finding[]>(`GET /v1/doctor/${lab()?.id}`);
+  const findings = () => hall.call<readonly Finding[]>(`GET /v1/nodes/${lab()?.id}/doctor`);
 
   await office.run(MINUTE_MS);
   assert.deepEqual(await findings(), [{ ...found, fix: "x".repeat(200) }]);

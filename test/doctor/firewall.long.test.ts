@@ -18,10 +18,10 @@ test("the office reports a Pi whose firewall blocks its dashboard", { skip }, as
   const isReported = () => open.text("/v1/alerts").includes("dashboard-blocked");
   await until("its neighbour reports it", isReported, 3 * MINUTE_MS);
 
-  const { id = "" } = guarded.get<{ id: string }>("/v1/node") ?? {};
+  const { id = "" } = guarded.get<{ id: string }>("/v1/nodes/self/status") ?? {};
   const isFirewall = ({ check, state }: Finding) => check === "firewall" && state === "warn";
   await until("its own finding is published", () =>
-    Boolean(open.get<Finding[]>(`/v1/doctor/${id}`)?.some(isFirewall)),
+    Boolean(open.get<Finding[]>(`/v1/nodes/${id}/doctor`)?.some(isFirewall)),
   );
 
   shellOn(guarded, "nft flush ruleset");

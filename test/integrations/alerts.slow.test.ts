@@ -16,7 +16,7 @@ import { LOST, named, officeOf } from "./alert-office.ts";
 import { meshOf, type Node } from "./chat-office.ts";
 import { floorLosesPower } from "./power-loss.ts";
 
-const remove = ({ pi }: Node, removed: Node) => pi.call(`DELETE /v1/members/${removed.pi.host.id}`);
+const remove = ({ pi }: Node, removed: Node) => pi.call(`DELETE /v1/nodes/${removed.pi.host.id}`);
 
 test("Pis that lose power together cause one alert and one recovery message", (context) =>
   floorLosesPower(context, 5, 2));

@@ -163,7 +163,14 @@ test("a saved password can't be reused with another server or without encryption
 
 test("a message's text can't inject a header, and another Pi's all-clear joins the thread", () => {
   const composer = () => new Composer(ACCOUNT, (...words) => words.join("."));
-  const message = { id: "1", node: "pi", atWallMs: 0, causes: ["lost"], text: "a\r\nBcc: eve" };
+  const message = {
+    id: "1",
+    node: "did:key:a",
+    nodeName: "pi",
+    atWallMs: 0,
+    causes: ["lost"],
+    text: "a\r\nBcc: eve",
+  };
   const alert = composer().mail({ ...message, type: "alert" });
   const solved = composer().mail({ ...message, type: "solved", id: "2" });
 

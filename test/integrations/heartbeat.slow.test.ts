@@ -57,7 +57,9 @@ test("one Pi requests the URL every minute, until the setting is removed", async
 
   for (const pi of office.pis) {
     const [status] = await pi.call<IntegrationDocument[]>("GET /v1/integrations");
-    assert.deepEqual(status?.connections, [{ pi: sender.host.name, error: null }]);
+    assert.deepEqual(status?.connections, [
+      { node: sender.host.id, node_name: sender.host.name, error: null },
+    ]);
   }
 
   await sender.setOffice({ heartbeat: null });

@@ -240,8 +240,8 @@ test("read-only targets accept no commands, and people are only published if con
 });
 
 const heater: ActuatorView = {
-  pi: "n" as NodeId,
-  node: "pi",
+  node: "n" as NodeId,
+  node_name: "pi",
   actuator: "heater",
   room: "kitchen",
   kind: "heating",

@@ -30,7 +30,7 @@ test("an unplugged Pi causes one alert and one recovery, even if it was the anno
   assert.ok(stdout);
   createInterface(stdout).on("line", (line) => messages.push(JSON.parse(line)));
 
-  const idOf = (pi: Host) => pi.get<SelfDocument>("/v1/node")?.id ?? "";
+  const idOf = (pi: Host) => pi.get<SelfDocument>("/v1/nodes/self/status")?.id ?? "";
   // The Pi with the lowest ID sends the notifications, until the next one takes over.
   const [announcer, , other] = office.pis.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1));
   const [first] = office.pis;

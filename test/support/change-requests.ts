@@ -2,6 +2,7 @@
 
 import type { Change } from "#base/change";
 import { type Values, withValue } from "#base/settings/values";
+import { toApiSettings } from "#office/devices/stored-settings";
 import { until } from "./until.ts";
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -51,7 +52,7 @@ async function requestChange({ key, value }: Change, all: readonly Change[], sen
   switch (table) {
     case "device": {
       const password = all.find((one) => one.key === `device-password/${id}`)?.value;
-      return putOrDelete(`/v1/devices/${id}`, { ...fields, password });
+      return putOrDelete(`/v1/devices/${id}`, { ...toApiSettings(fields), password });
     }
     case "device-password":
       if (all.some((one) => one.key === `device/${id}`)) return;

@@ -95,7 +95,7 @@ export function assertFailed(ended: Ended, code: number, expected: RegExp): void
   assert.equal(ended.stdout, "");
 }
 
-/** The answer to `/v1/node`. */
+/** The answer to `/v1/nodes/self/status`. */
 export const SELF = {
   id: "did:key:z1",
   name: "lab",

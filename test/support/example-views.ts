@@ -48,8 +48,8 @@ export function node(number: number, name: string, over: Partial<NodeView> = {})
 
 export function actuator(over: Partial<ActuatorView> = {}): ActuatorView {
   return {
-    pi: idOf(1),
-    node: "kitchen-pi",
+    node: idOf(1),
+    node_name: "kitchen-pi",
     actuator: "heater",
     name: over.actuator ?? "heater",
     room: "kitchen",

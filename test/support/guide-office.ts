@@ -137,7 +137,7 @@ export class GuideOffice {
     this.unplug(pi);
     await until(
       "it has no network",
-      () => pi.get<SelfDocument>("/v1/node")?.addresses.length === 0,
+      () => pi.get<SelfDocument>("/v1/nodes/self/status")?.addresses.length === 0,
     );
     this.plugIn(pi);
     return pi;
@@ -163,7 +163,7 @@ export class GuideOffice {
 
   async startAgain(pi: Host): Promise<void> {
     pi.start();
-    await until(`pi-${pi.number} answers`, () => pi.get("/v1/node") !== undefined);
+    await until(`pi-${pi.number} answers`, () => pi.get("/v1/nodes/self/status") !== undefined);
   }
 
   /** Pulls a Pi's cable. For the other machines that is the same as a loss of power. */

@@ -247,7 +247,7 @@ export class Host {
 
   /** The changes that add devices to this Pi, which must be running. */
   devices(lists: DeviceLists): Change[] {
-    const { id = "" } = this.get<{ id: string }>("/v1/node") ?? {};
+    const { id = "" } = this.get<{ id: string }>("/v1/nodes/self/status") ?? {};
     return devicesOf({ id, name: `pi-${this.number}` }, lists);
   }
 

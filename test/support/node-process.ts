@@ -165,7 +165,10 @@ export class NodeProcess {
 
   /** Waits until its API answers, and returns the URL. */
   private async readyApi(): Promise<string> {
-    await until(`${this.plan.name} answers`, async () => (await this.status("/v1/node")) === 200);
+    await until(
+      `${this.plan.name} answers`,
+      async () => (await this.status("/v1/nodes/self/status")) === 200,
+    );
     return this.api ?? "";
   }
 
@@ -186,7 +189,7 @@ export class NodeProcess {
 
   /** The changes that add devices to this Pi, which must be running. */
   async devices(lists: DeviceLists): Promise<Change[]> {
-    const reply = await this.askAt(this.loggedApi, "/v1/node");
+    const reply = await this.askAt(this.loggedApi, "/v1/nodes/self/status");
     const { id = "" } = ((await reply?.json()) ?? {}) as { id?: string };
     return devicesOf({ id, name: this.plan.name }, lists);
   }

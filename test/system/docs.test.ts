@@ -210,7 +210,7 @@ function configurationOf(text: string): string | undefined {
 function problemsInOfficeFile({ devices = {}, rooms = {}, ...settings }): readonly string[] {
   const inDevices = Object.values<Record<string, unknown>>(devices).flatMap(
     ({ password_env: _, ...device }) =>
-      findProblems(deviceSchema, { name: "a", ...device, pi: EXAMPLE_KEY }),
+      findProblems(deviceSchema, { name: "a", ...device, node: EXAMPLE_KEY }),
   );
   const problems = [...inDevices, ...findProblems(officeFileSchema, { rooms })];
   return [

@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { toHex } from "#base/bytes/bytes";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Feature } from "#feature/feature";
+import type { NodeDocument } from "#office/nodes/schemas";
 import { type Identity, identityOfSeed } from "#trust/keys/identity";
 import { Admissions } from "#trust/members/admissions";
 import { firstCredential, signPermit } from "#trust/members/credential";
 import { membersFeature } from "#trust/members/feature";
 import { decodeJoinCode, seedOf } from "#trust/members/join-code";
-import type { MemberDocument, NewJoinCodeDocument } from "#trust/members/schemas";
+import type { NewJoinCodeDocument } from "#trust/members/schemas";
 import { keyOfName } from "../simulator/trust.ts";
 import { MemoryOffice, type MemoryPi, OFFICE_FEATURES } from "../support/memory-office.ts";
 
@@ -28,7 +29,9 @@ export class TrustedOffice extends MemoryOffice {
     return this.start(name, firstCredential(OFFICE, identityOf(name).id, [name]));
   }
 
-  /** Lets a new Pi join through a member, by default with a new code, and waits until they agree. */
+  /**
+   * Lets a new Pi join through a member, by default with a new code, and waits until they agree.
+   */
   async admit(admitter: MemoryPi, name: string, code?: NewJoinCodeDocument): Promise<MemoryPi> {
     const answer = askToJoin(admitter, name, code ?? (await newCode(admitter)));
     const pi = await this.start(name, answer.ok ? answer.value : assert.fail(answer.error));
@@ -74,12 +77,12 @@ export function askToJoin(member: MemoryPi, name: string, code: Pick<NewJoinCode
 }
 
 export function remove(through: MemoryPi, { host }: MemoryPi): Promise<void> {
-  return through.call(`DELETE /v1/members/${host.id}`);
+  return through.call(`DELETE /v1/nodes/${host.id}`);
 }
 
 /** The sorted names of the members that a Pi lists. One that never started is "?". */
 export async function membersAt(pi: MemoryPi): Promise<string> {
-  const members = await pi.call<MemberDocument[]>("GET /v1/members");
+  const members = await pi.call<NodeDocument[]>("GET /v1/nodes?all=yes");
   return members
     .map(({ name }) => name ?? "?")
     .sort()

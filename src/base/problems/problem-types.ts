@@ -124,7 +124,7 @@ export const PROBLEM_TYPES = {
   "update-not-installed": { ...PI_CHORE, announceAfterMs: "never", example: VERSION },
   "update-source-lost": { ...PI_CHORE, announceAfterMs: "never" },
   "pi-needs-restart": { ...PI_CHORE, severity: "info", announceAfterMs: "never" },
-  "data-unreadable": { ...PI_CHORE, announceAfterMs: DAY_MS, example: { pi: "hall-pi" } },
+  "data-unreadable": { ...PI_CHORE, announceAfterMs: DAY_MS, example: { node_name: "hall-pi" } },
 
   "store-failing": { ...BROKEN_PI, example: REASON },
   "store-full": { ...BROKEN_PI, example: { entries: 4_096 } },
@@ -185,12 +185,15 @@ export const PROBLEM_TYPES = {
     subject: "office",
     audience: "users",
     announceAfterMs: 30 * SECOND_MS,
-    example: { pi: "hall-pi", other_pi: "lab-pi" },
+    example: { node_name: "hall-pi", other_node_name: "lab-pi" },
   },
-  "clocks-differ": { ...OFFICE_CHORE, example: { pi: "hall-pi", other_pi: "lab-pi" } },
-  "identity-shared": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
-  "pi-flooding": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
-  "pi-blocked": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi" } },
+  "clocks-differ": {
+    ...OFFICE_CHORE,
+    example: { node_name: "hall-pi", other_node_name: "lab-pi" },
+  },
+  "identity-shared": { ...OFFICE_CHORE, key: "node_name", example: { node_name: "hall-pi" } },
+  "pi-flooding": { ...OFFICE_CHORE, key: "node_name", example: { node_name: "hall-pi" } },
+  "pi-blocked": { ...OFFICE_CHORE, key: "node_name", example: { node_name: "hall-pi" } },
   // Users must be warned too, because the other machine could ask them for passwords.
   "office-name-taken": {
     ...OUTAGE,
@@ -205,12 +208,16 @@ export const PROBLEM_TYPES = {
     announceAfterMs: "never",
     example: { address: "192.0.2.7:7946" },
   },
-  "dashboard-blocked": { ...OFFICE_CHORE, key: "pi", example: { pi: "hall-pi", ports: "8080" } },
+  "dashboard-blocked": {
+    ...OFFICE_CHORE,
+    key: "node_name",
+    example: { node_name: "hall-pi", ports: "8080" },
+  },
   "pi-in-other-subnet": {
     ...ACCESS_NOTICE,
     severity: "info",
     announceAfterMs: "never",
-    example: { pi: "hall-pi", subnets: "10.0.1.0/24, 10.0.2.0/24" },
+    example: { node_name: "hall-pi", subnets: "10.0.1.0/24, 10.0.2.0/24" },
   },
   "administrator-added": { ...ACCESS_NOTICE, key: "who", example: { who: "Bea", by: "Nora" } },
   "password-reset": { ...ACCESS_NOTICE, key: "who", example: { who: "Bea", by: "Nora" } },

@@ -28,8 +28,9 @@ export interface Problem extends Fault {
   readonly cause: string;
   /** The description of the problem, in English. */
   readonly text: string;
-  /** The names of the Pis that detected the problem, if its subject is the whole office. */
+  /** The IDs of the Pis that detected the problem, if its subject is the whole office. */
   readonly reported_by?: readonly string[];
+  readonly reported_by_names?: readonly string[];
 }
 
 interface ProblemPlace {

@@ -33,7 +33,7 @@ function warnIfForbidden(error: unknown): readonly Finding[] {
  * Pi from working, or puts passwords at risk.
  */
 async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
-  const self = await client.get("/v1/node", selfSchema);
+  const self = await client.get("/v1/nodes/self/status", selfSchema);
   const nodes = await client.get("/v1/nodes", v.array(nodeSchema));
   const problems = await client.get("/v1/alerts", v.array(alertSchema));
   const titleOf = await roomNames({ api: client });
@@ -60,7 +60,7 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
 
 /** Finds sensors of one room that differ so much that one of them must be wrong. */
 async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
-  const { temperature_unit: degrees } = await client.get("/v1/node", selfSchema);
+  const { temperature_unit: degrees } = await client.get("/v1/nodes/self/status", selfSchema);
   const allReadings = await client.get("/v1/readings", v.array(readingSchema));
   const rooms = await client.get("/v1/rooms", v.array(roomSchema));
 

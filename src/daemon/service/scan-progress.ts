@@ -49,7 +49,7 @@ export async function printScanProgress(
 
 function describeHosts(hosts: readonly HostDocument[]): string {
   const rows = hosts
-    .map(({ ip, mac, name, pi, maker }) => {
+    .map(({ ip, mac, name, node_name: pi, maker }) => {
       return `  ${(ip ?? "-").padEnd(15)}  ${mac}  ${name ?? pi ?? maker ?? ""}`.trimEnd();
     })
     .sort((left, right) => left.localeCompare(right, "en", { numeric: true }));

@@ -29,7 +29,7 @@ export function AuditLog({ office }: { readonly office: LiveOffice }) {
   const rows = useSentences(events ?? [], office);
 
   const timeOf = ({ time }: AuditRow) => `${format.date(time)}, ${format.clock(time)}`;
-  const piOf = (row: AuditRow) => row.pi_name;
+  const piOf = (row: AuditRow) => row.node_name;
   const columns: Column<AuditRow>[] = [
     {
       key: "change",
@@ -61,7 +61,7 @@ export function AuditLog({ office }: { readonly office: LiveOffice }) {
         keyOf={({ position }) => String(position)}
         columns={columns}
         defaultSort="-time"
-        searchText={(row) => `${row.sentence} ${timeOf(row)} ${row.pi_name} ${row.address ?? ""}`}
+        searchText={(row) => `${row.sentence} ${timeOf(row)} ${row.node_name} ${row.address ?? ""}`}
         searchLabel={t("filters.audit-log")}
         empty={events && rows ? <EmptyState icon="report" title={t("noChanges")} /> : <Loading />}
       />

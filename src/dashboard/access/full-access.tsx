@@ -25,7 +25,7 @@ const PATHS: Record<Item["kind"], (id: string) => string> = {
   session: (id) => `/v1/sessions/${id}`,
   token: (id) => `/v1/tokens/${id}`,
   "join-code": (id) => `/v1/join-codes/${id}`,
-  pi: (id) => `/v1/members/${id}?lost=yes`,
+  pi: (id) => `/v1/nodes/${id}?lost=yes`,
 };
 
 /** Loads the list, and loads it again after each `refreshUser`. `query` describes a removal. */
@@ -151,7 +151,7 @@ export function FullAccessList({ list, removing = "", successor }: ListProps) {
 function ItemText({ item }: { readonly item: Item }) {
   const { format } = useLocale();
   const t = useTexts("access");
-  const { kind, id, name, role, address, created_at, created_by, password_set_by, via } = item;
+  const { kind, id, name, role, address, created_at, created_by, password_set_by } = item;
 
   const describeGrantor = ({ name, is_removed, token }: NonNullable<Item["created_by"]>) => {
     const person = is_removed ? t("review.removed", { name }) : name;
@@ -163,7 +163,7 @@ function ItemText({ item }: { readonly item: Item }) {
     kind === "pi" && name !== null && shortId(id),
     created_at && `${format.date(created_at)}, ${format.clock(created_at)}`,
     address && t("review.address", { address }),
-    created_by && t(origin, { name: describeGrantor(created_by), pi: via ?? "" }),
+    created_by && t(origin, { name: describeGrantor(created_by), pi: item.created_on_name ?? "" }),
     password_set_by && t("review.password", { name: describeGrantor(password_set_by) }),
     item.expires_at && t("expiresOn", { date: format.date(item.expires_at) }),
     item.is_offline && t(name === null ? "unseenPi" : "review.offline"),

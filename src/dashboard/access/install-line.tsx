@@ -50,10 +50,10 @@ export function InstallLine({ office, code }: InstallLineProps) {
           </label>
         </div>
       )}
-      {pi && id === servingInstaller?.pi && (
+      {pi && id === servingInstaller?.node && (
         <LineOfPi pi={pi} code={code} installer={servingInstaller} />
       )}
-      {pi && id !== servingInstaller?.pi && <LineOfOtherPi key={id} pi={pi} code={code} />}
+      {pi && id !== servingInstaller?.node && <LineOfOtherPi key={id} pi={pi} code={code} />}
       {!pi && release && <Line line={release} code={code} />}
     </>
   );
@@ -80,7 +80,7 @@ function LineOfOtherPi({ pi, code }: LineOfPiProps) {
   if (installer === "asking") return <p class="muted">{tCommon("loading")}</p>;
 
   // Check which Pi responded, because its IP address may now belong to a different Pi.
-  if (installer?.pi !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
+  if (installer?.node !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
   return <LineOfPi pi={pi} code={code} installer={installer} />;
 }
 

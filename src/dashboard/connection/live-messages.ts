@@ -29,7 +29,7 @@ export interface Items {
 
 type Lists = { readonly [List in keyof Items]: readonly Items[List][] } & {
   readonly mesh: MeshDocument;
-  readonly node: SelfDocument;
+  readonly self: SelfDocument;
 };
 
 /** The first message on a new socket, which contains all data. */

@@ -28,7 +28,7 @@ export function applyMessage(
 
   // A change builds on the previous data, whereas a snapshot replaces all of it.
   const [office, gone] = message.type === "change" ? [before, message.gone] : [];
-  const { mesh = office?.mesh, node: self = office?.self } = message;
+  const { mesh = office?.mesh, self = office?.self } = message;
   if (mesh === undefined || self === undefined) return before;
 
   const mergeList = <List extends keyof Items>(

@@ -89,13 +89,13 @@ export function forgetOffices(): void {
 }
 
 /** Sends all later requests to the Pi that has sent this snapshot from `origin`. */
-export function setServingPi(origin: string, { node, nodes }: LiveSnapshot): void {
+export function setServingPi(origin: string, { self, nodes }: LiveSnapshot): void {
   const next = origin === location.origin ? "" : origin;
   if (next !== servingOrigin) abortRequests();
   servingOrigin = next;
 
-  const pi = nodes.find(({ id }) => id === node.id);
-  const directOrigin = origin === node.office_url && pi !== undefined ? originOf(pi) : undefined;
+  const pi = nodes.find(({ id }) => id === self.id);
+  const directOrigin = origin === self.office_url && pi !== undefined ? originOf(pi) : undefined;
   if (directOrigin === undefined) return;
 
   // Switch from the office's shared name to the Pi's own address, if that is reachable. The name

@@ -16,7 +16,7 @@ import { type DemoControls, useDemo } from "./use-demo.ts";
 /** Shows the picture of the mesh. The controls only appear in a demo with several Pis. */
 export function BreakableMesh({ office }: { office: LiveOffice }) {
   const controls = useDemo(office.mesh.self);
-  const demo = controls !== undefined && controls.state.pis.length > 1 ? controls : undefined;
+  const demo = controls !== undefined && controls.state.nodes.length > 1 ? controls : undefined;
   const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
   const partitioned = usePartitionedMesh(demo?.state, office.self.name);
   const newConnections = demo?.state.connections.filter(({ is_new }) => is_new).map(endsOf) ?? [];
@@ -45,11 +45,11 @@ function usePartitionedMesh(
     title: state.partitioned ? t("isPartitioned") : t("isRejoining"),
     help: t("bothHalves", { pi: servingPi }),
     connections: state.connections.map(endsOf),
-    pis: state.pis.map(({ id, name, power }) => ({
+    pis: state.nodes.map(({ id, power }) => ({
       id,
       isRunning: power === "on",
       half: state.partitioned
-        ? 1 + state.halves.findIndex(({ pis }) => pis.includes(name))
+        ? 1 + state.halves.findIndex(({ nodes }) => nodes.includes(id))
         : undefined,
     })),
   };
@@ -61,10 +61,10 @@ function endsOf({ from, to }: DemoDocument["connections"][number]): PiConnection
 
 function PowerButton({ pi, demo }: { pi: NodeDocument; demo: DemoControls }) {
   const t = useTexts("demo");
-  const demoPi = demo.state.pis.find(({ id }) => id === pi.id);
+  const demoPi = demo.state.nodes.find(({ id }) => id === pi.id);
   if (demoPi === undefined) return null;
 
-  const { name, power } = demoPi;
+  const { power } = demoPi;
   const text = { on: t("unplug"), starting: t("starting"), off: t("plugIn") }[power];
   return (
     <button
@@ -72,7 +72,7 @@ function PowerButton({ pi, demo }: { pi: NodeDocument; demo: DemoControls }) {
       class={power === "off" ? undefined : "secondary"}
       aria-label={`${text} ${pi.name}`}
       disabled={power === "starting" || (power === "on" && isOnlyOnePiRunning(demo))}
-      onClick={() => demo.ask("PUT", `pis/${name}/power`, { plugged_in: power === "off" })}
+      onClick={() => demo.ask("PUT", `nodes/${pi.id}/power`, { plugged_in: power === "off" })}
     >
       {text}
     </button>
@@ -87,7 +87,7 @@ function DemoPanel({ demo, servingPi }: { demo: DemoControls; servingPi: string 
       <h2 id="demo-title">{t("title")}</h2>
       <p class="muted">
         {t(isOnlyOnePiRunning(demo) ? "lastPi" : "help")}{" "}
-        {heater && t("heaterNow", { pi: heater.pi })}{" "}
+        {heater && t("heaterNow", { pi: heater.node_name })}{" "}
         {heater?.has_thermometer === false && t("withoutThermometer")}
         {partitioned && heater?.has_thermometer && t("withThermometer")}
       </p>
@@ -129,10 +129,10 @@ function WireButton({ demo }: { demo: DemoControls }) {
 
 function EmergencyButtons({ demo }: { demo: DemoControls }) {
   const t = useTexts("demo");
-  const { emergencies, pis } = demo.state;
+  const { emergencies, nodes } = demo.state;
   if (emergencies === null) return null;
 
-  const isPiRunning = pis.some(({ name, power }) => name === emergencies.pi && power === "on");
+  const isPiRunning = nodes.some(({ id, power }) => id === emergencies.node && power === "on");
   const labels = {
     leak: emergencies.leak ? t("endLeak") : t("startLeak"),
     overheating: emergencies.overheating ? t("endOverheating") : t("startOverheating"),
@@ -158,5 +158,5 @@ function EmergencyButtons({ demo }: { demo: DemoControls }) {
 }
 
 function isOnlyOnePiRunning({ state }: DemoControls): boolean {
-  return state.pis.filter(({ power }) => power === "on").length === 1;
+  return state.nodes.filter(({ power }) => power === "on").length === 1;
 }

@@ -26,7 +26,13 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
   };
 
   const room = roomName(demo.emergencies?.room ?? "");
-  const captionOf = ({ type, pi = "", count = 0, after_s = 0, target_c = 0 }: CaptionEvent) => {
+  const captionOf = ({
+    type,
+    node_name: pi = "",
+    count = 0,
+    after_s = 0,
+    target_c = 0,
+  }: CaptionEvent) => {
     const span = `${format.number(after_s, 1)}\u00a0s`;
     return {
       serving: t("serving", { pi }),
@@ -56,7 +62,7 @@ export function Captions({ demo, servingPi }: { demo: DemoDocument; servingPi: s
   return (
     <div class="demo-captions" role="log" aria-label={t("log")}>
       {events.map((event) => (
-        <p key={`${event.at} ${event.type} ${event.pi}`} data-event={event.type}>
+        <p key={`${event.at} ${event.type} ${event.node_name}`} data-event={event.type}>
           {captionOf(event)}
         </p>
       ))}
@@ -72,7 +78,7 @@ function useServingEvents(pi: string): readonly CaptionEvent[] {
     if (pi === previousPi.current) return;
 
     previousPi.current = pi;
-    const event = { type: "serving", pi, at: new Date().toISOString() } as const;
+    const event = { type: "serving", node_name: pi, at: new Date().toISOString() } as const;
     setEvents((before) => [...before, event].slice(-CAPTIONS_MAX));
   }, [pi]);
   return events;

@@ -19,7 +19,7 @@ export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
     <>
       <p class="demo-task">{t("chooseTargets", { room: roomName(state.room) })}</p>
       <ul class="demo-halves">
-        {state.halves.map(({ pis, page, target_c: target }, index) => (
+        {state.halves.map(({ node_names, page, target_c: target }, index) => (
           <li key={index}>
             <h3>{t("half", { number: index + 1 })}</h3>
             <p class="half-target">{target === null ? "–" : format.temperature(target)}</p>
@@ -36,7 +36,7 @@ export function Halves({ demo: { state, ask } }: { demo: DemoControls }) {
               ))}
             </p>
             <p class="half-pis">
-              {pis.map((name) => (
+              {node_names.map((name) => (
                 <span key={name}>{name}</span>
               ))}
             </p>

@@ -79,7 +79,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
   const schema = platform.settings;
   const hasKey = HAS_KEY.test(platform.name);
-  const pi = office.nodes.get(String(values.pi));
+  const pi = office.nodes.get(String(values.node));
   const nameOf = (value: unknown) =>
     office.nodes.get(String(value))?.name ?? titleOf(String(value));
   const i2cPlatforms = platforms.filter((candidate) => candidate.settings.properties?.i2c_bus);
@@ -90,14 +90,14 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       i2cPlatforms.includes(platform) && {
         platform: { enum: i2cPlatforms.map(({ name }) => name) },
       }),
-    pi: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
+    node: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
     ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
     ...schema.properties,
     ...((schema.properties?.username || schema.properties?.on_url || hasKey) && { password: {} }),
   };
 
   const mqttFields = findMqttFields(values);
-  const required = ["platform", "pi", "name", ...(schema.required ?? []), ...mqttFields.required];
+  const required = ["platform", "node", "name", ...(schema.required ?? []), ...mqttFields.required];
   const pathOf = (name: string) => `${platform.name}.${name}`;
 
   const field: SettingsTexts["field"] = (path, description) => {
@@ -120,7 +120,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     const change = (value: unknown) => {
       // Choosing another platform discards the edits that were specific to the previous one.
       const reset = {
-        pi: edits.pi,
+        node: edits.node,
         place: edits.place,
         name: edits.name,
         platform: value ?? platform.name,

@@ -75,7 +75,7 @@ export function useDeviceRows({ office, room, pi }: Props): readonly DeviceRow[]
     () =>
       devices
         ?.filter((device) => device.room === (room ?? device.room) || readings.has(device.id))
-        .filter((device) => pi === undefined || device.pi === pi || device.served_by === pi)
+        .filter((device) => pi === undefined || device.node === pi || device.served_by === pi)
         .map((device) => ({
           device,
           readings: readings.get(device.id) ?? [],
@@ -106,7 +106,7 @@ export function DeviceTable({ office, rows, without, ...tableProps }: TableProps
   if (rows === undefined) return <Loading />;
 
   const roomOf = ({ device }: DeviceRow) => roomName(device.room);
-  const piOf = ({ device }: DeviceRow) => piName(device.served_by ?? device.pi, office);
+  const piOf = ({ device }: DeviceRow) => piName(device.served_by ?? device.node, office);
   const statusText = (row: DeviceRow) => describeStatus(row, t).text;
   const columns: readonly Column<DeviceRow>[] = [
     {

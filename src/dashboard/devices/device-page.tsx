@@ -53,7 +53,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
 
   const actuator = office.actuators.get(id);
   const room = office.rooms.get(device.room);
-  const pi = device.served_by ?? device.pi;
+  const pi = device.served_by ?? device.node;
   const heardByNames = device.heard_by?.map((piId) => piName(piId, office)).join(", ");
   const facts = [
     [

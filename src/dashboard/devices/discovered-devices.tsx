@@ -100,7 +100,7 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
               {isGone ? t("gone") : valuesText(device.values, locale) || noValuesText(device)}
             </span>
             <span class="muted">
-              {[piName(device.pi, office), signalText(device.signal, t)]
+              {[piName(device.node, office), signalText(device.signal, t)]
                 .filter(Boolean)
                 .join(" · ")}
             </span>
@@ -120,10 +120,10 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
       {unusable.length > 0 && (
         <Folded title={t("unusable", { count: unusable.length })}>
           <ul>
-            {unusable.map(({ id, what, pi, where }) => (
+            {unusable.map(({ id, what, node, where }) => (
               <li key={id}>
                 {diagnosisIn(locale.settings.language, what)}{" "}
-                <span class="muted">{`${piName(pi, office)} · ${where}`}</span>{" "}
+                <span class="muted">{`${piName(node, office)} · ${where}`}</span>{" "}
                 {/^i2c-\d+ 0x/.test(where) && (
                   <a href={helpHref("chips")} target="_blank" rel="noreferrer">
                     {t("lookUpChip")}
@@ -178,7 +178,7 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AdoptProps
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   // Keep the first suggestion, so that the buttons don't move if another Pi becomes the nearest.
-  const [proposed] = useState(chosen ?? office.nodes.get(found.pi)?.room ?? office.self.room);
+  const [proposed] = useState(chosen ?? office.nodes.get(found.node)?.room ?? office.self.room);
   const measures = (kind: string) => found.values.some((value) => value.kind === kind);
 
   const addDevice = async ({ room: typed = "", ...answers }: Fields) => {

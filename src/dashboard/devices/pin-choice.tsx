@@ -19,7 +19,7 @@ type Props = FieldProps & { readonly device: string | undefined };
 export function PinChoice({ device, path, value, around, change }: Props) {
   const t = useTexts("add-device");
   const { title } = useForm().texts.field(path, "");
-  const [pins] = usePolled<PinDocument[]>(`/v1/pins/${around.pi}`, REFRESH_MS, []);
+  const [pins] = usePolled<PinDocument[]>(`/v1/nodes/${around.node}/pins`, REFRESH_MS, []);
   const [isOpen] = useState(value === undefined);
 
   const onLevel = isYes(around.inverted) ? "low" : "high";

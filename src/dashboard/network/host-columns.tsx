@@ -85,7 +85,7 @@ function HostName({ host }: { host: HostDocument }) {
           {t("detectedName")}
         </span>
       )}{" "}
-      {host.pi !== undefined && <span class="tag">{tCommon("found.pi")}</span>}{" "}
+      {host.node !== undefined && <span class="tag">{tCommon("found.pi")}</span>}{" "}
       {host.new && <span class="tag new">{t("isNew")}</span>}{" "}
       {host.watched && <span class="tag">{t("watched")}</span>}
     </div>

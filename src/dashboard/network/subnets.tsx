@@ -29,7 +29,7 @@ export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
             <code>{subnet.subnet}</code>
             <span class={needsAttention(subnet) ? "tone-warning" : undefined}>
               {t(`subnetStates.${subnet.state}`, {
-                pis: subnet.scanned_by ?? subnet.pis.join(", "),
+                pis: subnet.scanned_by_name ?? subnet.node_names.join(", "),
               })}
               {subnet.partly && isCovered(subnet) && ` ${t("partly")}`}
             </span>

@@ -168,7 +168,11 @@ function SystemCheck({ pi }: Pick<Props, "pi">) {
 /** The results of `doctor`, as the Pi last published them. */
 function Findings({ pi }: Pick<Props, "pi">) {
   const t = useTexts("common");
-  const [findings] = usePolled<readonly FindingDocument[]>(`/v1/doctor/${pi.id}`, FINDINGS_MS, []);
+  const [findings] = usePolled<readonly FindingDocument[]>(
+    `/v1/nodes/${pi.id}/doctor`,
+    FINDINGS_MS,
+    [],
+  );
   if (findings.length === 0) return null;
 
   return (

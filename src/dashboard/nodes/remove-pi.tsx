@@ -77,7 +77,7 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
   const t = useTexts("access");
   const [isStolen, setStolen] = useState(false);
   const lost = isStolen ? "yes" : "no";
-  const list = useFullAccess(`?pi=${pi.id}&lost=${lost}`);
+  const list = useFullAccess(`?node=${pi.id}&lost=${lost}`);
   const names = { name: pi.name, next: successor?.name ?? "" };
 
   const submit = async (ticked: Fields) => {
@@ -88,10 +88,10 @@ function RemovalForm({ pi, successor, button, removed, close }: FormProps) {
 
     const devices = (await fetchDocument<DeviceDocument[]>("/v1/devices")) ?? [];
     const query = successor ? `&successor=${successor.id}` : "";
-    const result = await send("DELETE", `/v1/members/${pi.id}?lost=${lost}${query}`);
+    const result = await send("DELETE", `/v1/nodes/${pi.id}?lost=${lost}${query}`);
     if (!result.ok) return result;
 
-    const moved = devices.filter((device) => device.pi === pi.id).map(({ name }) => `“${name}”`);
+    const moved = devices.filter((device) => device.node === pi.id).map(({ name }) => `“${name}”`);
     const sentences = [
       successor ? t("piReplaced", { ...names, room: roomName(pi.room) }) : t("piRemoved", names),
       successor && moved.length > 0 && t("devicesMoved", { devices: moved.join(", ") }),

@@ -14,7 +14,7 @@ const compareAddresses = new Intl.Collator(undefined, { numeric: true }).compare
 
 /** Returns a host's names, the most informative first. An unknown host has none. */
 export function namesOf(host: HostDocument, t: TFunction<"common">): string[] {
-  const { name, person, pi, device, found, router } = host;
+  const { name, person, node_name: pi, device, found, router } = host;
   return [name, person, pi, device, router && t("router"), found?.name].flatMap(
     (text) => text || [],
   );

@@ -21,7 +21,7 @@ export function assignHost(mac: string, person: string): Promise<WriteResult> {
  * Whether a host can be assigned to a person. The API refuses watched and shared hosts. Pis and
  * routers never leave the network, so their owner would always be in.
  */
-export function canHaveOwner({ watched, shared, pi, router }: HostDocument): boolean {
+export function canHaveOwner({ watched, shared, node_name: pi, router }: HostDocument): boolean {
   return !watched && !shared && !router && pi === undefined;
 }
 

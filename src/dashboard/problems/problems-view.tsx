@@ -298,7 +298,7 @@ function describeRemedy({ first, causes }: ProblemGroup, locale: Locale): string
  * Returns the name of a problem's room. If there is no room, or if the title already names it, this
  * returns the Pis that reported the problem, or "" if there are none.
  */
-function placeOf({ subject, room, reported_by: pis = [] }: Problem): string {
+function placeOf({ subject, room, reported_by_names: pis = [] }: Problem): string {
   return room !== "" && subject.id !== room ? roomName(room) : pisText(pis);
 }
 

@@ -25,7 +25,9 @@ function StatusLine({ name, connections = [] }: IntegrationDocument) {
   const t = useTexts("settings");
   const { language } = useLocale().settings;
 
-  const connected = connections.filter(({ error }) => error === null).map(({ pi }) => pi);
+  const connected = connections
+    .filter(({ error }) => error === null)
+    .map(({ node_name }) => node_name);
   if (connected.length > 0) {
     const pis = connected.sort().join(", ");
     return <p class="tone-good">{t("connection.connected", { name, pis })}</p>;

@@ -183,7 +183,7 @@ function SaveBar({ page, settings }: PageProps) {
         )}
         {problems.map((problem) => (
           <p class="mistake" key={problem.id}>
-            {pisText(problem.reported_by ?? [])}: {sentenceOf(problem, locale)}{" "}
+            {pisText(problem.reported_by_names ?? [])}: {sentenceOf(problem, locale)}{" "}
             <LearnMore type={problem.type} />
           </p>
         ))}

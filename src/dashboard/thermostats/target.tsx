@@ -266,7 +266,7 @@ function concurrentText(
   t: TFunction<"common">,
   format: LocaleFormat,
 ): string {
-  const changes = concurrent.map(({ value, by }) =>
+  const changes = concurrent.map(({ value, node_name: by }) =>
     typeof value === "number"
       ? t("alsoSet", { value: format.temperature(value), by })
       : t("alsoCleared", { by }),

@@ -15,7 +15,7 @@ import { useUpdates } from "./use-updates.ts";
 export function PiUpdate({ pi }: { readonly pi: NodeDocument }) {
   const t = useTexts("updates");
   const [updates] = useUpdates();
-  const update = updates?.pis.find(({ id }) => id === pi.id);
+  const update = updates?.nodes.find(({ id }) => id === pi.id);
   if (update === undefined || update.boot === null) return null;
 
   return (

@@ -31,7 +31,7 @@ interface Props {
 type VersionProps = Props & { readonly version: string };
 
 export function UpdateNews({ office, updates }: Props & { readonly office: LiveOffice }) {
-  const { available, state, pis } = updates;
+  const { available, state, nodes: pis } = updates;
   const version = rolloutVersion(updates);
   const isUnfinished = state !== "idle" || pis.some(hasFailed);
   const toRestart = pis.filter(
@@ -70,7 +70,7 @@ function Available({ updates: { automatic_from: from }, version }: VersionProps)
 
 function Rollout({ updates, version }: VersionProps) {
   const t = useTexts("updates");
-  const { state, pis } = updates;
+  const { state, nodes: pis } = updates;
   return (
     <section class="panel updates" aria-labelledby="rollout-title">
       <h3 id="rollout-title" class={state === "stopped" ? "tone-bad" : undefined}>
@@ -105,7 +105,7 @@ function Rollout({ updates, version }: VersionProps) {
   );
 }
 
-function Progress({ updates: { pis, started_by: startedBy } }: Props) {
+function Progress({ updates: { nodes: pis, started_by: startedBy } }: Props) {
   const t = useTexts("updates");
   const { language } = useLocale().settings;
   const name = startedBy && translateAuthor(startedBy, language);

@@ -20,8 +20,10 @@ interface Props {
 
 export function UpdateSettings({ office, updates, refresh }: Props) {
   const t = useTexts("updates");
-  const hasSource = updates?.pis.some(({ state, boot }) => state !== "no-source" && boot !== null);
-  const needsCommand = !hasSource || updates?.pis.some(({ state }) => state === "no-source");
+  const hasSource = updates?.nodes.some(
+    ({ state, boot }) => state !== "no-source" && boot !== null,
+  );
+  const needsCommand = !hasSource || updates?.nodes.some(({ state }) => state === "no-source");
   const isQuiet = updates?.available === null && updates.state === "idle";
   return (
     <section class="panel updates" aria-labelledby="updates-title">

@@ -88,7 +88,7 @@ function tracksOn(pi: DemoPi, pis: readonly DemoPi[], { tracks }: Recording): re
 
 async function addSensors(pi: PiProcess, tracks: readonly Track[]): Promise<void> {
   const sensors = [...new Set(tracks.map(({ sensor }) => sensor))];
-  const push = { platform: "push", pi: pi.id, update_interval: `${READING_MS / SECOND_MS}s` };
+  const push = { platform: "push", node: pi.id, update_interval: `${READING_MS / SECOND_MS}s` };
   const rooms = sensors.map(({ room, roomName }) => [
     room,
     room === roomName ? {} : { name: roomName },

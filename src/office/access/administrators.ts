@@ -81,7 +81,7 @@ export const administratorOperations: readonly Operation<{
     returns: list(administratorSchema),
     run: ({ context }) =>
       currentAdministrators(context.replica)
-        .map(documentOf)
+        .map((row) => documentOf(row, context.replica))
         .sort((left, right) => left.created_at.localeCompare(right.created_at)),
   }),
   operation({
@@ -99,7 +99,7 @@ export const administratorOperations: readonly Operation<{
       checkNameIsFree(context.replica, name, id);
       const created = creationBy(context, caller);
       await caller.change(administratorCreation(context, id, { name, hash, created }));
-      return documentOf(requireAdministrator(context.replica, id));
+      return documentOf(requireAdministrator(context.replica, id), context.replica);
     },
   }),
   operation({
@@ -109,7 +109,8 @@ export const administratorOperations: readonly Operation<{
     params,
     returns: administratorSchema,
     answers: { 404: UNKNOWN },
-    run: ({ params, context }) => documentOf(requireAdministrator(context.replica, params.id)),
+    run: ({ params, context }) =>
+      documentOf(requireAdministrator(context.replica, params.id), context.replica),
   }),
   operation({
     at: "PATCH /v1/administrators/{id}",
@@ -124,7 +125,7 @@ export const administratorOperations: readonly Operation<{
       checkNameIsFree(replica, name, id);
 
       await caller.change([administratorTable.change(id, { ...value, name })]);
-      return documentOf(requireAdministrator(replica, id));
+      return documentOf(requireAdministrator(replica, id), replica);
     },
   }),
   operation({
@@ -221,6 +222,6 @@ function checkNameIsFree(replica: Replica, name: string, id: string): void {
   throw new Refused(409, detail, [{ place: ["name"], detail }]);
 }
 
-function documentOf({ key, value }: AdministratorRow): AdministratorDocument {
-  return { id: key, name: value.name, ...creationDocument(value.created) };
+function documentOf({ key, value }: AdministratorRow, replica: Replica): AdministratorDocument {
+  return { id: key, name: value.name, ...creationDocument(value.created, replica) };
 }

@@ -2,12 +2,14 @@
 // token or a join code, so that removing an administrator can revoke the access that they granted.
 
 import { toHex, utf8 } from "#base/bytes/bytes";
+import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
 import type { Rights } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
 import { instant } from "#feature/fields";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { nodesFeature } from "../nodes/feature.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import { type Creation, keptAccessTable, removedAdministratorTable, tokenTable } from "./tables.ts";
 
 const ID_BYTES = 8;
@@ -92,10 +94,11 @@ function listAncestors(replica: Replica, created: Creation): Set<string> {
 }
 
 /** Converts a creation record into the API's `creationFields`. */
-export function creationDocument({ wallMs, pi, name, administrator }: Creation) {
+export function creationDocument({ wallMs, pi, name, administrator }: Creation, replica: Replica) {
   return {
     created_at: instant(wallMs),
     created_by: { name, administrator: administrator ?? null },
     created_on: pi,
+    created_on_name: nodeName(replica, pi as NodeId),
   };
 }

@@ -70,6 +70,7 @@ export const creationFields = {
     ),
   }),
   created_on: described(nodeId, "The Pi that received the request."),
+  created_on_name: v.string(),
 };
 
 const limits = {
@@ -227,8 +228,8 @@ export const auditEventSchema = v.object({
     v.string(),
     "The IP address that a sign-in or an administrator's request came from.",
   ),
-  pi: nodeId,
-  pi_name: v.string(),
+  node: nodeId,
+  node_name: v.string(),
   key: described(
     v.string(),
     "The item that was changed, such as `target/lab/temperature`, or an action, such as " +

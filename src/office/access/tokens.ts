@@ -204,6 +204,6 @@ function documentOf({ key, value }: TokenRow, context: FeatureContext): TokenDoc
     building: building ?? null,
     expires_at: expiresMs === undefined ? null : instant(expiresMs),
     is_expired: expiresMs !== undefined && expiresMs <= officeNowMs(context),
-    ...creationDocument(created),
+    ...creationDocument(created, context.replica),
   };
 }

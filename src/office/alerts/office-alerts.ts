@@ -16,7 +16,6 @@ import { instant } from "#feature/fields";
 import { devicesFeature } from "../devices/feature.ts";
 import { brokerUsers } from "../devices/status.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { nodeName } from "../nodes/node-views.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { equipmentByRoom } from "../rooms/targets/equipment.ts";
 import type { RoomView } from "../rooms/views.ts";
@@ -186,8 +185,7 @@ export class Alerts implements Service {
     const [reporter, ...others] = problem.reported_by ?? [];
     if (!isOfType(problem, "broker-unreachable") || others.length > 0) return false;
 
-    const { use, replica } = this.context;
-    return brokerUsers(use(devicesFeature)).some((pi) => nodeName(replica, pi) !== reporter);
+    return brokerUsers(this.context.use(devicesFeature)).some((pi) => pi !== reporter);
   }
 
   /** Like `list`, but this Pi first looks for faults of its own. It does that seldom otherwise. */

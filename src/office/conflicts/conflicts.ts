@@ -8,6 +8,8 @@ import { instant } from "#feature/fields";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import type { Conflict, ConflictingChange, LwwMapWrite } from "#mesh/tables/lww-map";
+import { toApiField } from "../devices/stored-settings.ts";
+import { deviceTable } from "../devices/tables.ts";
 import { nodeName } from "../nodes/node-views.ts";
 import { nodeTable } from "../nodes/tables.ts";
 import { goneRooms } from "../rooms/room-lifecycle.ts";
@@ -67,12 +69,13 @@ export class Conflicts {
       };
     };
 
+    // The first name only leads from the row to the person's choice.
+    const field = path.slice(edited.choiceIn === undefined ? 0 : 1).join(".");
     return {
       id,
       key: entryKey,
       name: edited.nameOf(key, this.context),
-      // The first name only leads from the row to the person's choice.
-      field: path.slice(edited.choiceIn === undefined ? 0 : 1).join("."),
+      field: deviceTable.has(entryKey) ? toApiField(field) : field,
       lost: describeChange(lost),
       kept: describeChange(kept),
       is_deleted: isRowDeleted,

@@ -29,8 +29,7 @@ import { findRequest, switchEventTable } from "./tables.ts";
 
 /** An actuator as every node sees it. */
 export interface ActuatorView extends ActuatorDocument {
-  /** The id of the Pi whose name is in `node`. */
-  readonly pi: NodeId;
+  readonly node: NodeId;
   /** The maximum run time, which also limits how long a manual override can keep it on. */
   readonly maxRunTimeMs: Millis;
   /** The timestamp of the last request that the serving Pi has received. */
@@ -57,7 +56,6 @@ const PI_ANSWERS = { type: "pi-answers" } as const;
 /** Converts a view into its API document, by removing the internal fields. */
 export function actuatorDocument(view: ActuatorView): ActuatorDocument {
   const {
-    pi: _pi,
     maxRunTimeMs: _longest,
     heardRequestMs: _heard,
     requestFault: _fault,
@@ -94,7 +92,7 @@ export function actuatorProblems(
       .map((pi) => [pi.id, offlineProblemId(pi)]),
   );
 
-  return actuators.flatMap(({ actuator: id, name, room, pi, requestFault, is_limited }) => {
+  return actuators.flatMap(({ actuator: id, name, room, node: pi, requestFault, is_limited }) => {
     const cause = offline.get(pi);
     const last = actuatorTable.get(replica, pi, id);
     const isLeftOn = cause !== undefined && last?.stays === 1 && last.state !== "off";
@@ -122,7 +120,7 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
 
     const piName = nodeName(replica, node);
     const verifiedReason = liveRow && check(liveRow.decision)?.reason;
-    const noRowReason: Reason = { type: isOnline ? "asked" : "offline", node: piName };
+    const noRowReason: Reason = { type: isOnline ? "asked" : "offline", node_name: piName };
     const reason: Reason =
       liveRow === undefined ? noRowReason : (verifiedReason ?? { type: "rule" });
 
@@ -145,7 +143,8 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
       actuator: id,
       name,
       kind: liveRow?.valve?.unit?.job ?? config.kind,
-      node: piName,
+      node,
+      node_name: piName,
       desired: liveRow?.decision.state ?? null,
       sent: liveRow?.sent ?? null,
       state: (isConfirmed && (liveRow.valve ?? liveRow).state) || null,
@@ -167,7 +166,6 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
       ...(next && { next: nextChangeDocument(next, moment, config.kind) }),
       ...(limit && { is_limited: true }),
       ...(problem && { problem: problemSentence(problem, "en") }),
-      pi: node,
       maxRunTimeMs: config.maxRunTimeMs,
       heardRequestMs: liveRow?.heard?.wallMs,
       requestFault,
@@ -194,7 +192,7 @@ export function isWaiting(
 /** Returns an actuator's recent switch events, newest first. */
 export function switchEventViews(
   replica: Replica,
-  { pi, actuator }: ActuatorView,
+  { node: pi, actuator }: ActuatorView,
   check: SwitchEventCheck,
 ): readonly SwitchEventDocument[] {
   return switchEventTable

@@ -80,7 +80,7 @@ export class Actuators {
   }
 
   /** Returns the ticket to include in a new request for an actuator. See `last-request.ts`. */
-  ticketOf({ pi, actuator }: ActuatorView): string {
+  ticketOf({ node: pi, actuator }: ActuatorView): string {
     const { replica } = this.context;
     const device = officeDevices(replica).get(actuator);
     const modeId = device?.role === "actuator" ? lastModeChoice(replica, device).id : "";

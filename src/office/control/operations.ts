@@ -200,6 +200,6 @@ async function waitForActuator(
 
   // The Pi's last forecast doesn't take the request into account, so we omit it.
   const { next: _outdated, ...known } = view;
-  const reason = { type: "asked", node: view.node } as const;
+  const reason = { type: "asked", node_name: view.node_name } as const;
   return { ...known, reason, because: explainInEnglish(reason, "on") };
 }

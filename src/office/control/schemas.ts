@@ -6,7 +6,16 @@ import type { Switched } from "#base/readings/actuator";
 import { ACTUATOR_KINDS, UNIT_MODES } from "#base/readings/actuator";
 import { DURATION_PATTERN, parseDuration } from "#base/time/duration";
 import { DAY_MS, HOUR_MS } from "#base/time/time";
-import { described, kind, list, optionalField, roomOfRequest, time, word } from "#feature/fields";
+import {
+  described,
+  kind,
+  list,
+  nodeId,
+  optionalField,
+  roomOfRequest,
+  time,
+  word,
+} from "#feature/fields";
 import { nextChangeSchema } from "../thermostats/schemas.ts";
 import type { Reason } from "./shared/actuator-reason.ts";
 
@@ -18,7 +27,8 @@ export const actuatorSchema = v.object({
   actuator: described(v.string(), "The actuator's device ID."),
   name: v.string(),
   kind: word(ACTUATOR_KINDS),
-  node: described(v.string(), "The Pi that controls the actuator."),
+  node: described(nodeId, "The Pi that controls the actuator."),
+  node_name: v.string(),
   desired: described(
     v.nullable(word(STATES)),
     "The state that rules and people have requested, after the safety limits are applied. " +

@@ -5,6 +5,7 @@ import { takePassword } from "#firmware-bridge/actuators/url-password";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { isDeletedDevice } from "./devices.ts";
 import type { DeviceSettings } from "./schemas.ts";
+import { toStoredSettings } from "./stored-settings.ts";
 import { deviceTable, passwordTable } from "./tables.ts";
 
 /**
@@ -35,7 +36,7 @@ export function enteredDeviceChanges(
     password = login.password;
   }
 
-  const change = deviceTable.change(id, settings as DeviceSettings);
+  const change = deviceTable.change(id, toStoredSettings(settings as DeviceSettings));
   return password === undefined
     ? [change]
     : [change, passwordTable.change(id, password ?? undefined)];

@@ -26,9 +26,9 @@ import {
   idOfDiscovered,
   usedBy,
 } from "./discovered-devices.ts";
-import type { DeviceSettings } from "./schemas.ts";
 import { countsForRoom } from "./shared/counting.ts";
 import { deviceOfSensor } from "./shared/device-id.ts";
+import type { StoredDeviceSettings } from "./stored-settings.ts";
 import {
   deviceProblemTable,
   deviceTable,
@@ -44,7 +44,7 @@ import {
 export type Device = DeviceConfig & {
   readonly id: string;
   /** The settings as an administrator entered them, or as the device's Pi discovered them. */
-  readonly settings: DeviceSettings;
+  readonly settings: StoredDeviceSettings;
   /** False if nobody added the device, and its Pi uses it automatically. */
   readonly isAdopted: boolean;
 };
@@ -141,10 +141,12 @@ function wasRemoved(replica: Replica, discovered: DiscoveredDevice): boolean {
   );
 }
 
-const adoptedDevice = oncePer(({ key: id, value }: { key: string; value: DeviceSettings }) => {
-  const parsed = parseDevice(id, value);
-  return parsed.ok ? { ...parsed.value, id, settings: value, isAdopted: true } : undefined;
-});
+const adoptedDevice = oncePer(
+  ({ key: id, value }: { key: string; value: StoredDeviceSettings }) => {
+    const parsed = parseDevice(id, value);
+    return parsed.ok ? { ...parsed.value, id, settings: value, isAdopted: true } : undefined;
+  },
+);
 
 /** Follows a chain of replaced Pis to the current one. The set makes it stop at a cycle. */
 function findCurrentPi(replica: Replica, first: NodeId): NodeId {

@@ -16,7 +16,7 @@ import { type DeviceConfig, discoverableOf, parseDevice } from "#firmware-bridge
 import type { ScannedDevice } from "#firmware-bridge/sensors/scan/scan";
 import type { Entry } from "#mesh/protocol/replica/entry";
 import type { Replica } from "#mesh/protocol/replica/replica";
-import type { DeviceSettings } from "./schemas.ts";
+import type { StoredDeviceSettings } from "./stored-settings.ts";
 import {
   type DiscoveredRecord,
   discoveredTable,
@@ -36,7 +36,7 @@ export interface DiscoveredDevice extends DiscoveredRecord {
   readonly id: string;
   readonly pi: NodeId;
   /** This is missing if there is no driver for the device. */
-  readonly device?: DeviceConfig & { readonly settings: DeviceSettings };
+  readonly device?: DeviceConfig & { readonly settings: StoredDeviceSettings };
 }
 
 const place = v.optional(v.union([v.string(), v.number()]));
@@ -136,7 +136,7 @@ function parseDiscovered(
   const read = v.safeParse(discoverableSettings, record.settings);
   if (!read.success || id !== idOfDiscovered(pi, record.where, read.output)) return undefined;
 
-  const settings = read.output as DeviceSettings;
+  const settings = read.output as StoredDeviceSettings;
   const parsed = parseDevice(id, settings);
   if (!parsed.ok || settings.pi !== pi || hardwareOf(parsed.value) === undefined) return undefined;
 

@@ -3,13 +3,14 @@
 
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
-import { parseNodeId } from "#base/id";
 import { type Caller, meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
 import type { Replica } from "#mesh/protocol/replica/replica";
+import { nodesFeature } from "../nodes/feature.ts";
+import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
 import { type Device, officeDevices } from "./devices.ts";
-import { NO_SUCH_PI, pinsOf } from "./resource-conflicts.ts";
+import { pinsOf } from "./resource-conflicts.ts";
 import {
   allDeviceSettingsSchema,
   type DeviceDetailsDocument,
@@ -21,6 +22,7 @@ import {
 } from "./schemas.ts";
 import type { Devices } from "./served-devices.ts";
 import { deviceDocuments } from "./status.ts";
+import { toApiSettings } from "./stored-settings.ts";
 
 export const NO_SUCH_DEVICE = "There is no device with this ID.";
 
@@ -49,7 +51,10 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     answers: { 200: "The settings of each device, by device ID." },
     run: ({ context }) =>
       Object.fromEntries(
-        [...officeDevices(context.replica)].map(([id, device]) => [id, device.settings]),
+        [...officeDevices(context.replica)].map(([id, device]) => [
+          id,
+          toApiSettings(device.settings),
+        ]),
       ),
   }),
   operation({
@@ -73,16 +78,13 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     },
   }),
   operation({
-    at: "GET /v1/pins/{pi}",
+    at: "GET /v1/nodes/{node}/pins",
     summary: "List a Pi's 40 pins and the devices that use them",
-    params: v.object({ pi: textParameter("did:key:z6Mk") }),
+    params: nodeParams,
     returns: list(pinSchema),
-    answers: { 404: "There is no Pi with this ID." },
-    run: ({ params, context: { replica } }) => {
-      const pi = parseNodeId(params.pi);
-      if (pi === undefined || replica.state(pi) === undefined) throw new Refused(404, NO_SUCH_PI);
-      return pinsOf(replica, pi);
-    },
+    answers: { 404: NO_SUCH_NODE },
+    run: ({ params, context: { replica, use } }) =>
+      pinsOf(replica, knownNode(params.node, use(nodesFeature)).id),
   }),
 ];
 
@@ -103,7 +105,9 @@ export function deviceDetails(devices: Devices, id: string, caller: Caller): Dev
   if (document === undefined) throw new Refused(404, NO_SUCH_DEVICE);
 
   // An address in the settings is enough to switch a device.
-  return meets(caller, "admin") ? { ...document, settings: device.settings } : document;
+  return meets(caller, "admin")
+    ? { ...document, settings: toApiSettings(device.settings) }
+    : document;
 }
 
 /**

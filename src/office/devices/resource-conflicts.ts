@@ -27,8 +27,7 @@ interface Claim {
   readonly sharedAs?: string | undefined;
 }
 
-export const NO_SUCH_PI =
-  'The office has no Pi with this ID. Run "watercooler pis" to see all Pis.';
+const NO_SUCH_PI = 'The office has no Pi with this ID. Run "watercooler pis" to see all Pis.';
 /** The serial ports that use the UART pins of the Pi's header. */
 const HEADER_PORT = /^\/dev\/(?:serial0|ttyAMA0|ttyS0)$/;
 
@@ -48,7 +47,7 @@ export function checkDeviceChanges(changes: readonly Change[], replica: Replica)
     const device = parsed.value;
     // A device can still be renamed after its Pi was removed.
     const isKnown = device.pi === before.get(id)?.pi || replica.state(device.pi) !== undefined;
-    const mistake = isKnown ? findMistake(device) : { place: ["pi"], detail: NO_SUCH_PI };
+    const mistake = isKnown ? findMistake(device) : { place: ["node"], detail: NO_SUCH_PI };
     if (mistake !== undefined) throw refusal(422, id, mistake);
 
     const conflict = taken.take(device);
@@ -160,7 +159,7 @@ function findMistake(device: DeviceConfig): InputMistake | undefined {
 function wiredClaims(device: DeviceConfig): readonly Claim[] {
   const { config } = device;
   const bus = (name: Bus) =>
-    BUS_LINES[name].map((line) => ({ key: "pi", what: `GPIO${line}`, sharedAs: name }));
+    BUS_LINES[name].map((line) => ({ key: "node", what: `GPIO${line}`, sharedAs: name }));
   if (config.platform === "iio") return [{ key: "device", what: config.device ?? "the chip" }];
   if (config.platform === "w1") {
     return [{ key: "id", what: config.id ?? "the thermometer" }, ...bus("1-Wire")];

@@ -25,8 +25,10 @@ export const deviceSchema = v.object({
   platform: v.string(),
   role: word(["sensor", "actuator"]),
   room: v.string(),
-  pi: described(nodeId, "The Pi that the device is wired to, or that normally controls it."),
+  node: described(nodeId, "The Pi that the device is wired to, or that normally controls it."),
+  node_name: v.string(),
   served_by: described(v.nullable(nodeId), "The Pi that is currently handling the device, if any."),
+  served_by_name: v.nullable(v.string()),
   where: optionalField(
     v.string(),
     "The I2C bus and address of a wired device, such as `i2c-1 0x76`, or its pins, such as " +
@@ -75,11 +77,11 @@ export const countingSchema = v.union([
   v.record(v.string(), v.union([v.boolean(), v.literal("unconfirmed")])),
 ]);
 
-/** A device's settings, as stored in `deviceTable`. Each platform adds its own keys. */
+/** A device's settings. Each platform adds its own keys. */
 export const deviceSettingsSchema = v.looseObject({
   platform: v.string(),
   name: v.string(),
-  pi: nodeId,
+  node: nodeId,
   room: v.optional(v.string()),
   offsets: v.optional(v.record(v.string(), v.number())),
   counts_for_room: v.optional(countingSchema),
@@ -108,7 +110,7 @@ const deviceFields = {
     "The device's platform. `GET /v1/platforms` lists the platforms and their settings.",
   ),
   name: v.string(),
-  pi: optionalField(
+  node: optionalField(
     v.string(),
     "The ID or name of the device's Pi. Defaults to the Pi that receives the request.",
   ),
@@ -136,7 +138,7 @@ export const newDeviceBody = v.pipe(
 
 export const devicePatchBody = v.pipe(
   v.looseObject({
-    pi: v.exactOptional(v.string()),
+    node: v.exactOptional(v.string()),
     room: v.exactOptional(v.nullable(roomOfRequest)),
     password,
   }),
@@ -187,7 +189,8 @@ export const discoveredDeviceSchema = v.object({
     v.string(),
     "The device's ID. To add the device, send its `settings` to `PUT /v1/devices/{id}`.",
   ),
-  pi: nodeId,
+  node: nodeId,
+  node_name: v.string(),
   role: word(["sensor", "actuator"]),
   what: v.string(),
   where: v.string(),

@@ -14,7 +14,7 @@ import type { Replica } from "#mesh/protocol/replica/replica";
 import { ofTables } from "#mesh/tables/cached";
 import { offlineNodes } from "../nodes/contact.ts";
 import { nodesFeature } from "../nodes/feature.ts";
-import { nodeRoom } from "../nodes/node-views.ts";
+import { nodeName, nodeRoom } from "../nodes/node-views.ts";
 import { offlineProblemId, problemAt } from "../nodes/problems.ts";
 import {
   type Device,
@@ -60,8 +60,10 @@ export function deviceDocuments(
       platform: config.platform,
       role,
       room,
-      pi,
+      node: pi,
+      node_name: nodeName(replica, pi),
       served_by: server ?? null,
+      served_by_name: server === undefined ? null : nodeName(replica, server),
       ...(where !== undefined && { where }),
       adopted: isAdopted,
       state: server === undefined ? "offline" : health,

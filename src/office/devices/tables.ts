@@ -17,8 +17,8 @@ import { nodeKey, singleKey, textKey } from "#mesh/tables/keys";
 import { lwwMap } from "#mesh/tables/lww-map";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { faultRecord } from "../nodes/fault-record.ts";
-import type { DeviceSettings } from "./schemas.ts";
 import { DEVICE_ID_PATTERN } from "./shared/device-id.ts";
+import type { StoredDeviceSettings } from "./stored-settings.ts";
 
 const NAME_BYTES_MAX = 64;
 /** This exceeds the number of kinds, to leave room for later versions. */
@@ -146,7 +146,7 @@ export const deviceTable = lwwMap({
       v.rawTransform(({ dataset: { value }, addIssue }) => {
         const parsed = parseDevice(id, value);
         if (!parsed.ok) addIssue({ message: messageWith(mistakeLine(parsed.error), parsed.error) });
-        return value as DeviceSettings;
+        return value as StoredDeviceSettings;
       }),
     ),
   whyTooLong: codesTooLong,
@@ -169,7 +169,7 @@ export const passwordTable = lwwMap({
 export const successorTable = lwwMap({
   name: "successor",
   key: nodeKey,
-  schema: deviceSettings.pi,
+  schema: deviceSettings.node,
   log: "with value",
   logCategory: "access",
   example: { key: EXAMPLE_KEY, value: EXAMPLE_KEY },
@@ -185,7 +185,7 @@ export const VALUES_MAX = 8;
 const discoveredRecord = record({
   what: text(1, TEXT_BYTES_MAX),
   where: text(2, TEXT_BYTES_MAX),
-  /** The `DeviceSettings` as JSON. They are missing if there is no driver for the device. */
+  /** The `StoredDeviceSettings` as JSON. They are missing if there is no driver for the device. */
   settings: optional(text(3, 1_024)),
   /**
    * Set if the Pi uses the device automatically, as it is certainly a sensor and needs no setup.

@@ -20,6 +20,7 @@ import { mayReport } from "../devices/devices.ts";
 import { readingsIn, type StoredReading } from "../devices/stored-readings.ts";
 import { sampleTable, sharedSamplesTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import type { RoomRules } from "../rooms/combining-rules.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { settingsFeature } from "../settings/feature.ts";
@@ -264,6 +265,7 @@ export class History implements Service {
         file.heads({ series, tier, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER }),
       ).map(({ tier, startMs, hash, seal }) => ({
         node: name.origin,
+        node_name: nodeName(this.context.replica, name.origin),
         sensor: name.sensor,
         tier,
         sha256: toHex(hash),

@@ -66,6 +66,7 @@ export type OfficeHistoryDocument = v.InferOutput<typeof officeHistorySchema>;
 /** A part of the stored readings of one sensor. */
 export const segmentSchema = v.object({
   node: nodeId,
+  node_name: v.string(),
   sensor: v.string(),
   tier: word(["raw", "minute", "hour"]),
   start: time,

@@ -113,7 +113,13 @@ export class Coverage {
     const members = (this.members.get(subnet) ?? []).filter(({ role }) => role !== "left");
     if (members.length === 0) return [];
 
-    const common = { subnet, partly: !isSweptWhole(subnet), pis: members.map(nameOf).sort() };
+    members.sort((left, right) => compareTexts(nameOf(left), nameOf(right)));
+    const common = {
+      subnet,
+      partly: !isSweptWhole(subnet),
+      nodes: members.map(({ pi }) => pi),
+      node_names: members.map(nameOf),
+    };
 
     const working = this.findWorkingMembers(subnet);
     const scanners = working.filter(({ role }) => role === "scanning");
@@ -121,13 +127,14 @@ export class Coverage {
       const found = UNSCANNED_STATES.find(([role]) =>
         working.some((member) => member.role === role),
       );
-      return [{ ...common, state: found?.[1] ?? "no-pi", scanned_by: null }];
+      return [{ ...common, state: found?.[1] ?? "no-pi", scanned_by: null, scanned_by_name: null }];
     }
 
     return scanners.map((scanner) => ({
       ...common,
       state: scanner.sweptUpTo < addressCount(subnet) ? "first-scan" : "scanned",
-      scanned_by: nameOf(scanner),
+      scanned_by: scanner.pi,
+      scanned_by_name: nameOf(scanner),
     }));
   }
 

@@ -64,7 +64,7 @@ export class Network {
         // different sides of a network partition.
         ...(label?.watched && person === undefined && { watched: true }),
         ...(person && { person }),
-        ...(pi && { pi: nodeName(replica, pi) }),
+        ...(pi && { node: pi, node_name: nodeName(replica, pi) }),
         ...(device && { device }),
         ...(found && { found }),
         ...(routers.has(mac) && { router: true }),
@@ -88,7 +88,15 @@ export class Network {
     const listed = [...new Set(this.office.listedSubnets())]
       .filter((subnet) => !withPi.some((covered) => covered.subnet === subnet))
       .map((subnet): SubnetDocument => {
-        return { subnet, state: "listed", scanned_by: null, partly: false, pis: [] };
+        return {
+          subnet,
+          state: "listed",
+          scanned_by: null,
+          scanned_by_name: null,
+          partly: false,
+          nodes: [],
+          node_names: [],
+        };
       });
     return [...withPi, ...listed];
   }

@@ -52,7 +52,7 @@ export const networkOperations: readonly Operation<Network>[] = [
 
       // Hosts that only match by the unverified name that they gave themselves come last.
       const byGivenName = hosts.filter((host) =>
-        [host.name, host.person, host.pi, host.device].some(matchesName),
+        [host.name, host.person, host.node_name, host.device].some(matchesName),
       );
       return [
         ...new Set([...byGivenName, ...hosts.filter(({ found }) => matchesName(found?.name))]),

@@ -26,7 +26,7 @@ export function hostFor(reader: Audience, host: HostDocument): HostDocument {
   };
 }
 
-function isEquipment({ person, name, pi, device, router }: HostDocument): boolean {
+function isEquipment({ person, name, node_name: pi, device, router }: HostDocument): boolean {
   return person === undefined && (name ?? pi ?? device ?? router) !== undefined;
 }
 

@@ -164,7 +164,8 @@ export const hostSchema = v.object({
     "Whether an alert is raised when the host leaves the network.",
   ),
   person: optionalField(v.string(), "The person who owns the host."),
-  pi: optionalField(v.string(), "The name of the Pi, if this host is a Pi."),
+  node: optionalField(nodeId, "The ID of the Pi, if this host is a Pi."),
+  node_name: v.exactOptional(v.string()),
   device: optionalField(
     v.string(),
     "The name of the device, if this host is a sensor or an actuator.",
@@ -211,14 +212,16 @@ export const subnetSchema = v.object({
       "missing or fails. `listed`: The subnet is listed in `access.networks`, so its users " +
       "have visitor access, but no Pi scans it.",
   ),
-  scanned_by: described(v.nullable(v.string()), "The name of the Pi that scans the subnet."),
+  scanned_by: described(v.nullable(nodeId), "The Pi that scans the subnet."),
+  scanned_by_name: v.nullable(v.string()),
   partly: described(
     v.boolean(),
     "Whether the subnet is only partly scanned, because it is larger than a /22 or uses only " +
       "IPv6. Only the /24 blocks that contain known hosts are scanned, so a host that sends no " +
       "traffic can go unnoticed.",
   ),
-  pis: described(list(v.string()), "The names of the Pis that have an address in this range."),
+  nodes: described(list(nodeId), "The Pis that have an address in this range."),
+  node_names: described(list(v.string()), "Their names, in the same order."),
 });
 export type SubnetDocument = v.InferOutput<typeof subnetSchema>;
 

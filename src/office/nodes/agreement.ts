@@ -111,8 +111,8 @@ export class Agreement implements Service {
     // A clone has left the mesh, and reports that instead.
     if (stalled === undefined || mesh.isClone) return [];
 
-    const [pi = "", other_pi = ""] = [self, stalled].map((id) => nodeName(replica, id)).sort();
-    return [fault("sync-stalled", { pi, other_pi })];
+    const [first = "", second = ""] = [self, stalled].map((id) => nodeName(replica, id)).sort();
+    return [fault("sync-stalled", { node_name: first, other_node_name: second })];
   }
 
   private isStalled(id: NodeId): boolean {

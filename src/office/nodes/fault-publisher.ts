@@ -66,7 +66,7 @@ export class FaultPublisher implements Service {
     const newer = [...replica.origins()].find(
       ({ origin, keys }) => !ignored.includes(origin) && keys.names().some(isUnknown),
     );
-    return newer ? [fault("data-unreadable", { pi: nodeName(replica, newer.origin) })] : [];
+    return newer ? [fault("data-unreadable", { node_name: nodeName(replica, newer.origin) })] : [];
   }
 }
 

@@ -143,7 +143,9 @@ export class MeshStatus implements Service {
   private identityFaults(): readonly Fault[] {
     const { mesh } = this.context;
     if (mesh.isClone) return [fault("sd-card-cloned")];
-    return mesh.clones.found().map((id) => fault("identity-shared", { pi: this.describeNode(id) }));
+    return mesh.clones
+      .found()
+      .map((id) => fault("identity-shared", { node_name: this.describeNode(id) }));
   }
 
   /** Reports nodes that flood or send invalid messages, which suggests a bug or bad hardware. */
@@ -152,8 +154,8 @@ export class MeshStatus implements Service {
     const flooding = intake.budgets.flooding(this.nowMs());
     const blocked = scores.banned(this.nowMs());
     return [
-      ...flooding.map((id) => fault("pi-flooding", { pi: this.describeNode(id) })),
-      ...blocked.map((id) => fault("pi-blocked", { pi: this.describeNode(id) })),
+      ...flooding.map((id) => fault("pi-flooding", { node_name: this.describeNode(id) })),
+      ...blocked.map((id) => fault("pi-blocked", { node_name: this.describeNode(id) })),
     ];
   }
 

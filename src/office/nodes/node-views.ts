@@ -28,6 +28,8 @@ export interface NodeView extends Contact {
   readonly connections: readonly NodeId[];
   /** Set if the node has stopped for an update or a restart, and is expected back. */
   readonly isRestarting?: true;
+  /** Set for a member that has published nothing. Only `trust/members` lists such nodes. */
+  readonly hasNeverStarted?: true;
   /** The name and room that an administrator has chosen, until the node has applied them. */
   readonly pending?: { readonly name: string; readonly room: string };
 }

@@ -112,8 +112,8 @@ export function clockFaults(context: ClockContext): readonly Fault[] {
   if (others.length === 1 && only !== undefined) {
     const [other, aheadMs] = only;
     if (Math.abs(aheadMs) <= DIFFERENCE_MS_MAX) return [];
-    const [pi = "", other_pi = ""] = [self, other].map((id) => nodeName(replica, id)).sort();
-    return [fault("clocks-differ", { pi, other_pi })];
+    const [first = "", second = ""] = [self, other].map((id) => nodeName(replica, id)).sort();
+    return [fault("clocks-differ", { node_name: first, other_node_name: second })];
   }
 
   const officeMs = officeWallMs(context);

@@ -1,6 +1,7 @@
 // Starts the services of the nodes feature, and gives other features access to the list of Pis,
 // this Pi's name and the office's time.
 
+import type { NodeId } from "#base/id";
 import type { FeatureContext } from "#feature/feature";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import { Agreement, createSettingsHash } from "./agreement.ts";
@@ -17,6 +18,7 @@ import { SelfPublisher } from "./self-publisher.ts";
 import { piTable } from "./tables.ts";
 
 export class Nodes {
+  readonly self: NodeId;
   readonly time: OfficeTime;
   readonly status: MeshStatus;
   readonly naming: Naming;
@@ -31,6 +33,7 @@ export class Nodes {
       this.cachedArrivals = undefined;
     });
 
+    this.self = context.self;
     this.time = new OfficeTime(context);
     const settings = createSettingsHash(context);
     const agreement = run(new Agreement(context, settings));

@@ -1,5 +1,6 @@
-// The API operations that list the Pis and describe the mesh. Renaming or moving a Pi can create a
-// room, so that operation is in the `overview` feature.
+// The API operations that describe the mesh, and the lookup of the Pi that a request refers to.
+// Later features serve `/v1/nodes`: `trust/members` lists and removes Pis, because it knows who has
+// joined, and `overview` renames and moves them, because that can create a room.
 
 import * as v from "valibot";
 import { described, list, textParameter } from "#feature/fields";
@@ -8,30 +9,18 @@ import { operation, Refused } from "#feature/operation";
 import type { NodeView } from "./node-views.ts";
 import type { Nodes } from "./office-nodes.ts";
 import type { ScrapeTargetDocument } from "./schemas.ts";
-import { meshSchema, nodeDocument, nodeSchema, scrapeTargetSchema } from "./schemas.ts";
+import { meshSchema, scrapeTargetSchema } from "./schemas.ts";
 import { piTable } from "./tables.ts";
 
 export const NO_SUCH_NODE = "There is no Pi with this ID or name.";
 export const nodeParams = v.object({
-  id: described(textParameter("meeting-room-pi"), "The ID or name of a Pi."),
+  node: described(
+    textParameter("meeting-room-pi"),
+    "The ID or name of a Pi, or `self` for the Pi that receives the request.",
+  ),
 });
 
 export const nodeOperations: readonly Operation<Nodes>[] = [
-  operation({
-    at: "GET /v1/nodes",
-    summary: "List the office's Pis",
-    returns: list(nodeSchema),
-    run: (_, nodes) => nodes.list().map(nodeDocument),
-  }),
-  operation({
-    at: "GET /v1/nodes/{id}",
-    summary: "Get a Pi",
-    params: nodeParams,
-    returns: nodeSchema,
-    versionOf: nodeVersion,
-    answers: { 404: NO_SUCH_NODE },
-    run: ({ params }, nodes) => nodeDocument(knownNode(params.id, nodes)),
-  }),
   operation({
     at: "GET /v1/mesh",
     summary: "Get the state of the mesh, as seen by this Pi",
@@ -50,15 +39,22 @@ export const nodeOperations: readonly Operation<Nodes>[] = [
   }),
 ];
 
-/** Finds a Pi by its ID or name. Returns undefined if none matches, or several share the name. */
-export function findNode(text: string, nodes: Pick<Nodes, "list">): NodeView | undefined {
+export type NodeList = Pick<Nodes, "self" | "list">;
+
+/**
+ * Finds a Pi by its ID, its name or the word `self`, which takes precedence over a name. Returns
+ * undefined if no Pi matches, or if several share the name.
+ */
+export function findNode(text: string, nodes: NodeList): NodeView | undefined {
   const pis = nodes.list();
+  if (text === "self") return pis.find(({ id }) => id === nodes.self);
+
   const [named, namesake] = pis.filter(({ name }) => name === text);
   return pis.find(({ id }) => id === text) ?? (namesake === undefined ? named : undefined);
 }
 
 /** Like `findNode`, but throws `Refused` with 404 if there is no such Pi. */
-export function knownNode(text: string, nodes: Pick<Nodes, "list">): NodeView {
+export function knownNode(text: string, nodes: NodeList): NodeView {
   const found = findNode(text, nodes);
   if (found !== undefined) return found;
 
@@ -69,8 +65,8 @@ export function knownNode(text: string, nodes: Pick<Nodes, "list">): NodeView {
 }
 
 /** Returns the name and room that administrators gave a Pi, from which its ETag is computed. */
-export function nodeVersion({ params, context }: Call<{ id: string }>, nodes: Nodes): unknown {
-  const node = findNode(params.id, nodes);
+export function nodeVersion({ params, context }: Call<{ node: string }>, nodes: Nodes): unknown {
+  const node = findNode(params.node, nodes);
   return node && (piTable.get(context.replica, node.id) ?? {});
 }
 

@@ -44,7 +44,11 @@ export function piProblems(
 /** Turns a Pi's fault into a problem of that Pi or, depending on its type, of the office. */
 export function problemAt(pi: Pick<NodeView, "id" | "name" | "room">, piFault: Fault): Problem {
   if (rulesOf(piFault.type).subject === "office") {
-    return { ...problemOf(piFault, { subject: THE_OFFICE, room: "" }), reported_by: [pi.name] };
+    return {
+      ...problemOf(piFault, { subject: THE_OFFICE, room: "" }),
+      reported_by: [pi.id],
+      reported_by_names: [pi.name],
+    };
   }
   return problemOf(piFault, { subject: piSubject(pi), room: pi.room });
 }
@@ -76,6 +80,11 @@ function publishedFaults({ replica }: ProblemContext, pi: NodeId): readonly Faul
 function mergeReports(reports: readonly Problem[]): readonly Problem[] {
   const [first] = reports;
   if (first?.reported_by === undefined) return reports.slice(0, 1);
-  const names = new Set(reports.flatMap(({ reported_by = [] }) => reported_by));
-  return [{ ...first, reported_by: [...names] }];
+
+  const distinct = [
+    ...new Map(reports.map((report) => [report.reported_by?.[0], report])).values(),
+  ];
+  const ids = distinct.flatMap(({ reported_by = [] }) => reported_by);
+  const names = distinct.flatMap(({ reported_by_names = [] }) => reported_by_names);
+  return [{ ...first, reported_by: ids, reported_by_names: names }];
 }

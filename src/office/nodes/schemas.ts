@@ -36,12 +36,29 @@ export const nodeSchema = v.object({
     v.object({ name: v.string(), room: v.string() }),
     "The name and room that an administrator has chosen, if the Pi hasn't applied them yet.",
   ),
+  never_started: optionalField(
+    v.literal(true),
+    "Set for a Pi that has joined the office but has never started. Its name is the end of its " +
+      "ID, its room and version are empty, and its `age_s` is 0.",
+  ),
 });
 export type NodeDocument = v.InferOutput<typeof nodeSchema>;
 
 export function nodeDocument(node: NodeView): NodeDocument {
-  const { ageMs, ...fields } = node;
-  return Object.assign(fields, { age_s: seconds(ageMs) });
+  const { id, name, room, version, addresses, api, state, ageMs, connections, pending } = node;
+  return {
+    id,
+    name,
+    room,
+    version,
+    addresses,
+    api,
+    state,
+    age_s: seconds(ageMs),
+    connections,
+    ...(pending && { pending }),
+    ...(node.hasNeverStarted && { never_started: true }),
+  };
 }
 
 export const nodeBody = v.pipe(
@@ -80,7 +97,7 @@ export const meshSchema = v.object({
   self: nodeId,
   active: list(nodeId),
   passive: list(nodeId),
-  nodes: wholeNumber,
+  nodes: described(wholeNumber, "The number of Pis that this Pi knows."),
   digest: described(
     v.string(),
     "A hash of the replicated state. Pis that are in sync have the same hash.",
@@ -94,7 +111,7 @@ export const meshSchema = v.object({
     ),
     agreeing: described(
       wholeNumber,
-      "The Pis that are known to have the same settings as this Pi, including this Pi itself.",
+      "The number of Pis that are known to have the same settings as this Pi, including itself.",
     ),
   }),
   entries: wholeNumber,

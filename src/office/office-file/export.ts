@@ -6,6 +6,7 @@ import { officeSchema } from "#config/office-schema";
 import type { FeatureContext } from "#feature/feature";
 import { calendarTable } from "../calendars/tables.ts";
 import { officeDevices } from "../devices/devices.ts";
+import { toApiSettings } from "../devices/stored-settings.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -20,7 +21,7 @@ export function exportOffice(context: FeatureContext): Values {
   const pis = use(nodesFeature).list();
   const devices = [...officeDevices(replica).values()].map(({ id, pi, settings }) => [
     id,
-    { ...settings, pi: piName(pis, pi) },
+    { ...toApiSettings(settings), node: piName(pis, pi) },
   ]);
 
   return {

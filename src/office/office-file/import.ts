@@ -28,6 +28,7 @@ import { enteredDeviceChanges } from "../devices/changes.ts";
 import { officeDevices } from "../devices/devices.ts";
 import type { DeviceSettings } from "../devices/schemas.ts";
 import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
+import { toStoredSettings } from "../devices/stored-settings.ts";
 import { deviceTable, passwordTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
@@ -233,11 +234,11 @@ function deviceChanges(context: FeatureContext, devices: Values, mistakes: Confi
     if (typeof (password ?? "") !== "string")
       addMistake(["password"], "The password must be a string. Put it in quotes.");
 
-    const wantedPi = typeof given.pi === "object" ? "" : String(given.pi ?? "");
+    const wantedPi = typeof given.node === "object" ? "" : String(given.node ?? "");
     const pi = idsByName.get(wantedPi) ?? parseNodeId(wantedPi);
-    if (pi === undefined) addMistake(["pi"], unknownName("Pi", wantedPi, [...idsByName.keys()]));
+    if (pi === undefined) addMistake(["node"], unknownName("Pi", wantedPi, [...idsByName.keys()]));
 
-    const settings: Record<string, unknown> = { name: id, ...given, pi: pi ?? context.self };
+    const settings: Record<string, unknown> = { name: id, ...given, node: pi ?? context.self };
     removeEmptyKeys(deviceSchema, settings);
     for (const { keys, message } of findProblems(deviceSchema, settings)) addMistake(keys, message);
 
@@ -296,7 +297,8 @@ function isAsExported({ key, value }: Change, current: Values, context: FeatureC
     return isSameJson(value, row);
   }
 
-  return isSameJson(value, exported);
+  const isDevice = deviceTable.has(key) && isMapping(exported);
+  return isSameJson(value, isDevice ? toStoredSettings(exported as DeviceSettings) : exported);
 }
 
 function isStored({ mesh, replica }: FeatureContext, { key, value }: Change): boolean {

@@ -6,6 +6,8 @@ import { mappingOf, valueAt } from "#base/settings/values";
 import type { FeatureContext } from "#feature/feature";
 import { changedFields } from "#mesh/protocol/crdt/remove-wins-map";
 import { findDefaults } from "../access/changes.ts";
+import { type StoredDeviceSettings, toApiSettings } from "../devices/stored-settings.ts";
+import { deviceTable } from "../devices/tables.ts";
 import { nodeName } from "../nodes/node-views.ts";
 import { withoutSecret } from "../settings/secrets.ts";
 import { settingsTable } from "../settings/tables.ts";
@@ -27,7 +29,10 @@ export function previewChanges(
     if (table === undefined || keysInFile === undefined) return [];
 
     const setting = settingsTable.keyOf(key);
-    const unwrap = (row: unknown) => (setting ? (mappingOf(row).value ?? undefined) : row);
+    const unwrap = (row: unknown) => {
+      if (setting) return mappingOf(row).value ?? undefined;
+      return row && deviceTable.has(key) ? toApiSettings(row as StoredDeviceSettings) : row;
+    };
     const show = (field: unknown) => {
       if (field === undefined) return null;
       if (setting) return withoutSecret(setting, field);

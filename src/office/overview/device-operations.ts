@@ -23,6 +23,7 @@ import {
   newDeviceBody,
 } from "../devices/schemas.ts";
 import { DEVICE_ID_PATTERN } from "../devices/shared/device-id.ts";
+import { toApiSettings } from "../devices/stored-settings.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { findNode } from "../nodes/operations.ts";
@@ -95,7 +96,10 @@ export const deviceWriteOperations: readonly Operation[] = [
     run: (call) => {
       const { id, settings } = knownDevice(call.context.replica, call.params.id);
       const { password, ...patch } = call.body;
-      return saveDevice(call, id, { ...mappingOf(mergePatch(settings, patch)), password });
+      return saveDevice(call, id, {
+        ...mappingOf(mergePatch(toApiSettings(settings), patch)),
+        password,
+      });
     },
   }),
   operation({
@@ -123,13 +127,17 @@ async function saveDevice({ caller, context }: Call, id: string, given: Values) 
   if (RESERVED_DEVICE_IDS.includes(id)) {
     throw new Refused(422, `The ID "${id}" is reserved. Choose another ID.`);
   }
+  if ("pi" in settings) {
+    const detail = 'Use the field "node" instead of "pi".';
+    throw new Refused(422, detail, [{ place: [deviceTable.name, id, "pi"], detail }]);
+  }
 
   // An unknown Pi is reported together with other invalid settings.
-  const wantedPi = settings.pi ?? officeDevices(replica).get(id)?.pi ?? self;
-  const pi = findNode(String(wantedPi), use(nodesFeature))?.id ?? wantedPi;
+  const wantedPi = settings.node ?? officeDevices(replica).get(id)?.pi ?? self;
+  const node = findNode(String(wantedPi), use(nodesFeature))?.id ?? wantedPi;
   const place =
     typeof settings.room === "string" ? findOrAddRoom(settings.room, use(roomsFeature)) : undefined;
-  const resolved = { ...settings, pi, ...(place && { room: place.room }) } as DeviceSettings;
+  const resolved = { ...settings, node, ...(place && { room: place.room }) } as DeviceSettings;
 
   const changes = enteredDeviceChanges(id, resolved, password as string | null | undefined);
   await caller.change([...(place?.changes ?? []), ...changes]);

@@ -12,7 +12,7 @@ import { findOrAddRoom } from "../rooms/room-lifecycle.ts";
 
 export const nodeWriteOperations: readonly Operation[] = [
   operation({
-    at: "PATCH /v1/nodes/{id}",
+    at: "PATCH /v1/nodes/{node}",
     tag: "Pis",
     summary: "Rename a Pi, or move it to another room",
     needs: "admin",
@@ -26,7 +26,7 @@ export const nodeWriteOperations: readonly Operation[] = [
       409: "Another running Pi already has this name.",
     },
     run: async ({ params, body, caller, context: { replica, use } }) => {
-      const node = knownNode(params.id, use(nodesFeature));
+      const node = knownNode(params.node, use(nodesFeature));
       const place = body.room ? findOrAddRoom(body.room, use(roomsFeature)) : undefined;
       const patch = { ...body, ...(place && { room: place.room }) };
       const value = mappingOf(mergePatch(piTable.get(replica, node.id), patch));

@@ -41,7 +41,10 @@ export const roomOperations: readonly Operation<Rooms>[] = [
     run: ({ query: { room: text, kind, node, device }, context }, rooms) => {
       const room = text === undefined ? undefined : knownRoom(text, rooms);
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
-      const ids = new Set([node, ...nodes.filter(({ name }) => name === node).map(({ id }) => id)]);
+      const ids = new Set([
+        node === "self" ? context.self : node,
+        ...nodes.filter(({ name }) => name === node).map(({ id }) => id),
+      ]);
 
       const matching = (room === undefined ? rooms.readings() : rooms.readingsIn(room))
         .filter((reading) => kind === undefined || reading.kind === kind)

@@ -44,6 +44,7 @@ export const roomReadingSchema = v.object({
       "take readings, such as `left.temperature`.",
   ),
   node: nodeId,
+  node_name: v.string(),
   at: time,
   age_s: v.number(),
   stale: described(
@@ -149,6 +150,7 @@ export function roomReadingDocument(reading: ReadingView): RoomReadingDocument {
     device: deviceOfSensor(reading.sensorKey),
     channel: channelOf(reading.sensorKey, reading.kind),
     node: reading.node,
+    node_name: reading.sensor.slice(0, reading.sensor.indexOf("/")),
     at: instant(reading.atWallMs),
     age_s: seconds(reading.ageMs),
     stale: reading.stale,
@@ -161,7 +163,8 @@ export function roomReadingDocument(reading: ReadingView): RoomReadingDocument {
 export const targetSchema = v.object({
   value,
   unit,
-  by: described(v.string(), "The Pi on which the value was set."),
+  node: described(v.nullable(nodeId), "The Pi on which the value was set, or null for a default."),
+  node_name: v.nullable(v.string()),
   who: described(
     v.string(),
     "The name of the administrator or API token. For a visitor, this is a description such " +
@@ -178,7 +181,7 @@ export const targetSchema = v.object({
   undo: described(v.nullable(value), "The target before this change, or null if there was none."),
   at: time,
   concurrent: described(
-    list(v.object({ value: v.nullable(value), by: v.string(), at: time })),
+    list(v.object({ value: v.nullable(value), node: nodeId, node_name: v.string(), at: time })),
     "Other values that were set at the same time. A null value means that the target was cleared.",
   ),
 });

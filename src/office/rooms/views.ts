@@ -75,7 +75,8 @@ export interface TargetView<Value = number | boolean> {
   readonly kind: Kind;
   readonly value: Value;
   readonly unit: Unit;
-  readonly by: string;
+  readonly node: NodeId | null;
+  readonly node_name: string | null;
   readonly who: string;
   readonly phone_of?: string;
   readonly anonymous?: true;
@@ -83,7 +84,12 @@ export interface TargetView<Value = number | boolean> {
   readonly comfort: boolean;
   readonly undo: number | boolean | null;
   readonly at: string;
-  readonly concurrent: readonly { value: number | boolean | null; by: string; at: string }[];
+  readonly concurrent: readonly {
+    value: number | boolean | null;
+    node: NodeId;
+    node_name: string;
+    at: string;
+  }[];
   /** The preset that was chosen instead of a temperature. `value` is null in that case. */
   readonly preset?: Preset | undefined;
 }

@@ -26,6 +26,8 @@ import {
 } from "../devices/schemas.ts";
 import type { Devices } from "../devices/served-devices.ts";
 import { isSignal } from "../devices/shared/signal.ts";
+import { toApiSettings } from "../devices/stored-settings.ts";
+import { nodeName } from "../nodes/node-views.ts";
 import type { DeviceDiscovery } from "./discovery.ts";
 import type { TopicPreviews } from "./wireless/topic-previews.ts";
 
@@ -120,13 +122,15 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
       const former = existing.get(discovered.id);
       // A thermometer that was moved to another Pi keeps its id and its settings.
       const isMoved = former?.config.platform === "w1" && device?.config.platform === "w1";
+      const settings = isMoved ? { ...former.settings, pi } : device?.settings;
       return {
         id: former === undefined || isMoved ? discovered.id : alternativeId(discovered, replica),
-        pi,
+        node: pi,
+        node_name: nodeName(replica, pi),
         role: device?.role ?? "sensor",
         what,
         where,
-        settings: isMoved ? { ...former.settings, pi } : (device?.settings ?? null),
+        settings: settings ? toApiSettings(settings) : null,
         needs_password: discovered.needsPassword === 1,
         ...(isSignal(signal) && { signal: Math.round(signal) }),
         values: discovered.values.flatMap(({ kind, value }) => {

@@ -42,15 +42,15 @@ export const statusFeature: Feature<NodeInfo> = {
       },
     }),
     operation({
-      at: "GET /v1/node",
-      summary: "Get this Pi and its sensors",
+      at: "GET /v1/nodes/self/status",
+      summary: "Get this Pi's uptime, dashboard addresses and display settings",
       returns: schemas.selfSchema,
       run: (_, node: NodeInfo) => node.view(),
     }),
   ],
   live: [
     liveList({
-      name: "node",
+      name: "self",
       schema: schemas.selfSchema,
       read: (node: NodeInfo) => [node.view()],
       restless: ["uptime_s"],

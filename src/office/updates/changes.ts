@@ -8,7 +8,7 @@ import type { PiUpdateDocument, UpdatesDocument } from "./schemas.ts";
 import { cancelTable, skipTable, updateTable } from "./tables.ts";
 
 /** Returns the changes that resume a rollout by skipping the Pis that stopped it, if any did. */
-export function resumeChanges({ pis }: Pick<UpdatesDocument, "pis">): Change[] {
+export function resumeChanges({ nodes: pis }: Pick<UpdatesDocument, "nodes">): Change[] {
   return pis.flatMap(({ id, stops }) => (stops ? skipTable.change(id as NodeId, stops) : []));
 }
 

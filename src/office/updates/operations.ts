@@ -76,7 +76,7 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     },
   }),
   operation({
-    at: "POST /v1/nodes/{id}/restart",
+    at: "POST /v1/nodes/{node}/restart",
     summary: "Restart a Pi",
     needs: "admin",
     params: nodeParams,
@@ -86,7 +86,7 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
       409: "Watercooler wasn't installed from the package on this Pi, so it can't restart the Pi.",
     },
     run: ({ params, caller, context }, { updates }) => {
-      const { id, name } = knownNode(params.id, context.use(nodesFeature));
+      const { id, name } = knownNode(params.node, context.use(nodesFeature));
       const change = restartChange({ id, boot: updates.reportOf(id)?.boot ?? null });
       if (change === undefined) {
         const reason =

@@ -85,7 +85,7 @@ export const updatesSchema = v.object({
     "The `available` release will be installed automatically on the first working morning " +
       "after this time.",
   ),
-  pis: described(list(piUpdateSchema), "The Pis, sorted by name."),
+  nodes: described(list(piUpdateSchema), "The Pis, sorted by name."),
 });
 export type UpdatesDocument = v.InferOutput<typeof updatesSchema>;
 

@@ -35,17 +35,17 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
     automatic,
     automatic_from:
       isPlanned && newest && newest.version === available ? instant(ripeWallMs(newest)) : null,
-    pis: pis.map((pi) => piDocument(updates, pi, places.get(pi.id))),
+    nodes: pis.map((pi) => piDocument(updates, pi, places.get(pi.id))),
   };
 }
 
 /** Removes the update logs, because they can contain addresses and names. */
 export function withoutLogs(document: UpdatesDocument): UpdatesDocument {
-  const pis = document.pis.map((pi) => ({
+  const nodes = document.nodes.map((pi) => ({
     ...pi,
     failure: pi.failure && { ...pi.failure, log: [] },
   }));
-  return { ...document, pis };
+  return { ...document, nodes };
 }
 
 export function updateProblems(updates: Updates): readonly Problem[] {

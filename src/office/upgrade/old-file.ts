@@ -8,8 +8,8 @@ import { unknownName } from "#base/text/nearest";
 import { roomKey } from "#base/text/room-name";
 import { type ConfigMistake, findProblems } from "#config/check";
 import type { FeatureContext } from "#feature/feature";
-import type { DeviceSettings } from "../devices/schemas.ts";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
+import type { StoredDeviceSettings } from "../devices/stored-settings.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { piName } from "../nodes/shared/pi-name.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -83,11 +83,11 @@ function placeDevices(context: FeatureContext, entries: Values, kept: Values): P
 
   return Object.entries(entries).flatMap(([id, entry]) => {
     const given = { ...mappingOf(kept[id]), ...mappingOf(entry) };
-    const room = given.room ?? roomsOfPis.get(given.pi);
+    const room = given.room ?? roomsOfPis.get(given.node);
     if (typeof given.platform !== "string" || typeof room !== "string") return [];
 
     const settings = { ...given, counts_for_room: mappingOf(entry).counts_for_room ?? undefined };
-    return { id, room: keyOfRoom(context, room), settings: settings as DeviceSettings };
+    return { id, room: keyOfRoom(context, room), settings: settings as StoredDeviceSettings };
   });
 }
 

@@ -10,9 +10,9 @@ import type { FeatureContext } from "#feature/feature";
 import { roleOf } from "#firmware-bridge/catalogue";
 import { officeDevices } from "../devices/devices.ts";
 import { devicesFeature } from "../devices/feature.ts";
-import type { DeviceSettings } from "../devices/schemas.ts";
 import { countsForRoom, withCounting } from "../devices/shared/counting.ts";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
+import type { StoredDeviceSettings } from "../devices/stored-settings.ts";
 import { deviceTable } from "../devices/tables.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { passagesTable } from "../rooms/tables.ts";
@@ -28,7 +28,7 @@ interface Channel {
 export interface PlacedDevice {
   readonly id: string;
   readonly room: string;
-  readonly settings: DeviceSettings;
+  readonly settings: StoredDeviceSettings;
 }
 
 /** Converts and deletes the stored choices. Stops at the first write that is refused. */

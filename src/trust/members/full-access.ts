@@ -25,6 +25,7 @@ import {
 import { currentTokens } from "#office/access/tokens";
 import { nodesFeature } from "#office/nodes/feature";
 import { nodeName } from "#office/nodes/node-views";
+import { findNode } from "#office/nodes/operations";
 import { listOpenCodes } from "./join-codes.ts";
 import { membersOf } from "./members.ts";
 import { type FullAccessDocument, fullAccessSchema } from "./schemas.ts";
@@ -36,10 +37,10 @@ const removalQuery = v.strictObject({
     "The ID of an administrator whose removal you are reviewing. The list then also includes " +
       "their API tokens with other roles.",
   ),
-  pi: optionalField(
+  node: optionalField(
     textParameter(EXAMPLE_KEY),
-    "The ID of a Pi whose removal you are reviewing. The list then also includes the API " +
-      "tokens with other roles that were created on it.",
+    "The ID or name of a Pi whose removal you are reviewing. The list then also includes the " +
+      "API tokens with other roles that were created on it.",
   ),
   lost: optionalField(yesOrNo, "Set this to `yes` if that Pi was lost or stolen."),
 });
@@ -66,8 +67,11 @@ export const fullAccessOperation: Operation = operation({
   query: removalQuery,
   returns: list(fullAccessSchema),
   run: ({ query, caller, context }) => {
-    const { replica, self } = context;
+    const { replica, self, use } = context;
     const inUse = [self, caller.credential, caller.administrator];
+    // A Pi that has already been removed can still be reviewed by its ID.
+    const pi = query.node && findNode(query.node, use(nodesFeature));
+    const removal = pi ? { ...query, node: pi.id } : query;
 
     return [collectAdministrators, collectSessions, collectTokens, collectCodes, collectPis]
       .flatMap((collect) => collect(context))
@@ -78,7 +82,7 @@ export const fullAccessOperation: Operation = operation({
           created_at: grant.sinceMs === undefined ? null : instant(grant.sinceMs),
           ...(grant.created && describeOrigin(replica, grant.created)),
           is_in_use: inUse.includes(grant.fields.id),
-          on_removal: predictEffect(grant, query),
+          on_removal: predictEffect(grant, removal),
         }),
       )
       .filter(({ role = "admin", on_removal }) => role === "admin" || on_removal !== "stays");
@@ -90,7 +94,7 @@ function predictEffect(
   removal: Removal,
 ): FullAccessDocument["on_removal"] {
   const isRemoved = (one: string | undefined) =>
-    one !== undefined && (one === removal.administrator || one === removal.pi);
+    one !== undefined && (one === removal.administrator || one === removal.node);
 
   if (isRemoved(id) || isRemoved(owner)) return "ends";
   if (kind === "join-code" && removal.lost === "yes") return "ends";
@@ -172,13 +176,13 @@ function collectPis(context: FeatureContext): Grant[] {
       .map(({ id, state }) => [id, state]),
   );
 
-  return membersOf(context).map(({ id, name, admitted_by }) => {
+  return membersOf(context).map(({ id, name, admitter }) => {
     const admission = admissions.get(id);
     return {
       fields: { kind: "pi", id, name, is_offline: states.get(id) !== "online" },
       sinceMs: admission?.wallMs,
       created: admission && joinCodeTable.get(replica, admission.value.code)?.created,
-      sponsor: admitted_by ?? undefined,
+      sponsor: admitter,
     };
   });
 }
@@ -186,8 +190,8 @@ function collectPis(context: FeatureContext): Grant[] {
 function describeOrigin(replica: Replica, created: Creation) {
   const pi = created.pi as NodeId;
   const removal = removedPiTable.rows(replica).find(({ key }) => key.node === pi);
-  const via = removal ? (removal.value.name ?? shortId(pi)) : nodeName(replica, pi);
-  return { created_by: describeGrantor(replica, created), via };
+  const name = removal ? (removal.value.name ?? shortId(pi)) : nodeName(replica, pi);
+  return { created_by: describeGrantor(replica, created), created_on: pi, created_on_name: name };
 }
 
 /** Uses the administrator's current name, so that nobody can hide behind a former one. */

@@ -11,6 +11,7 @@ const LOOPBACK = /\/\/(?:127\.|\[::1\])/;
 
 interface InstallerFacts {
   readonly pi: NodeId;
+  readonly piName: string;
   /** The contents of Watercooler's apt source file. It is empty if there are no releases. */
   readonly aptSource: string;
   readonly file: PackageFile | undefined;
@@ -28,7 +29,8 @@ export function installerDocument(facts: InstallerFacts): InstallerDocument {
   const file = { name, sha256, origin: originFor(facts) };
 
   return {
-    pi: facts.pi,
+    node: facts.pi,
+    node_name: facts.piName,
     release: v.is(entries.release, release) ? release : null,
     file: v.is(entries.file, file) ? file : null,
   };

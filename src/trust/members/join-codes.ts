@@ -176,6 +176,6 @@ function documentOf(row: CodeRow, context: NodeContext): JoinCodeDocument {
     used,
     state: decideCodeState(context, row, used),
     expires_at: instant(expiresMs),
-    ...creationDocument(created),
+    ...creationDocument(created, context.replica),
   };
 }

@@ -5,8 +5,7 @@ import * as v from "valibot";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import type { FeatureContext } from "#feature/feature";
-import { EXAMPLE_KEY, optionalField, textParameter, yesOrNo } from "#feature/fields";
-import { listOperations } from "#feature/list-operations";
+import { EXAMPLE_KEY, list, optionalField, textParameter, yesOrNo } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
 import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -14,10 +13,19 @@ import { ONLY } from "#mesh/tables/keys";
 import { officeDevices } from "#office/devices/devices";
 import { deviceTable, successorTable } from "#office/devices/tables";
 import { lastHistoryChange } from "#office/history/exchange/publisher";
-import { nodeName, nodeRoom } from "#office/nodes/node-views";
+import { nodesFeature } from "#office/nodes/feature";
+import { type NodeView, nodeName, nodeRoom } from "#office/nodes/node-views";
+import {
+  knownNode,
+  NO_SUCH_NODE,
+  type NodeList,
+  nodeParams,
+  nodeVersion,
+} from "#office/nodes/operations";
+import { nodeDocument, nodeSchema } from "#office/nodes/schemas";
 import { nodeTable, piTable } from "#office/nodes/tables";
 import { listOpenCodes } from "./join-codes.ts";
-import { type MemberDocument, memberSchema } from "./schemas.ts";
+import { membershipSchema } from "./schemas.ts";
 import {
   admittedTable,
   idSuffix,
@@ -26,25 +34,68 @@ import {
   STAYING_MAX,
 } from "./tables.ts";
 
-type Member = MemberDocument & { readonly id: NodeId };
+interface Member {
+  readonly id: NodeId;
+  /** The name and the room are null if the Pi has never started. */
+  readonly name: string | null;
+  readonly room: string | null;
+  readonly admitter: NodeId | undefined;
+}
+
+const tag = "Pis";
 
 export const memberOperations: readonly Operation[] = [
-  ...listOperations({
-    path: "/v1/members",
-    summary: "List the Pis that have joined the office, including any that have never started",
-    schema: memberSchema,
-    item: { summary: "Get a Pi that has joined the office", field: "id", example: EXAMPLE_KEY },
-    read: ({ context }) => membersOf(context),
+  operation({
+    at: "GET /v1/nodes",
+    tag,
+    summary: "List the office's Pis",
+    query: v.strictObject({
+      all: optionalField(
+        yesOrNo,
+        "Set this to `yes` to include Pis that have joined but have never started.",
+      ),
+    }),
+    returns: list(nodeSchema),
+    run: ({ query, context }) => {
+      const nodes = query.all === "yes" ? listJoinedNodes(context) : context.use(nodesFeature);
+      return nodes.list().map(nodeDocument);
+    },
   }),
   operation({
-    at: "DELETE /v1/members/{id}",
+    at: "GET /v1/nodes/{node}",
+    tag,
+    summary: "Get a Pi",
+    params: nodeParams,
+    returns: nodeSchema,
+    versionOf: (call) => nodeVersion(call, call.context.use(nodesFeature)),
+    answers: { 404: NO_SUCH_NODE },
+    run: ({ params, context }) => nodeDocument(knownNode(params.node, listJoinedNodes(context))),
+  }),
+  operation({
+    at: "GET /v1/nodes/{node}/membership",
+    tag,
+    summary: "Get the Pi through which a Pi joined the office",
+    params: nodeParams,
+    returns: membershipSchema,
+    answers: { 404: NO_SUCH_NODE },
+    run: ({ params, context }) => {
+      const { admitter = null } = knownMember(context, params.node);
+      return {
+        admitted_by: admitter,
+        admitted_by_name: admitter && nodeName(context.replica, admitter),
+      };
+    },
+  }),
+  operation({
+    at: "DELETE /v1/nodes/{node}",
+    tag,
     summary: "Remove a Pi permanently, or replace it with another Pi",
     needs: "admin",
-    params: v.object({ id: textParameter(EXAMPLE_KEY) }),
+    params: nodeParams,
     query: v.strictObject({
       successor: optionalField(
         textParameter(EXAMPLE_KEY),
-        "The ID of the Pi that inherits the removed Pi's name, room and devices.",
+        "The ID or name of the Pi that inherits the removed Pi's name, room and devices.",
       ),
       lost: optionalField(
         yesOrNo,
@@ -61,7 +112,7 @@ export const memberOperations: readonly Operation[] = [
     },
     run: async ({ params, query, caller, context }) => {
       const { self, mesh, replica } = context;
-      const old = knownMember(context, params.id);
+      const old = knownMember(context, params.node);
       const successor = query.successor && knownMember(context, query.successor).id;
       if (successor === old.id) {
         throw new Refused(422, "A Pi can't replace itself. Choose another Pi as its successor.");
@@ -110,15 +161,38 @@ export function membersOf(context: FeatureContext): Member[] {
       id,
       name: hasStarted ? nodeName(replica, id) : null,
       room: hasStarted ? nodeRoom(replica, id) : null,
-      admitted_by: admitter ?? null,
+      admitter,
     };
   });
 }
 
-function knownMember(context: FeatureContext, id: string): Member {
+/** Returns the list of Pis, followed by the members that have never started. */
+function listJoinedNodes(context: FeatureContext): NodeList {
+  const { self, replica, use } = context;
+  const neverStarted = membersOf(context)
+    .filter(({ name }) => name === null)
+    .map(
+      ({ id }): NodeView => ({
+        id,
+        name: nodeName(replica, id),
+        room: "",
+        version: "",
+        addresses: [],
+        api: [],
+        state: "offline",
+        ageMs: 0,
+        connections: [],
+        hasNeverStarted: true,
+      }),
+    );
+  return { self, list: () => [...use(nodesFeature).list(), ...neverStarted] };
+}
+
+function knownMember(context: FeatureContext, text: string): Member {
+  const { id } = knownNode(text, listJoinedNodes(context));
   const found = membersOf(context).find((member) => member.id === id);
-  if (found !== undefined) return found;
-  throw new Refused(404, "The office has no Pi with this ID. See GET /v1/members.");
+  if (found === undefined) throw new Refused(404, NO_SUCH_NODE);
+  return found;
 }
 
 /** Throws `Refused` unless a connected Pi can pass on this Pi's own removal. */

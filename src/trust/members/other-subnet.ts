@@ -43,7 +43,7 @@ export function otherSubnetNotice(context: FeatureContext): readonly Problem[] {
     );
     if (missing.length === 0) continue;
 
-    const figures = { pi: nodeName(replica, key.node), subnets: missing.join(", ") };
+    const figures = { node_name: nodeName(replica, key.node), subnets: missing.join(", ") };
     return [problemOf(fault("pi-in-other-subnet", figures), { subject: THE_OFFICE, room: "" })];
   }
 

@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import { textOrEmpty } from "#base/optional-file";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
+import { nodeName } from "#office/nodes/node-views";
 import { installerDocument } from "./installer.ts";
 import type { KeptPackage } from "./kept-package.ts";
 import { installerSchema, sha256Text } from "./schemas.ts";
@@ -24,6 +25,7 @@ export const packageOperations: readonly Operation<{ keptPackage: KeptPackage }>
     run: async ({ headers, context }, { keptPackage }) =>
       installerDocument({
         pi: context.self,
+        piName: nodeName(context.replica, context.self),
         aptSource: textOrEmpty(APT_SOURCE),
         file: await keptPackage.find(),
         urls: context.urls(),

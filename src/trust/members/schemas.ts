@@ -17,19 +17,13 @@ import { creationFields } from "#office/access/schemas";
 /** The maximum number of uses of a join code, which is the size of the largest supported office. */
 export const USES_MAX = 200;
 
-export const memberSchema = v.object({
-  id: nodeId,
-  name: described(
-    v.nullable(v.string()),
-    "The Pi's name, or null if it has joined but never started.",
-  ),
-  room: v.nullable(v.string()),
+export const membershipSchema = v.object({
   admitted_by: described(
     v.nullable(nodeId),
     "The Pi through which this Pi joined, unless this is the office's first Pi.",
   ),
+  admitted_by_name: v.nullable(v.string()),
 });
-export type MemberDocument = v.InferOutput<typeof memberSchema>;
 
 export const joinCodeSchema = v.object({
   id: v.string(),
@@ -72,7 +66,8 @@ export const fullAccessSchema = v.object({
     "When the access began, or null for a Pi that joined without a code.",
   ),
   created_by: optionalField(grantor, "Who created the item or, for a Pi, its join code."),
-  via: optionalField(v.string(), "The name of the Pi on which the item or its code was created."),
+  created_on: optionalField(nodeId, "The Pi on which the item or its code was created."),
+  created_on_name: v.optional(v.string()),
   expires_at: v.optional(time),
   address: optionalField(v.string(), "The IP address from which a session signed in."),
   role: optionalField(word(ROLES), "The role of an API token."),
@@ -127,7 +122,8 @@ export const sha256Text = v.pipe(
 
 /** These strings end up in a shell command, so they must not contain quotes, spaces or `$`. */
 export const installerSchema = v.object({
-  pi: described(nodeId, "The Pi that handled the request."),
+  node: described(nodeId, "The Pi that handled the request."),
+  node_name: v.string(),
   release: described(
     v.nullable(matching(/^https?:\/\/[\w.:/[\]~-]+$/)),
     "The address of the published releases, or null if there are none.",

@@ -90,7 +90,7 @@ test("a restored node gets its later writes back, and a second copy is reported 
     async () => (await holdsFor(three, hasLaterWrites)) && agree(three),
     SPREAD_MS_MAX,
   );
-  assert.equal((await original.get<{ id: string }>("/v1/node"))?.id, id);
+  assert.equal((await original.get<{ id: string }>("/v1/nodes/self/status"))?.id, id);
   assert.deepEqual((await Promise.all(three.map(cloneAlarm))).filter(Boolean), []);
 
   const ontoRunningNode = await run(["backup", "restore", file, "--data", data, "--force"]);

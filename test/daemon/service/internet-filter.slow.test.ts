@@ -39,7 +39,7 @@ test("a Pi accepts connections from private, local and listed networks, but not 
   const answered = (source: string) => urls.map((url) => answers(source, url));
 
   pi.start();
-  await until("the Pi answers", () => pi.get("/v1/node") !== undefined);
+  await until("the Pi answers", () => pi.get("/v1/nodes/self/status") !== undefined);
 
   assert.deepEqual(answered("192.168.5.5"), [true, true]);
   assert.deepEqual(answered("198.51.100.2"), [true, true]);

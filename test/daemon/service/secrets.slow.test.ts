@@ -100,7 +100,7 @@ test("no secret appears in the log or in a response, even when every integration
     ...settingsWithSecrets(host),
   });
 
-  const pi = (await get("/v1/node")) as { id: string; name: string };
+  const pi = (await get("/v1/nodes/self/status")) as { id: string; name: string };
   // Nothing listens on port 9, so the plug has a problem to show.
   const plug = { name: "plug", kind: "light", address: "127.0.0.1:9", password: secret("plug") };
   const actuators = [{ ...plug, platform: "tasmota" }];
@@ -117,7 +117,7 @@ test("no secret appears in the log or in a response, even when every integration
 
   const paths = [
     "/v1/health",
-    "/v1/node",
+    "/v1/nodes/self/status",
     "/v1/mesh",
     "/v1/nodes",
     "/metrics",

@@ -69,7 +69,7 @@ test("the service reports its state to systemd, and reloads its configuration", 
   await context.test(
     "the API answers as soon as the service reports that it is ready",
     async () => {
-      const self = await read<{ room: string; id: string }>(node, "/v1/node");
+      const self = await read<{ room: string; id: string }>(node, "/v1/nodes/self/status");
       assert.equal(self.room, "lab");
       assert.match(node.log, /^<6>ready api=/m, "journald needs the level");
     },
@@ -98,11 +98,11 @@ test("the service reports its state to systemd, and reloads its configuration", 
   });
 
   await context.test("a valid configuration takes effect in the same process", async () => {
-    const { id } = await read<{ id: string }>(node, "/v1/node");
+    const { id } = await read<{ id: string }>(node, "/v1/nodes/self/status");
     editConfig(node, { node: { name: "desk", room: "kitchen" }, log: { level: "debug" } });
     await node.reload();
 
-    const self = await read<{ room: string; id: string }>(node, "/v1/node");
+    const self = await read<{ room: string; id: string }>(node, "/v1/nodes/self/status");
     assert.deepEqual([self.room, self.id], ["kitchen", id]);
     assert.equal(node.child.pid, pid);
     const order = node.heard.flatMap(({ lines }) => lines).filter((line) => /^RE/.test(line));
@@ -120,7 +120,7 @@ test("the service reports its state to systemd, and reloads its configuration", 
     assert.match(node.log, problem);
     assert.equal(node.api, api);
     assert.deepEqual(await refusalAt(node), [fault("configuration-refused")]);
-    assert.equal((await read<{ room: string }>(node, "/v1/node")).room, "kitchen");
+    assert.equal((await read<{ room: string }>(node, "/v1/nodes/self/status")).room, "kitchen");
 
     writeFileSync(node.config, good);
   });
@@ -137,7 +137,7 @@ test("the service reports its state to systemd, and reloads its configuration", 
       await node.reload();
       await new Promise((resolve) => other.close(resolve));
       assert.match(node.status, /rejected: Port \d+ is in use by another program/);
-      assert.equal((await read<{ room: string }>(node, "/v1/node")).room, "kitchen");
+      assert.equal((await read<{ room: string }>(node, "/v1/nodes/self/status")).room, "kitchen");
 
       editConfig(node, { api: { listen: "127.0.0.1:0" }, data: `${node.config}.elsewhere` });
       await node.reload();

@@ -171,8 +171,14 @@ function reportOf(names: Names) {
 
 /** A Pi in memory has no hardware to find. */
 function discoveredDevices({ host }: MemoryPi, { devices }: Names) {
-  const settings = { platform: "push", name: devices[2], pi: host.id };
+  const settings = { platform: "push", name: devices[2], node: host.id };
   const values = [{ kind: "temperature", value: 20, unit: "degC" }];
-  const found = { id: "found", pi: host.id, what: settings.name, where: "Bluetooth", signal: -90 };
+  const found = {
+    id: "found",
+    node: host.id,
+    what: settings.name,
+    where: "Bluetooth",
+    signal: -90,
+  };
   return [{ ...found, role: "sensor", settings, values }];
 }

@@ -31,21 +31,21 @@ export async function addTokens(page: Page): Promise<void> {
 
 /** The demo's Pis have no package to pass on, and a picture must not show a real join code. */
 export async function showExampleInstaller(page: Page): Promise<void> {
-  const node = await page.request.get(`${originOf(page)}/v1/node`);
-  const { id, version } = (await node.json()) as { id: InstallerDocument["pi"]; version: string };
+  const node = await page.request.get(`${originOf(page)}/v1/nodes/self/status`);
+  const { id, version } = (await node.json()) as { id: InstallerDocument["node"]; version: string };
   const file = {
     name: `watercooler_${version}_arm64.deb`,
     sha256: createHash("sha256").update("example").digest("hex"),
     origin: "http://192.0.2.101:8080",
   };
-  const installer: InstallerDocument = { pi: id, release: null, file };
+  const installer: InstallerDocument = { node: id, node_name: "lab-pi", release: null, file };
   await page.route("**/v1/installer", (route) => route.fulfill({ json: installer }));
   await page.route("**/v1/join-codes", (route) => route.fulfill({ json: { code: JOIN_CODE } }));
 }
 
 /** Unplugs a Pi of the demo, unless it is unplugged already. */
 export async function unplug(page: Page, pi: string): Promise<void> {
-  const url = `${originOf(page)}/v1/demo/pis/${pi}/power`;
+  const url = `${originOf(page)}/v1/demo/nodes/${pi}/power`;
   // A Pi that unplugs itself never answers.
   await page.request.put(url, { data: { plugged_in: false }, timeout: 5_000 }).catch(() => {});
 }

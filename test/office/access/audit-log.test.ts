@@ -25,7 +25,7 @@ const logOf = (pi: MemoryPi) => pi.call<AuditEventDocument[]>("GET /v1/audit-log
 async function targetEvents(pi: MemoryPi): Promise<string[]> {
   const events = (await logOf(pi)).filter(({ key }) => key.startsWith("target/")).reverse();
   return events.map(
-    (event) => `${event.kind} ${event.who} ${event.pi_name} ${Object(event.value).value}`,
+    (event) => `${event.kind} ${event.who} ${event.node_name} ${Object(event.value).value}`,
   );
 }
 

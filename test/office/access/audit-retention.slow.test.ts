@@ -141,7 +141,7 @@ for (const how of ["is lost", "removes itself"]) {
     const before = await desk.call<AuditEventDocument[]>("GET /v1/audit-log");
 
     if (how === "is lost") hall.kill();
-    await (how === "is lost" ? lab : hall).call(`DELETE /v1/members/${hall.host.id}`);
+    await (how === "is lost" ? lab : hall).call(`DELETE /v1/nodes/${hall.host.id}`);
     await office.run(2 * MINUTE_MS);
 
     const after = await desk.call<AuditEventDocument[]>("GET /v1/audit-log");

@@ -54,6 +54,6 @@ test("every event that version 0.5.0 listed is kept", async (context) => {
   await lab.call(SET_TARGET, { value: 21 });
   await lab.change([roomTable.change("kitchen", {})]);
   last.kill();
-  await lab.call(`DELETE /v1/members/${last.host.id}`);
+  await lab.call(`DELETE /v1/nodes/${last.host.id}`);
   await assertOldEvents(lab, expected);
 });

@@ -85,7 +85,7 @@ test("the old and new text of a changed rule are given in separate sentences", (
 });
 
 test("a change from the command line names the Pi on which the command ran", () => {
-  const author = { kind: "root", who: null, pi_name: "lab-pi" } as const;
+  const author = { kind: "root", who: null, node_name: "lab-pi" } as const;
   const change = { key: "room/lab", before: null, value: { name: "Lab" }, deleted: false };
 
   assert.deepEqual(changeSentences([{ ...author, ...change }], READER), [

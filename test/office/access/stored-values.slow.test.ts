@@ -110,7 +110,7 @@ for (const [event, endAccess] of [
     await office.run(MINUTE_MS / 2);
     const heal = office.partition([lab], [hall]);
     await hall.call("PUT /v1/targets/hall/temperature", { value: 16 }, bea);
-    await hall.call("POST /v1/devices", { platform: "push", name: "Box", pi: "hall-pi" }, bea);
+    await hall.call("POST /v1/devices", { platform: "push", name: "Box", node: "hall-pi" }, bea);
     await hall.call("PUT /v1/people/Ana/devices/3c:22:fb:01:02:03", undefined, bea);
     const values = valuesOn(hall);
 

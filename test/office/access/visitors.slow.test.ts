@@ -46,7 +46,11 @@ test("without a token, people in the office set targets and register their own p
 
   pi.start();
   const baseUrl = `http://${pi.address}:8080`;
-  await until("the node answers", () => pi.get("/v1/node") !== undefined, START_MS_MAX);
+  await until(
+    "the node answers",
+    () => pi.get("/v1/nodes/self/status") !== undefined,
+    START_MS_MAX,
+  );
   const target = () => pi.get<TargetDocument>(TARGET);
 
   // A phone can register itself, but no other host.

@@ -110,7 +110,7 @@ test("an office-wide problem is listed once, with the Pis that report it", async
 
   const [only, ...others] = await alertsAt(shed);
   assert.deepEqual([only?.id, others], ["office/broker-unreachable", []]);
-  assert.deepEqual(only?.reported_by?.toSorted(), ["hall-pi", "lab-pi"]);
+  assert.deepEqual(only?.reported_by_names?.toSorted(), ["hall-pi", "lab-pi"]);
 });
 
 test("a Pi throttles updates of a fault's figures, and keeps the worst faults if there are too many", async (context) => {

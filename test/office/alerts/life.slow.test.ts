@@ -200,7 +200,7 @@ test("the history stays bounded, and survives the removal of the Pi that recorde
   assert.equal(history.length, HISTORY_MAX.critical);
 
   recorder.kill();
-  await office.wait(pi.call(`DELETE /v1/members/${recorder.host.id}`));
+  await office.wait(pi.call(`DELETE /v1/nodes/${recorder.host.id}`));
   await office.run(MINUTE_MS);
   assert.deepEqual(await readEverywhere(office, "resolved-alerts"), history);
   assert.equal(episodeTable.rows(pi.context.replica).length, HISTORY_MAX.critical);

@@ -116,7 +116,8 @@ const TARGET: TargetView = {
   visitor: false,
   comfort: false,
   undo: null,
-  by: "lab-pi",
+  node: idOf(2),
+  node_name: "lab-pi",
   at: instant(NOW_MS),
   concurrent: [],
 };
@@ -148,7 +149,7 @@ const ACTUATORS = [
     actuator: "coffee-machine",
     kind: "switch",
     state: null,
-    reason: { type: "offline", node: "kitchen-pi" },
+    reason: { type: "offline", node_name: "kitchen-pi" },
   }),
   actuator({ room: "open-space", actuator: "lamp", kind: "light", state: "off" }),
 ];
@@ -176,16 +177,20 @@ export const OFFICE: AskView = {
     {
       subnet: "192.0.2.0/24",
       state: "scanned",
-      scanned_by: "lab-pi",
+      scanned_by: "did:key:lab-pi",
+      scanned_by_name: "lab-pi",
       partly: false,
-      pis: ["lab-pi"],
+      nodes: ["did:key:lab-pi"],
+      node_names: ["lab-pi"],
     },
     {
       subnet: "10.0.0.0/24",
       state: "no-pi",
       scanned_by: null,
+      scanned_by_name: null,
       partly: false,
-      pis: ["storage-pi"],
+      nodes: ["did:key:storage-pi"],
+      node_names: ["storage-pi"],
     },
   ],
   people: [

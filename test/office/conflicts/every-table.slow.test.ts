@@ -149,7 +149,7 @@ async function checkRace(context: TestContext, race: Race): Promise<void> {
   // The outcome must outlive the Pi that made one of the changes.
   hall.kill();
   await office.run(MINUTE_MS);
-  await lab.call(`DELETE /v1/members/${hall.host.id}`);
+  await lab.call(`DELETE /v1/nodes/${hall.host.id}`);
   await office.run(5 * SECOND_MS);
   await check(lab);
 }

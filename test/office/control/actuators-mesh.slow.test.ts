@@ -51,15 +51,15 @@ test("a heater follows a target that was set on another Pi, and each Pi says why
     value: 18,
     target: 21,
   } as const;
-  const { state, reason, because, mode, node } = seenBy(desk);
+  const { state, reason, because, mode, node_name } = seenBy(desk);
   assert.deepEqual(
-    { state, reason, because, mode, node },
+    { state, reason, because, mode, node_name },
     {
       state: "on",
       reason: tooCold,
       because: explainInEnglish(tooCold, "on"),
       mode: "automatic",
-      node: "lab-0",
+      node_name: "lab-0",
     },
   );
 

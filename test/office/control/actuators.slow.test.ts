@@ -180,7 +180,7 @@ test("people see on every node why a heater is on, and switch it only with permi
 
   // The heater's state is unknown while its Pi is offline.
   await lab.end("SIGKILL");
-  await waitForState(null, { type: "offline", node: "lab-pi" });
+  await waitForState(null, { type: "offline", node_name: "lab-pi" });
 
   // A request to switch off is still accepted, and survives kill -9 of the only Pi that stores it.
   const stored = await cli("actuators", "switch", "lab", "heater", "off", "--for", "7d");

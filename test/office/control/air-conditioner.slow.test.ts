@@ -140,11 +140,11 @@ test("a failover sends no command, and keeps what the remote has set meanwhile",
     await hall.kill("kill");
     unit.remote({ setpoint });
     await pass(2);
-    assert.deepEqual([(await shown()).node, (await shown()).reason.type], ["lab-0", why]);
+    assert.deepEqual([(await shown()).node_name, (await shown()).reason.type], ["lab-0", why]);
     await hall.start();
     await pass(2);
     assert.deepEqual(
-      [(await shown()).node, (await shown()).reason.type, sent()],
+      [(await shown()).node_name, (await shown()).reason.type, sent()],
       ["hall-0", why, []],
     );
   }

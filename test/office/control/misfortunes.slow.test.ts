@@ -31,7 +31,7 @@ for (const walled of ["desk", "hall"] as const) {
 
     await lab.start();
     await run(30 * SECOND_MS);
-    assert.deepEqual([(await shown()).node, plug.changes], ["lab-0", ["on"]]);
+    assert.deepEqual([(await shown()).node_name, plug.changes], ["lab-0", ["on"]]);
   });
 }
 

@@ -23,7 +23,7 @@ test("manual overrides outlive the removal of the Pi that controls the plugs", a
   await office.wait(lab.call("PUT /v1/actuators/lab/lamp", { state: "on", for: "1h" }));
   await office.run(MINUTE_MS);
 
-  await office.wait(lab.call(`DELETE /v1/members/${old.host.id}`));
+  await office.wait(lab.call(`DELETE /v1/nodes/${old.host.id}`));
   await office.run(10 * MINUTE_MS);
   assert.deepEqual([heater.changes, lamp.changes], [["on", "off"], ["on"]]);
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
+import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable } from "#office/devices/tables";
 import { faultsOf } from "../../support/problems.ts";
 import "#firmware-bridge/mqtt/offers";
@@ -28,7 +29,7 @@ async function twoPis(context: TestContext) {
   const adopt = (discoveredDevices: readonly DiscoveredDeviceDocument[]) =>
     lab.change(
       discoveredDevices.flatMap(({ id, settings }) =>
-        settings ? deviceTable.change(id, { ...settings, room: "lab" }) : [],
+        settings ? deviceTable.change(id, toStoredSettings({ ...settings, room: "lab" })) : [],
       ),
     );
   const addBroker = () => lab.setOffice({ mqtt: { url: "mqtt://broker" } });
@@ -81,7 +82,9 @@ test("a room uses the channel that someone has chosen, and a missing channel is 
     lab.change([
       deviceTable.change(
         id,
-        withChannel({ ...(settings ?? assert.fail()), room: "lab" }, "temperature", name),
+        toStoredSettings(
+          withChannel({ ...(settings ?? assert.fail()), room: "lab" }, "temperature", name),
+        ),
       ),
     ]);
   const afterMessage = async () => {
@@ -139,7 +142,7 @@ test("an MQTT thermometer and plug keep working when the plug's Pi goes offline"
   await addBroker();
   const discoveredDevices = await look();
   await adopt(discoveredDevices);
-  const [serving, other] = discoveredDevices[0]?.pi === lab.host.id ? [lab, hall] : [hall, lab];
+  const [serving, other] = discoveredDevices[0]?.node === lab.host.id ? [lab, hall] : [hall, lab];
   const shownAfter = async (seconds: number) => {
     await office.run(seconds * SECOND_MS);
     const [actuator] = await other.call<ActuatorDocument[]>("GET /v1/actuators");

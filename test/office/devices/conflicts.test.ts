@@ -87,7 +87,7 @@ test("two devices can't share a pin, an address, a serial port or a plug's relay
         off_code: "+9020 -4480 +570",
       },
     ],
-    [/^device\/a: pi: The office has no Pi with this ID/, { ...MOTION, pi: EXAMPLE_KEY }],
+    [/^device\/a: node: The office has no Pi with this ID/, { ...MOTION, pi: EXAMPLE_KEY }],
   ];
 
   for (const [expected, ...devices] of cases) assert.match(refusal(lab, ...devices), expected);
@@ -154,10 +154,10 @@ test("if two devices were given the same pin during a partition, the Pi only ope
     ["heater"],
   );
 
-  const pins = await hall.call<PinDocument[]>(`GET /v1/pins/${lab.host.id}`);
+  const pins = await hall.call<PinDocument[]>(`GET /v1/nodes/${lab.host.id}/pins`);
   assert.deepEqual(
     pins.flatMap(({ position, used_by }) => (used_by === null ? [] : [position, used_by.id])),
     [11, "heater"],
   );
-  await assert.rejects(hall.call(`GET /v1/pins/${EXAMPLE_KEY}`), /office has no Pi/);
+  await assert.rejects(hall.call(`GET /v1/nodes/${EXAMPLE_KEY}/pins`), /no Pi with this ID/);
 });

@@ -170,7 +170,7 @@ test("a choice of 0.5.0 whose sensor has left the room rules out nothing", async
 
 test("a choice in a file of 0.5.0 rules out the room's other sensors", async (context) => {
   const { pi, countingOf } = await labWith(context, { unlisted: 3 });
-  const push = (name: string) => ({ platform: "push", name, pi: "lab-pi" });
+  const push = (name: string) => ({ platform: "push", name, node: "lab-pi" });
   const importFile = () =>
     pi.call<{ changed: boolean }>("PUT /v1/office-file", {
       rooms: { lab: { sensors: { temperature: "wall" } } },

@@ -24,14 +24,14 @@ async function labPi(context: TestContext) {
 test("a device is added, changed, replaced and removed", async (context) => {
   const { pi, send } = await labPi(context);
   const added = await send("POST /v1/devices", { ...DESK, device_id: "desk" });
-  assert.deepEqual([added.id, added.room, added.pi], ["desk", "lab", pi.host.id]);
+  assert.deepEqual([added.id, added.room, added.node], ["desk", "lab", pi.host.id]);
 
   await send("PATCH /v1/devices/desk", { offsets: { temperature: -1, humidity: 2 } });
   const patched = await send("PATCH /v1/devices/desk", { offsets: { humidity: null } });
-  assert.deepEqual(patched.settings, { ...DESK, pi: pi.host.id, offsets: { temperature: -1 } });
+  assert.deepEqual(patched.settings, { ...DESK, node: pi.host.id, offsets: { temperature: -1 } });
 
   const replaced = await send("PUT /v1/devices/desk", { ...DESK, name: "Table" });
-  assert.deepEqual(replaced.settings, { ...DESK, name: "Table", pi: pi.host.id });
+  assert.deepEqual(replaced.settings, { ...DESK, name: "Table", node: pi.host.id });
 
   await send("DELETE /v1/devices/desk");
   await assert.rejects(send("GET /v1/devices/desk"), { status: 404 });
@@ -72,19 +72,19 @@ test("a device's Pi and room can be given by name, and replacing the device keep
   const hall = await office.add("hall-pi", "hall");
   await office.run(10 * SECOND_MS);
 
-  const added = await send("PUT /v1/devices/desk", { ...DESK, pi: "hall-pi", room: "Sala Três" });
-  assert.equal(added.pi, hall.host.id);
+  const added = await send("PUT /v1/devices/desk", { ...DESK, node: "hall-pi", room: "Sala Três" });
+  assert.equal(added.node, hall.host.id);
   assert.equal((await pi.call<RoomDocument>(`GET /v1/rooms/${added.room}`)).name, "Sala Três");
 
   assert.equal((await send("PATCH /v1/devices/desk", { room: null })).room, "hall");
-  assert.equal((await send("PUT /v1/devices/desk", DESK)).pi, hall.host.id);
+  assert.equal((await send("PUT /v1/devices/desk", DESK)).node, hall.host.id);
 });
 
 test("a password in a URL becomes the device's password, also in an import", async (context) => {
   const { pi, send } = await labPi(context);
   const lamp = (password: string) => {
     const [on_url, off_url] = ["on", "off"].map((path) => `http://me:${password}@lamp/${path}`);
-    return { platform: "http", name: "Lamp", kind: "light", pi: pi.host.id, on_url, off_url };
+    return { platform: "http", name: "Lamp", kind: "light", node: pi.host.id, on_url, off_url };
   };
   const assertStored = async (password: string) => {
     assert.deepEqual((await send("GET /v1/devices/lamp")).settings, lamp("{password}"));
@@ -145,7 +145,7 @@ test("a refused device stores nothing, not even its new room", async (context) =
     ["POST /v1/devices", { ...DESK, platform: "toaster" }, 422],
     ["POST /v1/devices", { ...DESK, platform: "constructor" }, 422],
     ["POST /v1/devices", { ...DESK, colour: "red" }, 422],
-    ["POST /v1/devices", { ...DESK, pi: "attic-pi" }, 422],
+    ["POST /v1/devices", { ...DESK, node: "attic-pi" }, 422],
     ["POST /v1/devices", { ...DESK, device_id: "door" }, 409],
     ["POST /v1/devices", { ...DESK, device_id: "a/b" }, 422],
     ["POST /v1/devices", { ...DESK, device_id: "constructor" }, 422],
@@ -156,7 +156,7 @@ test("a refused device stores nothing, not even its new room", async (context) =
     ["PUT /v1/devices/constructor", DESK, 422],
     ["PATCH /v1/devices/door", { pin: 99 }, 422],
     ["PATCH /v1/devices/door", { name: null }, 422],
-    ["PATCH /v1/devices/door", { pi: { toString: 1 } }, 400],
+    ["PATCH /v1/devices/door", { node: { toString: 1 } }, 400],
   ];
   for (const [request, body, status] of refusals) {
     const sent = pi.call(request, { ...body, room: "Attic" });
@@ -170,7 +170,7 @@ test("a key called __proto__ is never stored with a device", async (context) => 
   await send("PUT /v1/devices/desk", DESK);
 
   const ignored = await send("PATCH /v1/devices/desk", JSON.parse('{"__proto__":{"room":"x"}}'));
-  assert.deepEqual(ignored.settings, { ...DESK, pi: pi.host.id });
+  assert.deepEqual(ignored.settings, { ...DESK, node: pi.host.id });
 
   const nested = JSON.parse('{"offsets":{"__proto__":{"temperature":5}}}');
   await assert.rejects(send("PATCH /v1/devices/desk", nested), { status: 422 });

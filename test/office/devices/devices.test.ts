@@ -3,6 +3,7 @@ import test, { type TestContext } from "node:test";
 import { SECOND_MS } from "#base/time/time";
 import type { DeviceDocument } from "#office/devices/schemas";
 import { calibrated } from "#office/devices/shared/calibration";
+import { toApiSettings, toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable, successorTable } from "#office/devices/tables";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { MemoryOffice } from "../../support/memory-office.ts";
@@ -40,8 +41,8 @@ test("a sensor is added, moved, calibrated and removed through another Pi", asyn
   await settle();
   assert.deepEqual(await readings(), ["air lab-pi/Desk attic 21"]);
 
-  const corrected = calibrated(moved, "temperature", { shown: 21, reference: 20.5 });
-  await hall.change([deviceTable.change("air", corrected)]);
+  const corrected = calibrated(toApiSettings(moved), "temperature", { shown: 21, reference: 20.5 });
+  await hall.change([deviceTable.change("air", toStoredSettings(corrected))]);
   await settle();
   await push(23);
   assert.deepEqual(await readings(), ["air lab-pi/Desk attic 22.5"]);

@@ -8,6 +8,7 @@ import type {
   DeviceSettings,
   DiscoveredDeviceDocument,
 } from "#office/devices/schemas";
+import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable, discoveredTable, successorTable } from "#office/devices/tables";
 import { RegisterChip } from "../../support/fakes/i2c.ts";
 import { MemoryOffice, type MemoryPi } from "../../support/memory-office.ts";
@@ -79,7 +80,7 @@ test("a removed sensor is discovered again, and shows a value only during a scan
 
   await hall.change([deviceTable.change(`w1-${PROBE}`)]);
   const [probe] = await found();
-  assert.deepEqual([probe?.id, probe?.pi], [`w1-${PROBE}`, lab.host.id]);
+  assert.deepEqual([probe?.id, probe?.node], [`w1-${PROBE}`, lab.host.id]);
   assert.deepEqual(probe?.values, [{ kind: "temperature", value: 21.5, unit: "degC" }]);
 
   await office.run(2 * MINUTE_MS);
@@ -110,9 +111,9 @@ test("a thermometer that is moved to another Pi keeps its ID and its custom sett
   assert.deepEqual(await devices(), [`${id} hall ok`]);
 
   const customised = { ...((await settings())[id] ?? assert.fail()), offsets: { temperature: -1 } };
-  await hall.change([deviceTable.change(id, customised)]);
+  await hall.change([deviceTable.change(id, toStoredSettings(customised))]);
   const [moved] = await move(hall, lab);
-  assert.deepEqual([moved?.id, moved?.settings], [id, { ...customised, pi: lab.host.id }]);
+  assert.deepEqual([moved?.id, moved?.settings], [id, { ...customised, node: lab.host.id }]);
 });
 
 test("a replacement Pi opens each chip only once, under the chip's old ID", async (t) => {
@@ -124,13 +125,13 @@ test("a replacement Pi opens each chip only once, under the chip's old ID", asyn
 
   lab.kill();
   await hall.change([
-    deviceTable.change(id, unadopted),
+    deviceTable.change(id, toStoredSettings(unadopted)),
     successorTable.change(lab.host.id, hall.host.id),
   ]);
-  assert.deepEqual(await settings(), { [id]: { ...unadopted, pi: hall.host.id } });
+  assert.deepEqual(await settings(), { [id]: { ...unadopted, node: hall.host.id } });
 
   await hall.change([deviceTable.change(id)]);
-  const fresh = (await found()).filter(({ pi }) => pi === hall.host.id);
+  const fresh = (await found()).filter(({ node }) => node === hall.host.id);
   assert.deepEqual([await settings(), fresh.map(({ what }) => what)], [{}, ["BME280"]]);
 });
 

@@ -31,7 +31,7 @@ test("every Pi explains how to fix a sensor's missing bus, until the sensor is r
   const maps = () => readFileSync(`/proc/${lab.pid}/maps`, "utf8");
   assert.doesNotMatch(maps(), NATIVE, "native modules are only loaded when they are needed");
 
-  const pi = (await lab.get<SelfDocument>("/v1/node")) ?? assert.fail();
+  const pi = (await lab.get<SelfDocument>("/v1/nodes/self/status")) ?? assert.fail();
   await desk.change(devicesOf(pi, { sensors: [{ platform: "bme280", name: "air", i2c_bus: 29 }] }));
   const air = async () =>
     (await desk.get<DeviceDocument[]>("/v1/devices"))?.find(({ id }) => id === "lab-air");

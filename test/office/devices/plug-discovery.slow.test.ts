@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
+import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable } from "#office/devices/tables";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { FakePlug } from "../../support/fakes/plugs.ts";
@@ -58,7 +59,7 @@ test("plugs that avahi announces are found, and followed to a new address", { sk
 
   const { id, settings } = found[1] ?? assert.fail();
   onLan?.moveTo("10.77.0.70");
-  await pi.change([deviceTable.change(id, settings ?? assert.fail())]);
+  await pi.change([deviceTable.change(id, toStoredSettings(settings ?? assert.fail()))]);
   await until("it is not new any more", scanFinds(2));
   await until("its Pi reads it at the new address", () =>
     (pi.get<{ state: string | null }[]>("/v1/actuators") ?? []).some(

@@ -98,7 +98,7 @@ test("each day is stored on its origin and three other nodes, also after one is 
 
   const known = new Map<string, NodeId>();
   for (const node of nodes) {
-    const self = await node.get<SelfDocument>("/v1/node");
+    const self = await node.get<SelfDocument>("/v1/nodes/self/status");
     if (self !== undefined) known.set(node.name, self.id as NodeId);
   }
   await waitForCopies(known, nodes);

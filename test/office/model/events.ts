@@ -82,8 +82,8 @@ async function removePi(turn: Turn) {
 
   const key = `pi/${old.host.id}`;
   const { name, room } = shown.things.get(key) ?? {};
-  const request = `DELETE /v1/members/${old.host.id}`;
-  const devices = listThings(shown, "device/").filter(({ fields }) => fields.pi === old.host.id);
+  const request = `DELETE /v1/nodes/${old.host.id}`;
+  const devices = listThings(shown, "device/").filter(({ fields }) => fields.node === old.host.id);
 
   if (site.isIsolated(pi) || turn.pick(["remove", "replace"]) === "remove") {
     // A probe that nobody has edited disappears with its Pi. Other devices stay in their rooms.

@@ -63,7 +63,7 @@ export function listThings({ things }: Shown, prefix: string) {
 
 /** A device without a room of its own is in the room of its Pi. */
 export function roomOf({ things }: Shown, device: Fields): unknown {
-  return device.room ?? things.get(`pi/${device.pi}`)?.room;
+  return device.room ?? things.get(`pi/${device.node}`)?.room;
 }
 
 /** The changes that have reached a Pi. */
@@ -83,7 +83,9 @@ export class Ledger {
     );
   }
 
-  /** Whether a change was meant for a thing that has been deleted, even if its key is used again. */
+  /**
+   * Whether a change was meant for a thing that has been deleted, even if its key is used again.
+   */
   isForDeleted(change: Change, key = change.key): boolean {
     const known = this.of(key, "create").filter(
       (creation) => creation === change || change.past.has(creation),
@@ -145,7 +147,7 @@ export class Ledger {
 
   /** The devices of a replaced Pi belong to its successor. */
   private expectedValue({ fields }: Change, field: string): unknown {
-    const [handover] = field === "pi" ? this.of(`successor/${fields.pi}`) : [];
+    const [handover] = field === "node" ? this.of(`successor/${fields.node}`) : [];
     return handover?.fields[""] ?? fields[field];
   }
 

@@ -26,7 +26,7 @@ export async function readShown(pi: MemoryPi): Promise<Shown> {
       things.set(`thermostat/${room}/${field}`, flatten(value));
     }
   }
-  for (const { id, name, room } of await pi.call<Fields[]>("GET /v1/members")) {
+  for (const { id, name, room } of await pi.call<Fields[]>("GET /v1/nodes?all=yes")) {
     things.set(`pi/${id}`, { name, room });
   }
   for (const { room, name, floor } of await pi.call<Fields[]>("GET /v1/rooms")) {

@@ -7,7 +7,9 @@ import { type Action, isEmpty, type Turn } from "./turn.ts";
 
 /** The Pis are in these rooms. The third room, the store, comes and goes. */
 export const LASTING_ROOMS = ["lab", "hall"];
-/** Each is at least one degree from every target and limit, so hysteresis and offsets don't matter. */
+/**
+ * Each is at least one degree from every target and limit, so hysteresis and offsets don't matter.
+ */
 export const TEMPERATURES = [3, 12, 12, 12, 19, 19, 24];
 const TARGETS = [17, 22, 26];
 const KINDS = ["heating", "heating", "switch"];
@@ -38,7 +40,7 @@ export function describeNewPlug(turn: Turn): Fields {
   return {
     platform: "shelly",
     name: "Plug",
-    pi: turn.pi.host.id,
+    node: turn.pi.host.id,
     address: turn.site.addPlug(),
     kind: turn.pick(KINDS),
     room: turn.pick(turn.rooms),
@@ -58,8 +60,8 @@ async function editPlug(turn: Turn) {
   const plug = turn.pickSubject(turn.plugs);
   if (plug === undefined) return;
 
-  const pi = turn.pick(turn.site.members).host.id;
-  const more = turn.pick([{}, {}, {}, { pi }, { room: null }, { max_run_time: null }]);
+  const node = turn.pick(turn.site.members).host.id;
+  const more = turn.pick([{}, {}, {}, { node }, { room: null }, { max_run_time: null }]);
   const patch = { ...pickPlugPatch(turn), ...more };
   await turn.ask(`PATCH /v1/devices/${plug.id}`, patch, turn.edit(plug.key, patch));
 }
@@ -97,7 +99,7 @@ async function switchPlug(turn: Turn) {
 
 export async function addThermometer(turn: Turn, room: string) {
   const id = turn.site.addProbe(turn.pi, "room", turn.pick(TEMPERATURES));
-  const settings = { platform: "w1", name: "Air", pi: turn.pi.host.id, id, room };
+  const settings = { platform: "w1", name: "Air", node: turn.pi.host.id, id, room };
   await turn.add("POST /v1/devices", "device/", settings);
 }
 
@@ -229,8 +231,8 @@ async function importPartialFile(turn: Turn) {
   const plug = turn.pickSubject(turn.plugs);
   if (plug === undefined) return;
 
-  const { platform, pi, address, kind } = plug.fields;
-  const device = { platform, pi, address, kind, ...pickPlugPatch(turn) };
+  const { platform, node, address, kind } = plug.fields;
+  const device = { platform, node, address, kind, ...pickPlugPatch(turn) };
   const room = turn.pick(turn.rooms);
   const place = pickRoomPatch(turn, room);
   const mode = turn.pick(["heat", "off"]);

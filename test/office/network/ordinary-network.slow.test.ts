@@ -93,11 +93,11 @@ test("Pis find the hosts and phones of an ordinary network without flooding it",
 
   const isSwept = (pi: Host) => subnetsOf(pi)[0]?.state === "scanned";
   await until("the first sweep is over", () => pis.every(isSwept));
-  const name = subnetsOf(plain)[0]?.scanned_by;
+  const name = subnetsOf(plain)[0]?.scanned_by_name;
   const scanner = scanning.find(({ number }) => name === `pi-${number}`);
   assert.ok(scanner, `the scanner is ${name}`);
   for (const pi of pis) {
-    const subnets = subnetsOf(pi).map(({ subnet, scanned_by }) => [subnet, scanned_by]);
+    const subnets = subnetsOf(pi).map(({ subnet, scanned_by_name }) => [subnet, scanned_by_name]);
     assert.deepEqual(subnets, [[SUBNET, name]]);
   }
 

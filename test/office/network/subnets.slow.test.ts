@@ -37,7 +37,15 @@ test("a /16 is only swept in blocks with known hosts, and is listed as partly sc
   const broadcasts = lan.broadcasts.filter((atMs) => atMs >= fromMs).length;
   assert.ok(broadcasts <= (3 * (office.nowMs - fromMs)) / SECOND_MS, `${broadcasts} broadcasts`);
   assert.deepEqual(await subnetsOf(pi), [
-    { subnet: "10.0.0.0/16", partly: true, pis: ["pi-0"], state: "scanned", scanned_by: "pi-0" },
+    {
+      subnet: "10.0.0.0/16",
+      partly: true,
+      nodes: [pi.host.id],
+      node_names: ["pi-0"],
+      state: "scanned",
+      scanned_by: pi.host.id,
+      scanned_by_name: "pi-0",
+    },
   ]);
 });
 

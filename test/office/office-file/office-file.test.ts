@@ -57,6 +57,7 @@ const NEW_VALUES: Record<keyof typeof RENAMED_KEYS, unknown> = {
   "devices.*.longest_run": "3h",
   "devices.*.shortest_run": "2min",
   "devices.*.shortest_pause": "4min",
+  "devices.*.pi": "hall-pi",
 };
 /** The item of each section that takes the place of `*` in a renamed key. */
 const ITEMS: Values = { notifications: "facilities", rooms: "lab", devices: "heater" };
@@ -148,7 +149,7 @@ test("a dry run lists the same changes as the import, and stores nothing", async
 test("nothing is stored if there is a conflict, even at the end of the file", async (context) => {
   const { importing, exported } = await newOffice(context);
   const before = await exported();
-  const door = { platform: "gpio", pi: "lab-pi", pin: 17, kind: "motion" };
+  const door = { platform: "gpio", node: "lab-pi", pin: 17, kind: "motion" };
   const file = { presence: { away_after: "7min" }, devices: { a: door, b: door } };
 
   for (const query of ["?dry_run=yes", ""]) {
@@ -162,7 +163,7 @@ test("a value of the wrong type is refused, wherever it is in the file", async (
   const files = [
     { rooms: "lab" },
     { rooms: { lab: { thermostat: { mode: 1 }, sensors: { temperature: {} } } } },
-    { devices: { a: [], b: { platform: "push", pi: { toString: 1 } } } },
+    { devices: { a: [], b: { platform: "push", node: { toString: 1 } } } },
     { notifications: 3 },
     { mqtt: [1] },
   ];

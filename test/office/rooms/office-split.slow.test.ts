@@ -34,7 +34,7 @@ async function waitForAgreement(hosts: readonly Host[]): Promise<void> {
 /** Returns the lab's target temperature, the Pi that set it, and any concurrent values. */
 function labTarget(host: Host) {
   const target = host.get<RoomDocument>("/v1/rooms/lab")?.targets.temperature;
-  return target && [target.value, target.by, target.concurrent.map(({ value }) => value)];
+  return target && [target.value, target.node_name, target.concurrent.map(({ value }) => value)];
 }
 
 const people = (host: Host) => host.get<PersonDocument[]>("/v1/people") ?? [];
@@ -206,7 +206,7 @@ test("every Pi knows who is in and where, until their device leaves", {
       "where is ana",
       en("personInWith", { person: "Ana", details: /room 0\b.*/ }),
     );
-    assert.deepEqual(where?.sources, [first.get<{ id: string }>("/v1/node")?.id]);
+    assert.deepEqual(where?.sources, [first.get<{ id: string }>("/v1/nodes/self/status")?.id]);
   }
 
   // Ana is unknown at first if the registration reaches the third Pi before the scan of the phone's

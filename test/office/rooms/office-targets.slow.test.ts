@@ -33,7 +33,8 @@ test("targets and settings are the same on all nodes, and survive a kill -9", as
   const target = { room: "meeting-room", kind: "temperature", value: 21.5, unit: "degC" };
   assert.deepEqual(stored, {
     ...target,
-    by: "pi-0",
+    node: (await first.get<{ id: string }>("/v1/nodes/self"))?.id,
+    node_name: "pi-0",
     who: "root",
     visitor: false,
     comfort: false,

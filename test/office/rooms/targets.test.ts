@@ -14,7 +14,7 @@ function set(site: Site, value: number | undefined, nowMs: number): void {
 const view = (site: Site | undefined) => site && targetViews(site.replica)[0];
 const shown = (site: Site | undefined) => {
   const target = view(site);
-  return target && [target.value, target.by, target.concurrent.map(({ value }) => value)];
+  return target && [target.value, target.node_name, target.concurrent.map(({ value }) => value)];
 };
 
 test("a clock that is twelve years ahead does not win over later writes", () => {

@@ -126,7 +126,7 @@ test("sensors can differ by topic or field, but can't be added twice", async (co
   const { office } = await bluetoothOffice(context, 1);
   const [pi = assert.fail()] = office.pis;
   const add = (name: string, settings: object) =>
-    pi.call("POST /v1/devices", { platform: "mqtt_sensor", name, pi: pi.host.id, ...settings });
+    pi.call("POST /v1/devices", { platform: "mqtt_sensor", name, node: pi.host.id, ...settings });
 
   await add("Hall", { topic: "hall" });
   await add("Lab", { topic: "lab", field: "air" });

@@ -69,7 +69,7 @@ test("a mode that was left in a room without heaters starts no new heater", asyn
   const { pi, observe } = await coldLab(context, []);
   await pi.call("PUT /v1/office-file", { rooms: { lab: { thermostat: { mode: "heat" } } } });
 
-  const devices = { first: { ...FIRST, pi: "lab-pi" } };
+  const devices = { first: { ...FIRST, node: "lab-pi" } };
   await pi.call("PUT /v1/office-file", { rooms: { lab: { floor: "2" } }, devices });
   assert.deepEqual(await observe("first"), ["off", "off"]);
 });

@@ -38,7 +38,7 @@ async function threePis(context: TestContext) {
 
   const shown = () => last.call<UpdatesDocument>("GET /v1/updates");
   const rowOf = async ({ host }: MemoryPi) =>
-    (await shown()).pis.find(({ id }) => id === host.id) ?? assert.fail();
+    (await shown()).nodes.find(({ id }) => id === host.id) ?? assert.fail();
   return {
     first,
     second,

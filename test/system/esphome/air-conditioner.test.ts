@@ -76,7 +76,9 @@ test("an air conditioner follows its room, its window and its remote", { skip },
   };
   const isServing = (host: Host) => {
     const unit = pi.get<DeviceDocument[]>("/v1/devices")?.find(({ name }) => name === "Split unit");
-    return unit !== undefined && unit.served_by === host.get<{ id: string }>("/v1/node")?.id;
+    return (
+      unit !== undefined && unit.served_by === host.get<{ id: string }>("/v1/nodes/self/status")?.id
+    );
   };
   const measure = (kind: string, value: number | boolean) =>
     until(

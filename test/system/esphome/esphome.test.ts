@@ -10,6 +10,7 @@ import test, { type TestContext } from "node:test";
 import type { ActuatorDocument } from "#office/control/schemas";
 import { actuatorPath } from "#office/control/shared/actuator-path";
 import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
+import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable, passwordTable } from "#office/devices/tables";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { FakePlug } from "../../support/fakes/plugs.ts";
@@ -53,7 +54,7 @@ async function addDiscoveredDevice(
   const settings = { ...(found.settings ?? assert.fail()), room: "meeting", ...more };
   await pi.change([
     passwordTable.change(found.id, password),
-    deviceTable.change(found.id, settings),
+    deviceTable.change(found.id, toStoredSettings(settings)),
   ]);
   return found;
 }
@@ -138,7 +139,9 @@ test("an ESPHome board is found, read and switched, even after a restart and a f
   await turn("on");
 
   const { served_by } = deviceOf(pi, BOARD) ?? assert.fail();
-  const serving = lan.hosts.find((host) => host.get<{ id: string }>("/v1/node")?.id === served_by);
+  const serving = lan.hosts.find(
+    (host) => host.get<{ id: string }>("/v1/nodes/self/status")?.id === served_by,
+  );
   await (serving ?? assert.fail()).kill("SIGKILL");
   pi = lan.hosts.find((host) => host !== serving) ?? assert.fail();
   writeFileSync(file("window-open"), "");

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
+import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable } from "#office/devices/tables";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
@@ -117,7 +118,9 @@ test("Bluetooth thermometers work on a virtual Pi", { skip }, async (t) => {
         "/v1/discovered-devices",
         ({ where }) => where.includes(address),
       );
-      await desk.change([deviceTable.change(id, { ...(settings ?? assert.fail()), room })]);
+      await desk.change([
+        deviceTable.change(id, toStoredSettings({ ...(settings ?? assert.fail()), room })),
+      ]);
       await shown(room, degrees);
       const tookMs = Math.round(performance.now() - lookedMs);
       console.log(`# ${settings?.name}: found, adopted and shown in ${tookMs} ms`);

@@ -8,6 +8,7 @@ import test, { type TestContext } from "node:test";
 import type { Kind } from "#base/readings/kind";
 import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { calibrated } from "#office/devices/shared/calibration";
+import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable } from "#office/devices/tables";
 import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
@@ -89,7 +90,7 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
   const desk = await HostNode.start(pi.ports.mesh, files.work);
   t.after(() => desk.stop());
   await until(
-    async () => get(`${desk.url}/v1/node`),
+    async () => get(`${desk.url}/v1/nodes/self/status`),
     WAIT_MS_MAX,
     () => `the desk: ${desk.log}`,
   );
@@ -99,7 +100,7 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
 
   const step = (name: string, run: (part: TestContext) => Promise<void>) =>
     t.test(name, { skip: !ONLY.test(name) }, run);
-  const self = () => get<SelfDocument>(`${url}/v1/node`);
+  const self = () => get<SelfDocument>(`${url}/v1/nodes/self/status`);
   const devices = () => get<DeviceDocument[]>(`${url}/v1/devices`);
   const sensor = async (name: string) => (await devices())?.find((device) => device.name === name);
   const waitForState = async (name: string, state: "ok" | "failing", error = /(?:)/) => {
@@ -194,15 +195,15 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
   );
 
   await step("another Pi can find, move, calibrate and remove the chip", async () => {
-    assert.deepEqual([chip.pi, chip.adopted], [piId, false]);
+    assert.deepEqual([chip.node, chip.adopted], [piId, false]);
     await deskShows(chip.id, ROOM, "temperature", 25.08);
 
     const moved = { ...(await desk.settingsOf(chip.id)), room: "attic" };
-    await desk.change([deviceTable.change(chip.id, moved)]);
+    await desk.change([deviceTable.change(chip.id, toStoredSettings(moved))]);
     await deskShows(chip.id, "attic", "temperature", 25.08);
 
     const corrected = calibrated(moved, "temperature", { shown: 25.08, reference: 23.5 });
-    await desk.change([deviceTable.change(chip.id, corrected)]);
+    await desk.change([deviceTable.change(chip.id, toStoredSettings(corrected))]);
     await deskShows(chip.id, "attic", "temperature", 23.5);
 
     await remove(chip.id);
@@ -250,7 +251,10 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
         await deskShows(id, ROOM, "humidity", percent);
 
         await desk.change([
-          deviceTable.change(id, { ...(await desk.settingsOf(id)), update_interval: "1s" }),
+          deviceTable.change(
+            id,
+            toStoredSettings({ ...(await desk.settingsOf(id)), update_interval: "1s" }),
+          ),
         ]);
         await header.connect(platform, `${bytes.slice(0, -2)}00`);
         await waitForState(platform, "failing", /invalid checksum/);
@@ -524,7 +528,7 @@ test("sensors and actuators work on a virtual Pi", { skip }, async (t) => {
 
     await remove("climate");
     const { settings } = await discoveredAtDesk("iio");
-    await desk.change([deviceTable.change("kernel", settings ?? assert.fail())]);
+    await desk.change([deviceTable.change("kernel", toStoredSettings(settings ?? assert.fail()))]);
     await waitForState("door", "ok");
     const back = async () => (await value("temperature", "kernel")) === 25.08;
     await until(back, WAIT_MS_MAX, () => "the kernel's 25.08");

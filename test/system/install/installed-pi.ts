@@ -100,7 +100,7 @@ export class InstalledPi {
 
   /** The node's description, as seen from the LAN. Undefined if there is no answer. */
   self(): Promise<SelfDocument | undefined> {
-    return get<SelfDocument>(`${this.url}/v1/node`);
+    return get<SelfDocument>(`${this.url}/v1/nodes/self/status`);
   }
 
   health(): Promise<HealthDocument | undefined> {

@@ -53,7 +53,7 @@ test("Ansible installs two Pis, changes nothing the next time, and updates them"
   await play([lab], { watercooler_join_code: "new" });
 
   const { code } = JSON.parse(await lab.shell("watercooler pis add --json"));
-  const climate = { platform: "simulated", name: "Climate", pi: "hall-pi" };
+  const climate = { platform: "simulated", name: "Climate", node: "hall-pi" };
   const variables = { watercooler_join_code: code, watercooler_office: { devices: { climate } } };
   await play(pis, variables);
   await untilAllRun(pis, "1.1");

@@ -53,7 +53,7 @@ test("builds with a broken dashboard are rolled back, and a later good build is 
       const now = await olivia
         .ask<UpdatesDocument>(lab, "GET", "/v1/updates")
         .catch(() => undefined);
-      return now?.version === version && now.state !== "running" && now.pis;
+      return now?.version === version && now.state !== "running" && now.nodes;
     });
   };
 

@@ -13,7 +13,7 @@ after(() => pi.stop());
 
 const waitForApi = () =>
   until(
-    () => get(`${pi.url}/v1/node`),
+    () => get(`${pi.url}/v1/nodes/self/status`),
     WAIT_MS_MAX,
     () => "the node's API",
   );
@@ -32,7 +32,7 @@ test("apt installs a signed release, and the service is back after a power cut",
   await pi.shell(`curl -fsSL ${releases.url}/install.sh | sudo sh`);
   await waitForApi();
   assert.match(await pi.shell("watercooler --version"), /\b1\.1\b/);
-  await pi.shell("curl -fsS http://127.0.0.1:8080/v1/node");
+  await pi.shell("curl -fsS http://127.0.0.1:8080/v1/nodes/self/status");
 
   await pi.cutPower();
   await waitForApi();

@@ -167,7 +167,8 @@ test("an office on the previous release updates without losing data", { skip }, 
 
       await olivia.startUpdate(lab, OURS);
       await waitFor(lab, "the end of the rollout", async () =>
-        (await updates())?.pis.every(
+        // The field is missing while this Pi still runs version 0.5.0.
+        (await updates())?.nodes?.every(
           ({ version, state }) => version === OURS && state === "current",
         ),
       );

@@ -32,8 +32,10 @@ export function paste(pi: Container, line: string | undefined): Promise<string> 
   return pi.shell("runuser --login olivia --command '. /srv/pasted'");
 }
 
-/** Undefined while the service does not answer. */
-export const selfOf = (pi: Container) => get<SelfDocument>(`${pi.url}/v1/node`);
+/** Returns undefined while the service does not answer. Version 0.5.0 only has the second path. */
+export async function selfOf({ url }: Container): Promise<SelfDocument | undefined> {
+  return (await get<SelfDocument>(`${url}/v1/nodes/self/status`)) ?? get(`${url}/v1/node`);
+}
 
 /** Waits until each of these Pis sees all of them online, with this version. */
 export async function untilAllRun(pis: readonly Container[], version: string): Promise<void> {

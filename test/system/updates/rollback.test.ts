@@ -26,7 +26,8 @@ let installed = "1.1";
 let target = 20;
 let builds = 1;
 
-const self = () => waitFor(pi, "the API", () => get<SelfDocument>(`${pi.url}/v1/node`));
+const self = () =>
+  waitFor(pi, "the API", () => get<SelfDocument>(`${pi.url}/v1/nodes/self/status`));
 const keySums = () => pi.shell("cd /var/lib/watercooler; sha256sum identity.pem membership.json");
 
 async function setTarget(): Promise<void> {

@@ -124,11 +124,13 @@ test("a rollout updates three Pis in waves, and a heater stays under control", a
     const now = await updates().catch(() => undefined);
     if (now === undefined) return false;
 
-    const states = now.pis.map(({ name, version, state }) => `${name} ${version} ${state}`).join();
+    const states = now.nodes
+      .map(({ name, version, state }) => `${name} ${version} ${state}`)
+      .join();
     if (states !== shown) console.log(`# ${sinceTap()}: ${states}`);
     shown = states;
-    assert.notEqual(now.state, "stopped", JSON.stringify(now.pis));
-    return now.pis.every(({ version, state }) => version === NEWER && state === "current");
+    assert.notEqual(now.state, "stopped", JSON.stringify(now.nodes));
+    return now.nodes.every(({ version, state }) => version === NEWER && state === "current");
   };
 
   let isRunning = true;

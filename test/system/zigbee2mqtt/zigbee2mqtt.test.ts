@@ -238,7 +238,7 @@ async function checkValveKnob(site: Site): Promise<void> {
 async function checkFailover(site: Site): Promise<void> {
   const { served_by: id } = (await site.device("valve")) ?? {};
   for (const pi of site.office.nodes) {
-    if ((await pi.get<{ id: string }>("/v1/node"))?.id === id) await pi.end("SIGKILL");
+    if ((await pi.get<{ id: string }>("/v1/nodes/self/status"))?.id === id) await pi.end("SIGKILL");
   }
   assert.equal(site.office.nodes.filter(({ isRunning }) => !isRunning).length, 1);
 

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import type { AccessDocument } from "#office/access/schemas";
-import type { MeshDocument } from "#office/nodes/schemas";
+import type { MeshDocument, NodeDocument } from "#office/nodes/schemas";
 import { encodeJoinCode } from "#trust/members/join-code";
-import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
+import type { JoinCodeDocument } from "#trust/members/schemas";
 import { OLIVIA } from "../../support/administrator.ts";
 import { assertFailed, run } from "../../support/cli-harness.ts";
 import { freePorts, type NodeProcess } from "../../support/node-process.ts";
@@ -21,8 +21,8 @@ const officeOf = async (node: NodeProcess) =>
   (await node.get<AccessDocument>("/v1/access"))?.office;
 
 async function remove(through: NodeProcess, name: string): Promise<void> {
-  const members = (await through.get<MemberDocument[]>("/v1/members")) ?? [];
-  await through.send("DELETE", `/v1/members/${members.find((member) => member.name === name)?.id}`);
+  const members = (await through.get<NodeDocument[]>("/v1/nodes?all=yes")) ?? [];
+  await through.send("DELETE", `/v1/nodes/${members.find((member) => member.name === name)?.id}`);
 }
 
 test("an office grows by join codes, and outlives its first Pi", async (t) => {

@@ -70,7 +70,7 @@ test("removing a person shows their laptop, its tokens and the passwords they ch
 
   await lab.call(`DELETE /v1/administrators/${bea.id}`);
   const [token, member] = await review(lab);
-  assert.equal(token?.via, "laptop");
+  assert.equal(token?.created_on_name, "laptop");
   assert.deepEqual(member?.created_by, { name: "Bea", is_removed: true });
 });
 
@@ -101,7 +101,7 @@ test("removing a lost Pi revokes all open join codes, but another removal doesn'
   await remove(lab, hall);
   assert.ok((await review(lab)).some(({ id }) => id === code.id));
 
-  await lab.call(`DELETE /v1/members/${lost.host.id}?lost=yes`);
+  await lab.call(`DELETE /v1/nodes/${lost.host.id}?lost=yes`);
   assert.deepEqual(askToJoin(lab, "thief", code), err("revoked"));
 });
 
@@ -112,8 +112,8 @@ test("a token that a thief created on another Pi, with a reset password, is show
   await office.agree([lab, hall]);
   const token = await createToken(lab, "Backdoor", await lab.signIn("Nora", NEW_PASSWORD));
 
-  assert.ok((await review(lab, `pi=${hall.host.id}&lost=yes`)).some(({ id }) => id === token.id));
-  await lab.call(`DELETE /v1/members/${hall.host.id}?lost=yes`);
+  assert.ok((await review(lab, `node=${hall.host.id}&lost=yes`)).some(({ id }) => id === token.id));
+  await lab.call(`DELETE /v1/nodes/${hall.host.id}?lost=yes`);
   assert.deepEqual(
     await readAlerts(lab),
     new Set([fault("password-reset", { who: "Nora", by: "root" })]),

@@ -8,6 +8,7 @@ const RELEASE = "https://example.com/watercooler";
 const FILE = { name: "watercooler_0.3.0+202612290512_arm64.deb", sha256: "a".repeat(64) };
 const FACTS = {
   pi: EXAMPLE_KEY,
+  piName: "lab-pi",
   aptSource: `Types: deb\nURIs: ${RELEASE}\n`,
   file: { ...FILE, path: "", length: 1 },
   urls: ["http://[fd00::7]:8080", "http://172.17.0.1:8080", "http://10.0.0.7:8080"],

@@ -112,7 +112,7 @@ test("a removed node that keeps connecting is refused by all others", async (t) 
     ((await b.get<NodeDocument[]>("/v1/nodes")) ?? []).some(({ name }) => name === "mole");
   await until("its entries arrive", known, STEP_MS_MAX);
 
-  await a.send("DELETE", `/v1/members/${removed.id}`);
+  await a.send("DELETE", `/v1/nodes/${removed.id}`);
   const startMs = performance.now();
   const isOut = async () =>
     (await meshes()).every((mesh) => mesh?.connections.every(({ id }) => id !== removed.id)) &&

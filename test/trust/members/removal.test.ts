@@ -4,7 +4,7 @@ import { utf8 } from "#base/bytes/bytes";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { JSON_BYTES_MAX } from "#mesh/tables/lww-map-write";
 import { deviceTable } from "#office/devices/tables";
-import type { JoinCodeDocument, MemberDocument } from "#trust/members/schemas";
+import type { JoinCodeDocument } from "#trust/members/schemas";
 import { idSuffix, removedPiTable, STAYING_MAX } from "#trust/members/tables";
 import type { MemoryPi } from "../../support/memory-office.ts";
 import {
@@ -49,7 +49,9 @@ test("the values, revocations and admissions of a removed Pi stay", async (t) =>
     assert.equal(await targetAt(pi, "first"), 23);
     await assert.rejects(pi.call("GET /v1/rooms", undefined, token), { status: 401 });
   }
-  const member = await first.call<MemberDocument>(`GET /v1/members/${grandchild.host.id}`);
+  const member = await first.call<{ admitted_by: string }>(
+    `GET /v1/nodes/${grandchild.host.id}/membership`,
+  );
   assert.equal(member.admitted_by, child.host.id);
   await assert.rejects(remove(first, old), { status: 404 });
 });

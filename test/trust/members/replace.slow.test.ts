@@ -65,7 +65,7 @@ test("a new Pi replaces a dead one", async (t) => {
     await up(node);
   }
   await agreeOn([a, b, c], "a online,b online,c online");
-  const oldId = (await c.get<SelfDocument>("/v1/node"))?.id ?? "";
+  const oldId = (await c.get<SelfDocument>("/v1/nodes/self/status"))?.id ?? "";
 
   await t.test("the mesh has the old node's calibration, target and readings", async () => {
     const offsets = { temperature: OFFSET };
@@ -105,7 +105,7 @@ test("a new Pi replaces a dead one", async (t) => {
   });
 
   await t.test("the new node has the old one's name, calibrated sensor and target", async () => {
-    const self = await d.get<SelfDocument>("/v1/node");
+    const self = await d.get<SelfDocument>("/v1/nodes/self/status");
     assert.deepEqual([self?.name, self?.room], ["c", "c"]);
     assert.notEqual(self?.id, oldId);
 

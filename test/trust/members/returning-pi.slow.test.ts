@@ -121,10 +121,10 @@ test("a real Pi that was replaced stops when it is plugged in, and can join agai
   await office.agreed();
 
   // The old Pi misses its own replacement, the end of the override and the token's revocation.
-  const idOf = async (pi: NodeProcess) => (await pi.get<SelfDocument>("/v1/node"))?.id;
+  const idOf = async (pi: NodeProcess) => (await pi.get<SelfDocument>("/v1/nodes/self/status"))?.id;
   const oldId = await idOf(old);
   await old.end("SIGTERM");
-  await lab.send("DELETE", `/v1/members/${oldId}?successor=${await idOf(successor)}`);
+  await lab.send("DELETE", `/v1/nodes/${oldId}?successor=${await idOf(successor)}`);
   await lab.send("DELETE", `/v1/tokens/${token.id}`);
   await lab.send("PUT", override, { state: "auto" });
   await until("the heater is off", () => !plug.isOn);

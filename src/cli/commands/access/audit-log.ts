@@ -22,8 +22,8 @@ async function auditLog(cli: Cli): Promise<void> {
   if (cli.json) return cli.printJson(events);
 
   const sentences = await describeEvents(cli, events);
-  const lines = events.flatMap(({ time, pi_name }, index) =>
-    sentences[index] ? `${localTime(time)}  ${sentences[index]} (via ${pi_name})\n` : [],
+  const lines = events.flatMap(({ time, node_name }, index) =>
+    sentences[index] ? `${localTime(time)}  ${sentences[index]} (via ${node_name})\n` : [],
   );
   cli.stdout(lines.reverse().join("") || "The audit log is empty.\n");
 }

@@ -71,7 +71,7 @@ export function describeItem(item: Item): string {
     role !== "admin" && `limited to the role "${role}"`,
     created_at && `since ${localTime(created_at)}`,
     item.address && `from ${item.address}`,
-    created_by && `${origin} ${describeGrantor(created_by)} via ${item.via}`,
+    created_by && `${origin} ${describeGrantor(created_by)} via ${item.created_on_name}`,
     password_set_by && `password issued by ${describeGrantor(password_set_by)}`,
     item.expires_at && `expires ${localTime(item.expires_at)}`,
     item.is_offline && "offline",

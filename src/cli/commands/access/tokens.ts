@@ -83,7 +83,7 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
 
   // Fetch this before creating the token. If a request failed afterwards, the only copy of the
   // secret would be lost.
-  const pi = await cli.api.get("/v1/node", selfSchema);
+  const pi = await cli.api.get("/v1/nodes/self/status", selfSchema);
   const room = options.room && (await resolveTypedRoom(cli, options.room));
   const body = { name, role, room, floor, building, expires_at };
   const created = await cli.api.post("/v1/tokens", body, newTokenSchema);

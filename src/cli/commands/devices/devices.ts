@@ -119,7 +119,7 @@ interface Edits {
 
 async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
   const discovered = (await scanForDevices(cli)).map((device) => ({ ...device, name: device.id }));
-  const { id, pi, settings, what, needs_password } = findByNameOrId(
+  const { id, node, settings, what, needs_password } = findByNameOrId(
     discovered,
     wanted,
     "discovered device",
@@ -133,14 +133,14 @@ async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): P
     throw new ExitError(EXIT.failed, `A device with the ID ${id} already exists.`);
   }
 
-  const before = { id, stored: former, settings: { ...(former ?? settings), pi } };
+  const before = { id, stored: former, settings: { ...(former ?? settings), node } };
   await save(cli, before, pairs, { password: needs_password, ...edits });
 }
 
 async function add(cli: Cli, platform: string, pairs: string[], edits: Edits): Promise<void> {
   const { name = platform } = edits;
-  const { id: pi } = await cli.api.get("/v1/node", selfSchema);
-  await save(cli, { settings: { platform, name, pi } }, pairs, edits);
+  const { id: node } = await cli.api.get("/v1/nodes/self/status", selfSchema);
+  await save(cli, { settings: { platform, name, node } }, pairs, edits);
 }
 
 async function set(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
@@ -172,12 +172,12 @@ async function save(
 ): Promise<void> {
   const pis = await fetchPis(cli);
   const given = pairs.reduce(withPair, before.settings);
-  const { name = given.name, pi = given.pi } = edits;
+  const { name = given.name, pi = given.node } = edits;
   const room = edits.room === undefined ? given.room : await resolveTypedRoom(cli, edits.room);
   const body = {
     ...given,
     name,
-    pi: pi === before.settings.pi ? pi : findByNameOrId(pis, String(pi), "Pi").id,
+    node: pi === before.settings.node ? pi : findByNameOrId(pis, String(pi), "Pi").id,
     ...(room !== undefined && { room: String(room) }),
   };
   checkSettings(body);
@@ -196,7 +196,7 @@ async function save(
   const { id, settings, warning } = saved;
   const title = (await roomNames(cli))(saved.room);
   const place = rooms.has(saved.room) ? title : `the new room ${title}`;
-  const text = `Saved "${name}" (${id}) in ${place}, connected to ${piName(pis, saved.pi)}.\n`;
+  const text = `Saved "${name}" (${id}) in ${place}, connected to ${piName(pis, saved.node)}.\n`;
   cli.report({ id, settings, warning }, text);
   if (warning !== undefined) cli.stderr(`warning: ${warning}\n`);
 }

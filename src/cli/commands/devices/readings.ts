@@ -67,8 +67,8 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
     { title: "PLATFORM", cell: ({ platform }) => platform, dropRank: 2 },
     {
       title: "PI",
-      cell: ({ pi, served_by, heard_by = [] }) =>
-        heard_by.map((id) => piName(pis, id)).join(", ") || piName(pis, served_by ?? pi),
+      cell: ({ node, served_by, heard_by = [] }) =>
+        heard_by.map((id) => piName(pis, id)).join(", ") || piName(pis, served_by ?? node),
     },
     {
       title: "STATE",
@@ -92,7 +92,7 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
   if (wanted === undefined) return cli.report(rows, table);
 
   const settings = (await fetchDeviceSettings(cli).catch(() => undefined))?.[first.id];
-  const text = settings && `\n${stringify({ ...settings, pi: piName(pis, settings.pi) })}`;
+  const text = settings && `\n${stringify({ ...settings, node: piName(pis, settings.node) })}`;
   const choices = (first.channels ?? []).map(({ kind, names, used }) => {
     const channelList = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
     const command = `watercooler devices set-channel ${first.id} ${kind} NAME`;
@@ -113,7 +113,7 @@ export async function discover(cli: Cli, { for: waitS }: { readonly for: number 
   const table = cli.table<DiscoveredDeviceDocument>(discovered, [
     { title: "ID", cell: ({ id }) => id },
     { title: "TYPE", cell: ({ what }) => what },
-    { title: "PI", cell: ({ pi }) => piName(pis, pi) },
+    { title: "PI", cell: ({ node }) => piName(pis, node) },
     { title: "LOCATION", cell: ({ where }) => where, dropRank: 1 },
     { title: "READINGS", cell: ({ values }) => valuesText(values, degrees) },
     ...(discovered.some(({ signal }) => signal !== undefined) ? [SIGNAL_COLUMN] : []),

@@ -11,8 +11,6 @@ import { selfSchema } from "#office/status/schemas";
 import {
   installerSchema,
   joinCodeSchema,
-  type MemberDocument,
-  memberSchema,
   newJoinCodeSchema,
   USES_MAX,
 } from "#trust/members/schemas";
@@ -80,20 +78,26 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-const fetchMembers = (cli: Cli) => cli.api.get("/v1/members", v.array(memberSchema));
 const fetchJoinCodes = (cli: Cli) => cli.api.get("/v1/join-codes", v.array(joinCodeSchema));
 
-/** Returns a table row for each member, including whether that Pi is online. */
-async function fetchRows(cli: Cli, members: readonly MemberDocument[]) {
-  const nodes = await cli.api.get("/v1/nodes", v.array(nodeSchema));
-  return members.map(({ id, name, room }) => {
-    const state = nodes.find((node) => node.id === id)?.state ?? "never seen";
-    return { id, name, room, state };
-  });
+interface Member {
+  readonly id: string;
+  /** The name and the room are null if the Pi has never started. */
+  readonly name: string | null;
+  readonly room: string | null;
+  readonly state: string;
+}
+
+/** Returns all Pis that have joined the office, including those that have never started. */
+async function fetchMembers(cli: Cli): Promise<Member[]> {
+  const nodes = await cli.api.get("/v1/nodes?all=yes", v.array(nodeSchema));
+  return nodes.map(({ id, name, room, state, never_started }) =>
+    never_started ? { id, name: null, room: null, state: "never seen" } : { id, name, room, state },
+  );
 }
 
 async function list(cli: Cli): Promise<void> {
-  const rows = await fetchRows(cli, await fetchMembers(cli));
+  const rows = await fetchMembers(cli);
   rows.sort((left, right) => (left.name ?? "").localeCompare(right.name ?? ""));
 
   const titleOf = await roomNames(cli);
@@ -179,8 +183,8 @@ async function remove(
     throw new ExitError(EXIT.usage, "Use either the name of a Pi or --self, not both.");
   }
 
-  const wanted = given ?? (await cli.api.get("/v1/node", selfSchema)).id;
-  const pi = await find(cli, await fetchMembers(cli), wanted);
+  const wanted = given ?? (await cli.api.get("/v1/nodes/self/status", selfSchema)).id;
+  const pi = find(await fetchMembers(cli), wanted);
   await removePi(cli, pi, options);
 }
 
@@ -201,13 +205,12 @@ async function replace(
   options: RemoveOptions,
 ): Promise<void> {
   const members = await fetchMembers(cli);
-  const wanted = newName ?? (await cli.api.get("/v1/node", selfSchema)).id;
-  const successor = await find(cli, members, wanted);
+  const wanted = newName ?? (await cli.api.get("/v1/nodes/self/status", selfSchema)).id;
+  const successor = find(members, wanted);
   const others = members.filter((member) => member !== successor);
-  const old = await find(cli, others, oldName);
+  const old = find(others, oldName);
 
-  const [row] = await fetchRows(cli, [old]);
-  if (row?.state === "online") {
+  if (old.state === "online") {
     throw new ExitError(
       EXIT.failed,
       `${old.name} is still online. Switch it off before you replace it.`,
@@ -218,9 +221,9 @@ async function replace(
 
 async function removePi(
   cli: Cli,
-  pi: MemberDocument,
+  pi: Member,
   { lost }: RemoveOptions,
-  successor?: MemberDocument,
+  successor?: Member,
 ): Promise<void> {
   const { id, name } = pi;
   // Prepare this text first, because we may be about to remove the Pi that we are talking to.
@@ -228,8 +231,8 @@ async function removePi(
 
   const loss = { lost: lost ? "yes" : "no" };
   const query = new URLSearchParams({ ...loss, ...(successor && { successor: successor.id }) });
-  const review = await reviewAfter(cli, { pi: id, ...loss }, () =>
-    cli.api.send("DELETE", `/v1/members/${id}?${query}`),
+  const review = await reviewAfter(cli, { node: id, ...loss }, () =>
+    cli.api.send("DELETE", `/v1/nodes/${id}?${query}`),
   );
 
   const removed = `${successor ? "the old " : ""}${name ?? shortId(id)}`;
@@ -240,9 +243,9 @@ async function removePi(
   );
 }
 
-async function handoverText(cli: Cli, old: MemberDocument, successor: MemberDocument) {
+async function handoverText(cli: Cli, old: Member, successor: Member) {
   const room = (await roomNames(cli))(old.room ?? "");
-  const moved = (await fetchDevices(cli)).filter(({ pi }) => pi === old.id);
+  const moved = (await fetchDevices(cli)).filter(({ node }) => node === old.id);
   const names = moved.map(({ name }) => `"${name}"`).join(", ");
   return (
     `${successor.name ?? "The new Pi"} is now "${old.name}" in "${room}".\n` +
@@ -256,11 +259,7 @@ async function handoverText(cli: Cli, old: MemberDocument, successor: MemberDocu
  * Finds the Pi with this name or ID. A broken Pi and its replacement often have the same name, so
  * the error for several matches shows each Pi's state.
  */
-async function find(
-  cli: Cli,
-  members: readonly MemberDocument[],
-  wanted: string,
-): Promise<MemberDocument> {
+function find(members: readonly Member[], wanted: string): Member {
   const found = matching(members, wanted);
   const [only, ...more] = found;
   if (only !== undefined && more.length === 0) return only;
@@ -272,14 +271,14 @@ async function find(
     );
   }
 
-  const choices = (await fetchRows(cli, found)).map(({ id, state }) => `${id} (${state})`);
+  const choices = found.map(({ id, state }) => `${id} (${state})`);
   throw new ExitError(
     EXIT.failed,
     `Several Pis are called "${wanted}". Use an ID instead: ${choices.join(" or ")}.`,
   );
 }
 
-function matching(members: readonly MemberDocument[], wanted: string): MemberDocument[] {
+function matching(members: readonly Member[], wanted: string): Member[] {
   return members.filter(({ id, name }) =>
     [id, shortId(id), name, distinctName(name ?? "", id as NodeId)].includes(wanted),
   );

@@ -51,14 +51,14 @@ const fetchUpdates = (cli: Cli) => cli.api.get("/v1/updates", updatesSchema);
 
 async function versions(cli: Cli): Promise<void> {
   const updates = await fetchUpdates(cli);
-  const table = cli.table(updates.pis, [
+  const table = cli.table(updates.nodes, [
     { title: "PI", cell: ({ name }) => name },
     { title: "VERSION", cell: ({ version }) => version },
     { title: "WAVE", cell: ({ wave }) => String(wave ?? "-") },
     { title: "STATE", cell: ({ state }) => state.replace("-", " ") },
     { title: "RESTART", cell: restartText },
   ]);
-  const lines = [...summary(updates), ...updates.pis.flatMap(failureLines)];
+  const lines = [...summary(updates), ...updates.nodes.flatMap(failureLines)];
   cli.report(updates, `${table}\n${lines.map((line) => `${visibleText(line)}\n`).join("")}`);
 }
 
@@ -141,7 +141,7 @@ function expandVersion(wanted: string, known: readonly string[]): string {
 
 async function resume(cli: Cli): Promise<void> {
   const updates = await fetchUpdates(cli);
-  const skipped = updates.pis.filter(({ stops }) => stops).map(({ id, name }) => ({ id, name }));
+  const skipped = updates.nodes.filter(({ stops }) => stops).map(({ id, name }) => ({ id, name }));
   if (skipped.length === 0)
     throw new ExitError(EXIT.failed, "There is no stopped update to resume.");
 
@@ -153,7 +153,7 @@ async function resume(cli: Cli): Promise<void> {
 async function cancel(cli: Cli): Promise<void> {
   const updates = await fetchUpdates(cli);
   const version = rolloutVersion(updates);
-  const isOver = updates.pis.every(({ state }) => state === "current" || state === "no-source");
+  const isOver = updates.nodes.every(({ state }) => state === "current" || state === "no-source");
   if (version === null || isOver) throw new ExitError(EXIT.failed, "There is no update to cancel.");
 
   await cli.api.send("DELETE", ROLLOUT);
@@ -164,7 +164,7 @@ async function cancel(cli: Cli): Promise<void> {
 }
 
 async function restart(cli: Cli, wanted: string): Promise<void> {
-  const { pis } = await fetchUpdates(cli);
+  const { nodes: pis } = await fetchUpdates(cli);
   const [pi, ...more] = pis.filter(({ id, name }) => [id, shortId(id), name].includes(wanted));
   if (pi === undefined || more.length > 0) {
     const mistake = pi === undefined ? "There is no Pi" : "There are several Pis";

@@ -113,7 +113,7 @@ function addressesOf({ ip, ips }: HostDocument, hostCount: number): string {
   return ips.length > 1 ? `${ip} +${ips.length - 1}` : ip;
 }
 
-function nameOf({ name, pi, device, router, found }: HostDocument): string {
+function nameOf({ name, node_name: pi, device, router, found }: HostDocument): string {
   const given = [name, pi && `${pi} (Pi)`, device && `${device} (device)`, router && "router"];
   return [...given, found && foundNameText(found)].filter(Boolean).join(", ");
 }
@@ -163,8 +163,8 @@ async function coverageText(cli: Cli): Promise<string> {
   return lines.join("");
 }
 
-function describeCoverage({ state, scanned_by: scanner, pis }: SubnetDocument): string {
-  const names = pis.join(", ");
+function describeCoverage({ state, scanned_by_name: scanner, node_names }: SubnetDocument): string {
+  const names = node_names.join(", ");
   const turnOn = `set "neighbours.scan: yes" in watercooler.yaml on a Pi in this subnet (${names})`;
   switch (state) {
     case "scanned":

@@ -165,7 +165,7 @@ function conflictNotes(
   target: RoomDocument["targets"][string] | undefined,
   degrees: Degrees,
 ): string[] {
-  return (target?.concurrent ?? []).map(({ value, by }) => {
+  return (target?.concurrent ?? []).map(({ value, node_name: by }) => {
     if (value === null) return `${by} cleared the target at the same time`;
     return `${by} set ${quantity(value, target?.unit ?? "", degrees)} at the same time`;
   });

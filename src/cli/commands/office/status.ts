@@ -12,7 +12,6 @@ import {
 } from "#office/nodes/schemas";
 import { isDistinctName } from "#office/nodes/shared/distinct-name";
 import { type SelfDocument, selfSchema } from "#office/status/schemas";
-import { type MemberDocument, memberSchema } from "#trust/members/schemas";
 import type { Cli } from "../../cli.ts";
 import { emptyIfFailed } from "../../client.ts";
 import { ago, bytes, quantity, section } from "../../format.ts";
@@ -31,19 +30,19 @@ export const commands = {
 
 async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promise<void> {
   if (cli.json) {
-    const paths = ["/v1/node", "/v1/mesh", "/v1/nodes", "/v1/health", "/v1/alerts"];
+    const paths = ["/v1/nodes/self/status", "/v1/mesh", "/v1/nodes", "/v1/health", "/v1/alerts"];
     const answers = await Promise.all(paths.map((path) => cli.api.raw(path)));
     const [node, mesh, nodes, health, alerts] = answers;
     return cli.printJson({ node, mesh, nodes, health, alerts });
   }
 
   const [self, mesh, nodes, problems, integrations, members, access] = await Promise.all([
-    cli.api.get("/v1/node", selfSchema),
+    cli.api.get("/v1/nodes/self/status", selfSchema),
     cli.api.get("/v1/mesh", meshSchema),
     cli.api.get("/v1/nodes", v.array(nodeSchema)),
     cli.api.get("/v1/alerts", v.array(alertSchema)),
     cli.api.get("/v1/integrations", v.array(integrationSchema)).catch(emptyIfFailed),
-    cli.api.get("/v1/members", v.array(memberSchema)).catch(emptyIfFailed),
+    cli.api.get("/v1/nodes?all=yes", v.array(nodeSchema)).catch(emptyIfFailed),
     cli.api.access().catch(() => undefined),
   ]);
 
@@ -79,8 +78,8 @@ function listUnder(title: string, problems: readonly Cell[], cli: Cli): string {
 }
 
 /** Returns a warning about members that are missing from the table, as they were never online. */
-function unseenMembers(members: readonly MemberDocument[]): string {
-  const unseen = members.flatMap(({ id, name }) => (name === null ? shortId(id) : []));
+function unseenMembers(members: readonly NodeDocument[]): string {
+  const unseen = members.flatMap(({ id, never_started }) => (never_started ? shortId(id) : []));
   if (unseen.length === 0) return "";
   return (
     `These Pis have joined but have never been online: ${unseen.join(", ")}. If you don't ` +

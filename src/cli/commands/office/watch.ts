@@ -54,7 +54,7 @@ const TRENDS_MAX = 4_096;
 /** Prints changes until Ctrl-C. Reconnects when the node comes back. */
 async function watch(cli: Cli, options: { readonly room?: string }): Promise<void> {
   // Fails at once if there is no node at this address. Only later failures are retried.
-  await cli.api.raw("/v1/node");
+  await cli.api.raw("/v1/nodes/self/status");
 
   const degrees = await cli.degrees();
   const typed = options.room && (await resolveTypedRoom(cli, options.room));

@@ -9,7 +9,7 @@ export interface AuthoredChange extends LoggedChange {
   readonly kind: (typeof AUTHOR_KINDS)[number];
   readonly who: string | null;
   /** The Pi through which the change was made. */
-  readonly pi_name?: string;
+  readonly node_name?: string;
 }
 
 /**
@@ -56,10 +56,13 @@ function buildSentence(change: AuthoredChange, words: Wording): string {
   return sentence.replace(/([.!?]”?)\.$/, "$1");
 }
 
-function nameAuthor({ key, kind, who, pi_name, address }: AuthoredChange, words: Wording): string {
+function nameAuthor(
+  { key, kind, who, node_name, address }: AuthoredChange,
+  words: Wording,
+): string {
   if (key === "action/failed-sign-in") return words.say("by-someone", { address });
 
   // Root has no personal name, so identify it by the Pi on which the command ran.
-  const name = kind === "root" ? pi_name : who;
+  const name = kind === "root" ? node_name : who;
   return words.say(`by-${kind}`, { name: name ?? undefined });
 }

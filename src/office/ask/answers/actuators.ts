@@ -68,7 +68,7 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
     return [{ text: phrasing.text("actuatorWhich", { choices: phrasing.list(choices) }) }];
   }
 
-  const { room, actuator, pi } = first;
+  const { room, actuator, node } = first;
   if (first.mode === "manual" && first.state === state && forMs === undefined) {
     return [stateLine(first, phrasing), { text: phrasing.text("nothingToChange") }];
   }
@@ -79,7 +79,7 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
     value: state,
   });
   const duration = forMs !== undefined && { for: `${forMs / SECOND_MS}s` };
-  return [{ text, sources: [pi], switch: { room, actuator, state, ...duration } }];
+  return [{ text, sources: [node], switch: { room, actuator, state, ...duration } }];
 };
 
 /**
@@ -165,7 +165,7 @@ export function missingActuatorLine(
  * 19.4 degrees, and the target is 21 degrees."
  */
 function stateLine(
-  { room, name, kind, state, desired, since, reason, until, next, pi }: ActuatorView,
+  { room, name, kind, state, desired, since, reason, until, next, node }: ActuatorView,
   phrasing: Phrasing,
 ): AnswerLine {
   const why = explainReason(reason, desired ?? "off", phrasing.language.name, {
@@ -179,7 +179,7 @@ function stateLine(
     when: phrasing.moment(Date.parse(since)),
     why: phrasing.withNextChange(why, besidesOverride(next), kind),
   });
-  return { text, sources: [pi] };
+  return { text, sources: [node] };
 }
 
 const STATES = { on: "actuatorOn", off: "actuatorOff" } as const;

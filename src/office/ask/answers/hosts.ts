@@ -161,7 +161,7 @@ export const answerSubnets: Answering<"subnets"> = (view, phrasing) => {
   if (view.audience === "public") return [{ text: phrasing.noData("peopleWithheld") }];
   if (view.subnets.length === 0) return [{ text: phrasing.noData("subnetsNone") }];
 
-  const lines = view.subnets.map(({ subnet, state, scanned_by: node, partly }) => {
+  const lines = view.subnets.map(({ subnet, state, scanned_by_name: node, partly }) => {
     const text = phrasing.text(COVERAGE[state], { subnet, node: node ?? "" });
     return { text: partly && node !== null ? `${text} ${phrasing.text("subnetPartly")}` : text };
   });
@@ -181,7 +181,7 @@ function unownedLine(view: AskView, phrasing: Phrasing): AnswerLine {
   if (view.hidesDevices) return { text: phrasing.noData("devicesHidden") };
 
   const unowned = view.devices.filter(
-    (device) => device.state === "here" && !isRegistered(device) && device.pi === undefined,
+    (device) => device.state === "here" && !isRegistered(device) && device.node === undefined,
   );
   const text = phrasing.text("devicesUnowned", { count: String(unowned.length) });
   return { text, ageMs: 0, sources: [...new Set(view.devices.flatMap(({ seen_by }) => seen_by))] };
@@ -197,7 +197,7 @@ function isRegistered({ person, name }: HostDocument): boolean {
 }
 
 /** Joins a host's names. "Router" isn't translated, as it's the same in English and Portuguese. */
-function namesOf({ person, name, pi, device, router }: HostDocument): string {
+function namesOf({ person, name, node_name: pi, device, router }: HostDocument): string {
   return [person, name ?? (router && "Router"), pi, device].filter(Boolean).join(", ");
 }
 

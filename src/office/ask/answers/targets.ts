@@ -54,7 +54,7 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
       };
       const note = thermostatNote(view, phrasing, room, target.kind);
       const text = phrasing.text(target.comfort ? "targetComfort" : "target", slots) + note;
-      const setOn = view.nodes.filter(({ name }) => name === target.by);
+      const setOn = view.nodes.filter(({ id }) => id === target.node);
       const sources = setOn.map(({ id }) => id);
       const warning = warnIfNotFollowed(view, phrasing, room, target.kind);
       if (warning !== undefined) return { text: `${text} ${warning}`, sources };

@@ -62,7 +62,7 @@ export type Reason =
   | { readonly type: "max-run-time"; readonly runMs: Millis }
   | { readonly type: "min-run-time" | "min-off-time" | "limited"; readonly spanMs: Millis }
   /** These only occur in views. The actuator's Pi is offline, or hasn't responded yet. */
-  | { readonly type: "offline" | "asked"; readonly node: string };
+  | { readonly type: "offline" | "asked"; readonly node_name: string };
 
 /** Formats the values in a reason, for example to show temperatures in °F. */
 export interface ReasonFormat {
@@ -82,7 +82,7 @@ export function explainReason(
   const t = textsIn(language, "actuator-reasons");
   const parts: Readonly<Record<string, string>> = {
     ...("who" in reason && { who: translateAuthor(reason.who, language) }),
-    ...("node" in reason && { node: reason.node }),
+    ...("node_name" in reason && { node: reason.node_name }),
     ...("room" in reason && { room: reason.room }),
     ...("kind" in reason && { kind: kindName(reason.kind, language) }),
     ...("value" in reason && { value: format.quantity(reason.kind, reason.value) }),

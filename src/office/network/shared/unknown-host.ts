@@ -5,6 +5,6 @@ import type { HostDocument } from "../schemas.ts";
 
 /** Whether a host is here, and has no name of any kind. */
 export function isUnknownHost(host: HostDocument): boolean {
-  const { state, name, person, pi, device, found, router } = host;
+  const { state, name, person, node_name: pi, device, found, router } = host;
   return state === "here" && !router && (name ?? person ?? pi ?? device ?? found) === undefined;
 }

@@ -38,7 +38,8 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
       kind,
       unit: unitOf(kind),
       value: toValue(row.value.value),
-      by: nodeName(replica, row.by),
+      node: row.by,
+      node_name: nodeName(replica, row.by),
       ...writerOf(replica, row),
       visitor: !isAuthenticated(row.author),
       comfort: false,
@@ -47,7 +48,8 @@ const viewsIn = ofTables([nodeTable, phoneTable], (replica) =>
       at: instant(row.wallMs),
       concurrent: row.concurrent.map((other) => ({
         value: toValue(other.value?.value),
-        by: nodeName(replica, other.by),
+        node: other.by,
+        node_name: nodeName(replica, other.by),
         at: instant(other.wallMs),
       })),
     };

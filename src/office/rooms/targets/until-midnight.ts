@@ -37,8 +37,8 @@ export function expireTargets(choices: ThermostatChoices): (stored: AllTargets) 
     const value = readAfter(target) ?? null;
     if (value === null) return [];
 
-    const { room, kind, unit, by, at } = target;
-    const author = { by, at, who: SOMEONE, visitor: false };
+    const { room, kind, unit, node, node_name, at } = target;
+    const author = { node, node_name, at, who: SOMEONE, visitor: false };
     return [{ room, kind, unit, value, ...author, comfort: false, undo: null, concurrent: [] }];
   });
 

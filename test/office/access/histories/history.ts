@@ -274,7 +274,7 @@ class History {
   private async removePi(pi: MemoryPi, removed: MemoryPi, sender: Sender): Promise<void> {
     if (this.removals.size === REMOVALS_MAX && !this.removals.has(removed)) return;
 
-    await pi.call(`DELETE /v1/members/${removed.host.id}`, undefined, sender);
+    await pi.call(`DELETE /v1/nodes/${removed.host.id}`, undefined, sender);
     const removal = this.lastWrite(`removed-pi/${removed.host.id}/`);
     this.removals.set(removed, [...(this.removals.get(removed) ?? []), removal]);
   }

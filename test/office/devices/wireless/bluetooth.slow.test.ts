@@ -4,6 +4,7 @@ import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { hearingPis } from "#office/devices/devices";
 import type { DeviceDocument, DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { sampleRows, samplesIn } from "#office/devices/stored-readings";
+import { toStoredSettings } from "#office/devices/stored-settings";
 import { deviceTable, heardTable } from "#office/devices/tables";
 import {
   addressOf,
@@ -140,7 +141,7 @@ test("sensors are discovered during a scan, and have a value as soon as they are
     "GET /v1/discovered-devices",
   );
   assert.deepEqual(
-    [plain?.id, plain?.pi, plain?.values],
+    [plain?.id, plain?.node, plain?.values],
     [ID, office.pis[1]?.host.id, [{ kind: "temperature", value: 21.5, unit: "degC" }]],
   );
   assert.deepEqual(
@@ -148,7 +149,12 @@ test("sensors are discovered during a scan, and have a value as soon as they are
     [true, "changes", []],
   );
 
-  await pi.change([deviceTable.change(ID, { ...(plain?.settings ?? assert.fail()), room: "lab" })]);
+  await pi.change([
+    deviceTable.change(
+      ID,
+      toStoredSettings({ ...(plain?.settings ?? assert.fail()), room: "lab" }),
+    ),
+  ]);
   await office.run(3 * SECOND_MS);
   assert.equal((await shownValues(pi)).get("lab"), 21.5);
 });

@@ -51,13 +51,13 @@ test("an import outlives its Pi, and reaches a Pi that joins later", async (cont
   const [lab, hall, den] = await office.add({ name: "lab" }, { name: "hall" }, { name: "den" });
   await Promise.all([lab.up(), hall.up(), den.up()]);
   await office.agreed();
-  const { id } = await lab.send<{ id: string }>("GET", "/v1/node");
+  const { id } = await lab.send<{ id: string }>("GET", "/v1/nodes/self/status");
 
   assert.equal((await importInto(lab, "attic")).isCopied, true);
   await lab.end("SIGKILL");
   for (const node of [hall, den]) await assertDailyMeans(node, "attic");
 
-  await hall.send("DELETE", `/v1/members/${id}?lost=yes`);
+  await hall.send("DELETE", `/v1/nodes/${id}?lost=yes`);
   const [newcomer] = await office.add({ name: "newcomer" });
   await newcomer.up();
   await assertDailyMeans(newcomer, "attic");

@@ -17,7 +17,8 @@ const AMBIGUOUS = { status: 409, message: /"Kitchen \(Boston\)" with the key kit
 
 const addPi = (office: MemoryOffice, name: string, node: object) =>
   office.add(name, "", JSON.stringify({ node: { name, ...node } }));
-const roomOf = async (pi: MemoryPi) => (await pi.call<{ room: string }>("GET /v1/node")).room;
+const roomOf = async (pi: MemoryPi) =>
+  (await pi.call<{ room: string }>("GET /v1/nodes/self/status")).room;
 const get = (pi: MemoryPi, room: string) =>
   pi.call<RoomDocument>(`GET /v1/rooms/${encodeURIComponent(room)}`);
 const ask = async (pi: MemoryPi, text: string) =>
@@ -175,7 +176,7 @@ test("every operation that takes a room refuses an ambiguous name", async (conte
     "POST /v1/rules/try": { room, rule: RULE, for: "1h" },
     "PATCH /v1/settings": { rules: [{ ...RULE, room }] },
     "PUT /v1/targets/Kitchen/temperature?create=yes": { value: 21 },
-    "PUT /v1/office-file": { devices: { heater: { ...HEATER, pi: "home-pi", room } } },
+    "PUT /v1/office-file": { devices: { heater: { ...HEATER, node: "home-pi", room } } },
   };
   const requests: [string, unknown][] = Object.entries(bodies);
 

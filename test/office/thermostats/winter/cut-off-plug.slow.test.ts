@@ -22,7 +22,7 @@ test("cooling waits for a heater that the other side of a partition has left on"
     desk
       .use(controlFeature)
       .actuators.all()
-      .some(({ pi }) => pi === lab.host.id);
+      .some(({ node: pi }) => pi === lab.host.id);
   for (let second = 0; !isBack(); second++) {
     assert.ok(second < 240, "the heater has not returned to its own Pi");
     await office.run(SECOND_MS);

@@ -352,7 +352,7 @@ export class WinterOffice implements World {
         ...told.slice(-45),
         ...this.pis.flatMap(({ isRunning, memory }) =>
           (isRunning ? memory.use(controlFeature).actuators.all() : [])
-            .filter(({ room, pi }) => room === name && pi === memory.host.id)
+            .filter(({ room, node: pi }) => room === name && pi === memory.host.id)
             .map(({ node, actuator, because }) => `${node} says of ${actuator}: ${because}`),
         ),
       ].join("\n"),
