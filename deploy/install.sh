@@ -560,6 +560,11 @@ until status=$(watercooler status 2>/dev/null); do
   left=$((left - 1))
 done
 say ""
+# The QR code is drawn for a dark background, so set its colours in case the terminal is light.
+if [ -t 1 ] && [ -z "${NO_COLOR:-}" ] && [ "${TERM:-dumb}" != dumb ]; then
+  esc=$(printf '\033')
+  status=$(printf '%s\n' "$status" | sed -E "s/^(█|▀).*/${esc}[38;5;231;48;5;16m&${esc}[0m/")
+fi
 say "$status"
 
 # The service can't read the rules of a firewall, because it is not root.

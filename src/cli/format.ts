@@ -4,7 +4,8 @@
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { Formats, onThisClock } from "#base/language/formats";
 import type { ActuatorKind, Switched } from "#base/readings/actuator";
-import { isUnit, UNITS, unitOf } from "#base/readings/kind";
+import { isKind, isUnit, UNITS, unitOf } from "#base/readings/kind";
+import { kindName } from "#base/readings/kind-name";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { explainInEnglish, type Reason } from "#office/control/shared/actuator-reason";
 import type { NextChangeDocument } from "#office/thermostats/schemas";
@@ -22,12 +23,22 @@ export function terminalFormats(category: "LC_TIME" | "LC_NUMERIC"): Formats {
   return new Formats("en", name?.replace("_", "-"));
 }
 
-/** Formats a duration in a suitable unit, such as "5 min" or "3 days". */
+/** Formats a duration in a suitable unit, such as "5 minutes" or "3 days". */
 export function duration(seconds: number): string {
-  if (seconds < 2 * MINUTE_S) return `${Math.round(seconds)} s`;
-  if (seconds < 2 * HOUR_S) return `${Math.round(seconds / MINUTE_S)} min`;
+  if (seconds < 2 * MINUTE_S) return countOf(Math.round(seconds), "second");
+  if (seconds < 2 * HOUR_S) return `${Math.round(seconds / MINUTE_S)} minutes`;
   if (seconds < 2 * DAY_S) return `${Math.round(seconds / HOUR_S)} hours`;
   return `${Math.round(seconds / DAY_S)} days`;
+}
+
+/** Returns a text such as "1 reading" or "3 readings", for a noun with a regular plural. */
+export function countOf(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+/** Names a kind within a sentence, such as "CO₂". A kind from a newer Pi stays unchanged. */
+export function kindText(kind: string): string {
+  return isKind(kind) ? kindName(kind, "en") : kind;
 }
 
 export function ago(seconds: number): string {
@@ -55,13 +66,14 @@ export function localSeconds(at: Date): string {
   return time.replace(/^\d\b/, " $&");
 }
 
-/** Formats a reading like `quantity`, except that a leak sensor is "wet" or "dry". */
+/** Formats a reading like `quantity`, but with words such as "wet" or "open" for a state. */
 export function formatReading(
   kind: string,
   { value, unit }: { readonly value: number | boolean; readonly unit: string },
   degrees?: Degrees,
 ): string {
   if (kind === "leak") return value ? "wet" : "dry";
+  if (kind === "contact") return value ? "closed" : "open";
   return quantity(value, unit, degrees);
 }
 

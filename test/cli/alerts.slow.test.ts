@@ -51,7 +51,10 @@ test("a resolved alert is listed in the history, and can still be silenced", asy
 
   for (const sensor of ["sink", "sink-2"]) pi.measure(0, { kind: "leak", sensor });
   await office.run(MINUTE_MS);
-  assert.match(await alerts("history", "--limit", "1"), /^CRITICAL from .*\(6 min\).*--limit 2/s);
+  assert.match(
+    await alerts("history", "--limit", "1"),
+    /^CRITICAL from .*\(6 minutes\).*--limit 2/s,
+  );
   assert.match(await alerts("silences", "add", "sink-2", "--for", "1d"), /^Silenced/);
 });
 

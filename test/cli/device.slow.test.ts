@@ -73,7 +73,10 @@ test("a sensor on another Pi can be added, moved, calibrated, configured, rename
     /^window-\w+ +Window +Küche +push +lab-pi +ok +temperature 24 °C$/m,
   );
 
-  assert.match(await output("devices calibrate window --reference Desk --for 0"), /offset of -3\./);
+  assert.match(
+    await output("devices calibrate window --reference Desk --for 0"),
+    /offset of "Window" is now -3 °C\./,
+  );
   await push("window", 25);
   await waitForOutput(
     "devices show window",
@@ -105,16 +108,20 @@ test("calibration fails if the sensor's value changes while it is being measured
     await lab.push("desk", value);
     return isOver;
   });
-  assertFailed(await calibrating, 1, /desk-\w+ changed by .* °C during calibration/);
+  assertFailed(await calibrating, 1, /"Desk" changed by .* °C during calibration/);
 });
 
 test("the error for a mistyped device command suggests a correction or the allowed values", async () => {
   const mistakes: readonly (readonly [line: string, code: number, says: RegExp])[] = [
     ["show dsk", 1, /no device "dsk"\. Did you mean "desk"\?/],
-    ["remove attic", 1, /no device "attic"\. Choose from: desk-\w+, desk\.$/m],
+    ["remove attic", 1, /no device "attic"\. Choose from: desk\.$/m],
     ["add push --pi lap-pi", 1, /no Pi "lap-pi"\. Did you mean "lab-pi"\?/],
     ["add bme28", 2, /platform: .*did you mean bme280\?/],
-    ["add gpio pin=17 kind=motion invertd=yes", 2, /invertd: unknown key: did you mean inverted/],
+    [
+      "add gpio pin=17 kind=motion invertd=yes",
+      2,
+      /invertd: this key is unknown\. Did you mean inverted/,
+    ],
     ["add gpio pin=17", 2, /kind: this key is missing/],
     ["add bme280 address=76", 2, /Write 0x76/],
     ["add serial path=/etc/shadow", 2, /path: .* is not allowed/],
@@ -237,12 +244,12 @@ devices:
 `);
   assert.equal(code, 78);
   for (const expected of [
-    /:2: devises: unknown key: did you mean devices\?/,
-    /:4: occupancy\.half_lfe: unknown key: did you mean half_life\?/,
-    /:6: rooms\.lab\.flor: unknown key: did you mean floor\?/,
+    /:2: devises: this key is unknown\. Did you mean devices\?/,
+    /:4: occupancy\.half_lfe: this key is unknown\. Did you mean half_life\?/,
+    /:6: rooms\.lab\.flor: this key is unknown\. Did you mean floor\?/,
     /:8: rules\.0\.kind: "smell" is not allowed/,
     /:11: devices\.a\.node: .*Did you mean "lab-pi"\?/,
-    /:17: devices\.b\.invertd: unknown key: did you mean inverted\?/,
+    /:17: devices\.b\.invertd: this key is unknown\. Did you mean inverted\?/,
     /:18: devices\.c\.platform: this key is missing/,
   ]) {
     assert.match(stderr, expected);

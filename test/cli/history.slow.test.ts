@@ -49,7 +49,7 @@ test("history says when there are no readings, and shows boolean readings as per
   const nothing = await run([...ARGS, "--node", empty.url], { TZ: "UTC" });
   assert.match(
     nothing.stdout,
-    /^Lab, temperature: no readings from 2026-11-21 08:00 to 2026-11-21 10:00\n$/,
+    /^Lab has no temperature readings from 2026-11-21 08:00 to 2026-11-21 10:00\.\n$/,
   );
 
   const path = PATH.replace("temperature", "motion");

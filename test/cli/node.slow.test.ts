@@ -92,7 +92,7 @@ test("the everyday commands work with a real node, and Ctrl-C stops it cleanly",
   // The report is empty, because the room didn't exist last week.
   const summary = textPattern("findings", "summary", { first: /\d{4}-.*/ });
   const noData = textPattern("findings", "noData");
-  const empty = pattern`^${summary}[^]*${noData}[^]*\nAll rooms[^]*WARM is time above 77 °F`;
+  const empty = pattern`^${summary}[^]*${noData}[^]*\nAll rooms[^]*WARM is the time above 77 °F`;
   assert.match(await report(), empty);
   assert.match(await report("--csv"), /^period,level,.*\r\n"20\d\d-W\d\d","office",,,,,,/);
 
@@ -169,9 +169,12 @@ test("Ctrl-C also ends a node that is still starting", async (context) => {
 });
 
 const invalidConfigs: readonly (readonly [yaml: string, expected: RegExp])[] = [
-  ["node:\n  nam: x\n", /watercooler\.yaml:2: node\.nam: unknown key: did you mean name\?/],
+  [
+    "node:\n  nam: x\n",
+    /watercooler\.yaml:2: node\.nam: this key is unknown\. Did you mean name\?/,
+  ],
   ["mesh:\n  listen: 7946\n", /watercooler\.yaml:2: mesh\.listen: 7946 .*host:port/],
-  ["node:\n  roooom:\n", /watercooler\.yaml:2: node\.roooom: unknown key/],
+  ["node:\n  roooom:\n", /watercooler\.yaml:2: node\.roooom: this key is unknown/],
   ["neighbours:\n\tkeep: 24h\n", /watercooler\.yaml:2: .*Tabs are not allowed/],
   ["node: {name: a}\nnode: {name: b}\n", /watercooler\.yaml:2: .*keys must be unique/],
 ];

@@ -172,8 +172,8 @@ const ANSWERS: Answers = {
 const expectedOutputs: Readonly<Record<string, readonly RegExp[]>> = {
   status: [
     /^lab-pi in Lab\n1 of 2 Pis online\n/,
-    /chat slack: connected as cooler/,
-    /kitchen-pi +Lab +offline +4 s ago/,
+    /Chat \(slack\): connected as cooler/,
+    /kitchen-pi +Lab +offline +4 seconds ago/,
     /Needs attention:\n {2}Box in Lab: gone\n/,
     // The sync check and the connections are only shown with --verbose.
     /^(?!.*(?:Sync check|direct))/s,
@@ -182,8 +182,11 @@ const expectedOutputs: Readonly<Record<string, readonly RegExp[]>> = {
     /Watercooler 0\.1\.0\nSync check: 01234567 /,
     /kitchen-pi +direct +1\.3 ms +900 B +12 MB/,
   ],
-  rooms: [/^ROOM +TEMP/, /Lab +21\.5 °C +in use +3 s ago/],
-  "rooms show lab": [/temperature +21\.5 °C +21 °C +3 s ago +box \(lab-pi\)/, /turn the AC on/],
+  rooms: [/^ROOM +TEMP/, /Lab +21\.5 °C +in use +3 seconds ago/],
+  "rooms show lab": [
+    /temperature +21\.5 °C +21 °C +3 seconds ago +box \(lab-pi\)/,
+    /turn the AC on/,
+  ],
   network: [
     /53:01 +192\.0\.2\.1 \+1 +Printer +Brother +now +watched/,
     /00:02 +- +Bob +private address +2026-11-2\d \d\d:\d\d\n/,

@@ -62,9 +62,9 @@ test("a table omits empty columns, and colour is only used on terminals that all
 test("ages, times, values and sizes are formatted for people to read", () => {
   assert.deepEqual([0.5, 59, 119, 120, 7_300, 200_000].map(ago), [
     "now",
-    "59 s ago",
-    "119 s ago",
-    "2 min ago",
+    "59 seconds ago",
+    "119 seconds ago",
+    "2 minutes ago",
     "2 hours ago",
     "2 days ago",
   ]);

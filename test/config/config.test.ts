@@ -23,14 +23,14 @@ async function problems(text: string): Promise<readonly string[]> {
 }
 
 const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
-  ["node: { nam: x }", /^w\.yaml:1: node\.nam: unknown key: did you mean name\?$/],
+  ["node: { nam: x }", /^w\.yaml:1: node\.nam: this key is unknown\. Did you mean name\?$/],
   [
     "node: { zz: 1 }",
-    /^w\.yaml:1: node\.zz: unknown key: the valid keys here are name, room, floor, building$/,
+    /^w\.yaml:1: node\.zz: this key is unknown\. The valid keys here are name, room, floor, building\.$/,
   ],
-  ["a: 1\nb: 2", /^w\.yaml:1: a: unknown key/, /^w\.yaml:2: b: unknown key/],
+  ["a: 1\nb: 2", /^w\.yaml:1: a: this key is unknown/, /^w\.yaml:2: b: this key is unknown/],
   ["neighbours:\n  read: 500", /^w\.yaml:2: neighbours\.read: 500 .*true or false$/],
-  ["neighbours:\n  leases: [/tmp/leases]", /^w\.yaml:2: neighbours\.leases: unknown key/],
+  ["neighbours:\n  leases: [/tmp/leases]", /^w\.yaml:2: neighbours\.leases: this key is unknown/],
   ["mesh:\n  listen: 7946", /^w\.yaml:2: mesh\.listen: 7946 .*host:port/],
   ["mesh:\n  listen: ''", /^w\.yaml:2: mesh\.listen: "" .*host:port/],
   ["api:\n  listen: 0.0.0.0:99999", /^w\.yaml:2: api\.listen: .*or "" to turn it off$/],
@@ -43,17 +43,17 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
   ],
   [
     "node:\n  roooom:\nsensores:",
-    /^w\.yaml:2: node\.roooom: unknown key: did you mean room\?$/,
-    /^w\.yaml:3: sensores: unknown key/,
+    /^w\.yaml:2: node\.roooom: this key is unknown\. Did you mean room\?$/,
+    /^w\.yaml:3: sensores: this key is unknown/,
   ],
   [
     "api:\n  https:\n    key_file: a\n    certificate_file: b\n    lsten:",
-    /^w\.yaml:5: api\.https\.lsten: unknown key: did you mean listen/,
+    /^w\.yaml:5: api\.https\.lsten: this key is unknown\. Did you mean listen/,
   ],
   [
     "sensors:\nactuators: []",
-    /^w\.yaml:1: sensors: unknown key/,
-    /^w\.yaml:2: actuators: unknown key/,
+    /^w\.yaml:1: sensors: this key is unknown/,
+    /^w\.yaml:2: actuators: this key is unknown/,
   ],
   ["hello", /^w\.yaml:1: file: it must be a mapping of node, data/],
   ["- 1", /^w\.yaml:1: file: a list is not allowed/],
@@ -159,7 +159,7 @@ test("YAML aliases that expand exponentially are refused", async () => {
 
 test('built-in property names such as "constructor" are reported as unknown keys', async () => {
   for (const key of ["constructor", "__proto__", "toString"]) {
-    assert.match((await problems(`${key}: { a: 1 }`))[0] ?? "", /unknown key/, key);
+    assert.match((await problems(`${key}: { a: 1 }`))[0] ?? "", /this key is unknown/, key);
   }
 });
 

@@ -34,8 +34,8 @@ export function mapping<const E extends v.ObjectEntries>(entries: E) {
 function unknownKey(key: string, known: readonly string[]): string {
   const near = nearest(key, known);
   return near === undefined
-    ? `unknown key: the valid keys here are ${known.join(", ")}`
-    : `unknown key: did you mean ${near}?`;
+    ? `this key is unknown. The valid keys here are ${known.join(", ")}.`
+    : `this key is unknown. Did you mean ${near}?`;
 }
 
 /** A list of limited length. */

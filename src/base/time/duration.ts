@@ -23,13 +23,15 @@ export function parseDuration(text: string): Millis | undefined {
   return unit === undefined ? undefined : Number(match?.[1]) * unit;
 }
 
-/** Formats a duration as "40 s", "90 min" or "2 h". Hours are only used if they are whole. */
+/** Formats a duration as "40 s", "90 min", "2 h" or "55 h 33 min". */
 export function spanText(spanMs: Millis): string {
   const seconds = Math.max(0, Math.round(spanMs / SECOND_MS));
   if (seconds < 60) return `${seconds} s`;
 
   const minutes = Math.round(spanMs / MINUTE_MS);
-  return minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
+  const hours = Math.floor(minutes / 60);
+  if (minutes % 60 === 0) return `${hours} h`;
+  return hours < 2 ? `${minutes} min` : `${hours} h ${minutes % 60} min`;
 }
 
 /** Formats an age like `spanText`, but rounds long ages down to whole hours or days. */

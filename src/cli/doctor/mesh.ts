@@ -12,7 +12,7 @@ import { readingSchema, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { selfSchema } from "#office/status/schemas";
 import { ApiError, emptyIfFailed, type NodeClient } from "../client.ts";
-import { quantity, roomTitle } from "../format.ts";
+import { kindText, quantity, roomTitle } from "../format.ts";
 import { hiddenProblemsNote, problemLine } from "../problem-line.ts";
 import { roomNames } from "../room-names.ts";
 
@@ -80,14 +80,18 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
 
       const values = [low, high].map(
         (reading) =>
-          `${sensorName(reading.sensor)} ${quantity(reading.value, reading.unit, degrees)}`,
+          `${sensorName(reading.sensor)} reads ${quantity(reading.value, reading.unit, degrees)}`,
       );
       const fix =
         "To stop a sensor from counting for its room, run: " +
         `watercooler devices set DEVICE counts_for_room.${kind}=false`;
       const title = roomTitle({ room, name: label });
       return [
-        warning("rooms", `The ${kind} sensors in ${title} disagree: ${values.join(", ")}.`, fix),
+        warning(
+          "rooms",
+          `The ${kindText(kind)} sensors in ${title} disagree: ${values.join(", but ")}.`,
+          fix,
+        ),
       ];
     }),
   );

@@ -89,7 +89,7 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
     setting: (key) => texts.names.fullTitle(key),
     settingValue: (key, value) =>
       key.startsWith("rules.") && isMapping(value)
-        ? ruleSentence(value, office, locale, texts)
+        ? ruleSentence(value, office, locale)
         : valueText(key, value, texts),
   });
 

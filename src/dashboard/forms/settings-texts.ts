@@ -6,11 +6,9 @@ import { LANGUAGE_CODES } from "#base/language/languages";
 import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
 import { messageIn } from "#base/problems/rule-message";
-import { KINDS, type Kind } from "#base/readings/kind";
 import type { InputMistake } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
-import { RULE_DAYS } from "#config/shared/rule";
-import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
+import { kindOfSetting, SettingNames, settingWord } from "#office/settings/shared/setting-names";
 import { languageName } from "../texts/language-name.ts";
 import type { Locale } from "../texts/locale.ts";
 import { controlFor, type FormSchema, isYes } from "./form-schema.ts";
@@ -50,14 +48,8 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
   };
 
   const word = (choice: unknown) => {
-    const text = String(choice);
-    const day = (RULE_DAYS as readonly string[]).indexOf(text);
-    if (day >= 0) return format.formats.weekday(day, "short");
-
-    const language = LANGUAGE_CODES.find((code) => code === text);
-    if (language !== undefined) return languageName(language);
-    if (Object.hasOwn(KINDS, text)) return t(`${text as Kind}.title`, { ns: "kinds" });
-    return optionalText(t, "words", text) ?? text;
+    const language = LANGUAGE_CODES.find((code) => code === choice);
+    return language ? languageName(language) : settingWord(String(choice), format.formats);
   };
 
   const valueText: SettingsTexts["value"] = (schema, path, value) => {

@@ -1,8 +1,8 @@
 // Shows administrators the changes that lost to a concurrent change, and lets them choose.
 
-import { optionalText } from "#base/language/optional-text";
 import { SECOND_MS } from "#base/time/time";
 import type { ConflictDocument } from "#office/conflicts/schemas";
+import { conflictTitle, settingOf } from "#office/conflicts/shared/title";
 import { send } from "../connection/requests.ts";
 import { usePolled } from "../connection/use-polled.ts";
 import { Form } from "../forms/forms.tsx";
@@ -74,36 +74,7 @@ function ConflictPanel({ conflict }: { readonly conflict: ConflictDocument }) {
   );
 }
 
-/** Names the thing and its field with the labels of the forms, as in "Heater: Maximum run time". */
 function useTitle(conflict: ConflictDocument): string {
-  const t = useTexts("conflicts");
-  const tAddDevice = useTexts("add-device");
-  const { names, word } = settingsTexts(useLocale());
-  const [table = "", , part = ""] = conflict.key.split("/");
-  const setting = settingOf(conflict);
-  if (table === "setting") return names.fullTitle(setting);
-  if (conflict.field.startsWith("comfort_range")) {
-    return `${conflict.name}: ${names.title(conflict.field)}`;
-  }
-
-  const path = [table === "thermostat" ? part : "", ...conflict.field.split(".")];
-  const [field, ...inner] = path.filter(Boolean);
-  if (field === undefined) {
-    return [conflict.name, optionalText(t, "items", table)].filter(Boolean).join(": ");
-  }
-
-  const label =
-    optionalText(t, "fields", field) ??
-    optionalText(tAddDevice, `fields.${field}`, "title") ??
-    names.title(setting);
-  return `${conflict.name}: ${[label, ...inner.map(word)].join(", ")}`;
-}
-
-/** Returns the setting whose label and unit fit the conflict's values, such as `thermostat.eco`. */
-function settingOf({ key, field }: ConflictDocument): string {
-  const [table, id, part] = key.split("/");
-  if (table === "target" && part === "temperature") return "thermostat.comfort";
-
-  const start = table === "setting" ? [id] : [table, part];
-  return [...start, field].filter(Boolean).join(".");
+  const { format, settings } = useLocale();
+  return conflictTitle(conflict, format.formats, settings.degrees);
 }

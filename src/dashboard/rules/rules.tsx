@@ -12,6 +12,7 @@ import { optionalText } from "#base/language/optional-text";
 import { isBooleanKind, isKind, KINDS, ROOM_KINDS } from "#base/readings/kind";
 import { mappingOf, withValue } from "#base/settings/values";
 import { READY_RULES } from "#office/settings/shared/ready-rules";
+import { findSide, LIMITS, type WrittenRule } from "#office/settings/shared/rule-sentence";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { useForm } from "../forms/form-context.ts";
@@ -21,7 +22,7 @@ import { Field, Item, type ListProps, Mistake } from "../forms/settings-form.tsx
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { type RuleSensor, useSensors } from "./sensors.ts";
-import { findSide, LIMITS, ruleSentence, type WrittenRule } from "./sentence.ts";
+import { ruleSentence } from "./sentence.ts";
 
 const SWITCHED_KINDS = ["ventilation", "light", "switch"] as const;
 /** The period that is offered until someone enters their own. */
@@ -72,7 +73,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
   const sensors = useSensors();
   const rules = mappingOf(value);
 
-  const sentence = (rule: unknown) => ruleSentence(mappingOf(rule), office, locale, texts, sensors);
+  const sentence = (rule: unknown) => ruleSentence(mappingOf(rule), office, locale, sensors);
   const add = (name: string, rule: WrittenRule) => {
     setAdded(name);
     change({ ...rules, [name]: rule });

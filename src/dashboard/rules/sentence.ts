@@ -1,135 +1,22 @@
-// Describes a rule as a sentence in the user's language, for the rule editor and for the dialog
-// about conflicting edits.
+// Describes a rule with the names and formats of the open dashboard.
 
-import { optionalText } from "#base/language/optional-text";
-import type { Severity } from "#base/problems/order";
-import { messageIn } from "#base/problems/rule-message";
-import { type Kind, unitOf } from "#base/readings/kind";
-import { kindName } from "#base/readings/kind-name";
-import type { Values } from "#base/settings/values";
-import { RULE_DAYS } from "#config/shared/rule";
+import { describeRule, type WrittenRule } from "#office/settings/shared/rule-sentence";
 import type { LiveOffice } from "../connection/office.ts";
-import type { SettingsTexts } from "../forms/settings-texts.ts";
 import { roomName } from "../texts/format.ts";
 import type { Locale } from "../texts/locale.ts";
 import type { RuleSensor } from "./sensors.ts";
 
-export const LIMITS = ["above", "below", "above_target", "below_target"] as const;
-
-/**
- * A rule as it is written in the settings, with temperatures in °C. An empty `room` or `sensor`
- * means that the user still has to choose one.
- */
-export type WrittenRule = Values & {
-  readonly kind?: Kind | undefined;
-  readonly severity?: Severity | undefined;
-  readonly sensor?: string | undefined;
-  readonly days?: readonly string[];
-} & { readonly [K in "for" | "room" | "while" | "hours" | "say" | "switch"]?: string | undefined };
-
-/**
- * Returns a sentence such as: When the CO₂ in any room is above 1,000 ppm for 5 min, say “Open a
- * window.”
- */
 export function ruleSentence(
   rule: WrittenRule,
   { actuators }: LiveOffice,
-  locale: Locale,
-  texts: SettingsTexts,
+  { format, settings }: Locale,
   sensors: readonly RuleSensor[] = [],
 ): string {
-  const { t } = texts;
-  const { say, severity = "info", switch: wanted } = rule;
-  const place = describePlace(rule, sensors, texts);
-  const cause = causeText(rule, place, locale, texts);
-  const condition = [cause || place, ...describeRestrictions(rule, locale, texts)].join(" ");
-
-  const device =
-    actuators.get(`${wanted}`)?.name ?? optionalText(t, "rules.all", `${wanted}`) ?? wanted;
-  const actions = [
-    wanted && t("rules.switchOnDevice", { device }),
-    say && t(`rules.raise.${severity}`, { message: messageIn(locale.settings.language, say) }),
-  ];
-  const action = actions.filter(Boolean).join(` ${t("rules.and")} `) || t("rules.doNothing");
-
-  const sentence = t(cause ? "rules.sentence" : "rules.withoutCause", { condition, action });
-  // The message comes last, and has its own full stop.
-  return sentence.charAt(0).toUpperCase() + sentence.slice(1) + (say ? "" : ".");
-}
-
-/** Returns where a rule applies, such as "in Lab" or "at “Fridge probe”". */
-function describePlace(
-  { room, sensor }: WrittenRule,
-  sensors: readonly RuleSensor[],
-  { t }: SettingsTexts,
-): string {
-  if (sensor === "") return t("rules.unchosen.sensor");
-  if (room === "") return t("rules.unchosen.room");
-  if (sensor !== undefined) {
-    return t("rules.atSensor", {
-      sensor: sensors.find(({ key }) => key === sensor)?.name ?? sensor,
-    });
-  }
-
-  return room ? t("rules.inRoom", { room: roomName(room) }) : t("rules.anyRoom");
-}
-
-/**
- * Returns a trigger such as "the CO₂ in Lab is above 900 ppm for 5 min", or "" if there is none.
- */
-function causeText(rule: WrittenRule, place: string, locale: Locale, texts: SettingsTexts): string {
-  const { t } = texts;
-  const span = rule.for ? ` ${t("rules.for")} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}` : "";
-  if (rule.window && rule.door) return t("rules.stateIs.contact-below", { place }) + span;
-  if (rule.door) return t("rules.doorIsOpen", { place }) + span;
-  if (rule.window) return t("rules.windowIsOpen", { place }) + span;
-  if (rule.kind === undefined) return "";
-
-  const state = optionalText(t, "rules.stateIs", `${rule.kind}-${findSide(rule)}`, { place });
-  if (state !== undefined) return state + span;
-
-  const kind = kindName(rule.kind, locale.settings.language);
-  const limits = limitTexts(rule, rule.kind, locale, texts).join(` ${t("rules.or")} `) || "…";
-  const checksEach = rule.each_sensor && rule.sensor === undefined;
-  return t(checksEach ? "rules.anyValueIs" : "rules.valueIs", { kind, place, limits }) + span;
-}
-
-/** For a kind such as motion, "above" means that its value is yes, and "below" that it is no. */
-export function findSide(rule: WrittenRule): "above" | "below" {
-  return rule.above === undefined ? "below" : "above";
-}
-
-/** Returns a phrase for each of a rule's limits, such as "above 900 ppm". */
-function limitTexts(rule: WrittenRule, kind: Kind, { format }: Locale, { word }: SettingsTexts) {
-  return LIMITS.flatMap((limit) => {
-    const value = rule[limit];
-    if (typeof value !== "number") return [];
-
-    // A limit relative to the target is a difference, so it must not get the offset of 32 °F.
-    const zero = limit.endsWith("target") ? format.toUserUnit(kind, 0) : 0;
-    const shown = Number((format.toUserUnit(kind, value) - zero).toFixed(1));
-    const amount = format.number(shown, shown % 1 === 0 ? 0 : 1);
-    return `${word(limit)} ${amount}\u00a0${format.unit(unitOf(kind))}`.trim();
+  return describeRule(rule, {
+    formats: format.formats,
+    degrees: settings.degrees,
+    room: roomName,
+    sensor: (wanted) => sensors.find(({ key }) => key === wanted)?.name,
+    actuator: (id) => actuators.get(id)?.name,
   });
-}
-
-/** Returns the phrases that restrict when a rule applies, such as "on Mon and Fri". */
-function describeRestrictions(
-  rule: WrittenRule,
-  locale: Locale,
-  { t, word }: SettingsTexts,
-): string[] {
-  const { days, hours } = rule;
-  const dayNames = RULE_DAYS.filter((day) => days?.includes(day)).map(word);
-  const [from, to] = locale.format.hours(hours ?? "").split("–");
-  const parts = [
-    hours === "working" && word(hours),
-    hours === "closed" && t("rules.closedHours"),
-    hours?.includes("-") && t("rules.betweenTimes", { from, to }),
-    days &&
-      t("rules.onDays", { days: new Intl.ListFormat(locale.settings.language).format(dayNames) }),
-    rule.while && word(rule.while),
-    rule.needs && t("rules.needsCooling"),
-  ];
-  return parts.flatMap((part) => (part ? String(part) : []));
 }

@@ -45,7 +45,7 @@ export function settingFields(
     },
     textOf(path, value) {
       if (isDay(path)) return days.textOf(path, value);
-      if (isRule(path)) return ruleSentence(mappingOf(value), office, locale, texts);
+      if (isRule(path)) return ruleSentence(mappingOf(value), office, locale);
       return texts.value(schemaAt(path), path.join("."), value);
     },
   };

@@ -88,8 +88,8 @@ export class SharedSettings implements Service {
     const [first] = problems;
     if (first === undefined) return ok(parsed as Rule);
 
-    const line = mistakeLine({ ...first, place: first.place.slice(2) });
-    return err({ status: 422, detail: `rule: ${line}` });
+    const line = mistakeLine({ ...first, place: ["rule", ...first.place.slice(2)] });
+    return err({ status: 422, detail: line });
   }
 
   /**

@@ -132,7 +132,7 @@ test("people see on every node why a heater is on, and switch it only with permi
     "lab",
     "kind: temperature, blow: 20, switch: light",
   );
-  assertFailed(typo, 1, /^watercooler: rule: blow: unknown key: did you mean below\?$/m);
+  assertFailed(typo, 1, /^watercooler: rule\.blow: this key is unknown\. Did you mean below\?$/m);
 
   const tried = await cli(
     "actuators",

@@ -103,7 +103,7 @@ async function signOut(cli: Cli, wanted: string): Promise<void> {
   await cli.api.send("DELETE", `/v1/sessions/${id}`);
   cli.report(
     { id, name },
-    `Ended this session of ${name}. If somebody else knows the password, change it with ` +
+    `Signed ${name} out of this session. If somebody else knows the password, change it with ` +
       '"watercooler admins set-password".\n',
   );
 }

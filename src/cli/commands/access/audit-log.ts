@@ -1,8 +1,11 @@
 // The command that prints the audit log as sentences.
 
 import * as v from "valibot";
+import { unitOf } from "#base/readings/kind";
+import { isMapping } from "#base/settings/values";
 import { type AuditEventDocument, auditEventSchema } from "#office/access/schemas";
 import { changeSentences } from "#office/access/shared/sentence";
+import { describeRule } from "#office/settings/shared/rule-sentence";
 import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
 import type { Cli } from "../../cli.ts";
 import { localTime, quantity, terminalFormats } from "../../format.ts";
@@ -39,18 +42,24 @@ async function describeEvents(cli: Cli, events: readonly AuditEventDocument[]) {
 
   const formats = terminalFormats("LC_NUMERIC");
   const names = new SettingNames(formats, degrees);
+  const device = (wanted: string) => devices.find(({ id }) => id === wanted)?.name;
+  const ruleReader = { formats, degrees, room, sensor: device, actuator: device };
+
   return changeSentences(events, {
     language: "en",
     locale: formats.locale,
     degrees,
     room,
     pi: (id) => pis.find((pi) => pi.id === id)?.name,
-    device: (id) => devices.find((device) => device.id === id)?.name,
+    device,
     setting: (key) => names.fullTitle(key),
-    settingValue: (key, value) =>
-      kindOfSetting(key) && typeof value === "number"
-        ? quantity(value, "degC", degrees)
-        : valueText(value),
+    settingValue(key, value) {
+      if (key.startsWith("rules.") && isMapping(value)) return describeRule(value, ruleReader);
+
+      const kind = kindOfSetting(key);
+      if (kind && typeof value === "number") return quantity(value, unitOf(kind), degrees);
+      return valueText(value);
+    },
   });
 }
 

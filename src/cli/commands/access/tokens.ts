@@ -97,7 +97,9 @@ async function create(cli: Cli, name: string, options: CreateOptions): Promise<v
     `    ${created.token}`,
     'Send the token in the header "Authorization: Bearer TOKEN". On the command line, set ' +
       "WATERCOOLER_TOKEN instead.",
-    ...(isForDashboard ? ["This share link opens the dashboard:", `    ${link}`, qr(link)] : []),
+    ...(isForDashboard
+      ? ["This share link opens the dashboard:", `    ${link}`, qr(link, cli)]
+      : []),
   ];
   const document = { ...created, share_link: isForDashboard ? link : null };
   cli.report(document, `${paragraphs.join("\n\n")}\n`);

@@ -119,6 +119,14 @@ interface Edits {
 
 async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): Promise<void> {
   const discovered = (await scanForDevices(cli)).map((device) => ({ ...device, name: device.id }));
+  if (discovered.length === 0) {
+    throw new ExitError(
+      EXIT.failed,
+      `There is no discovered device "${wanted}". To look again, ` +
+        'run "watercooler devices discover".',
+    );
+  }
+
   const { id, node, settings, what, needs_password } = findByNameOrId(
     discovered,
     wanted,

@@ -5,14 +5,17 @@ import * as v from "valibot";
 import { zonedText } from "#base/time/zoned-text";
 import { type ExclusionDocument, exclusionSchema } from "#office/history/schemas";
 import type { Cli } from "../../cli.ts";
+import { kindText } from "../../format.ts";
+import { deviceNames } from "./lookup.ts";
 
 const PATH = "/v1/exclusions";
 
 export async function listExclusions(cli: Cli): Promise<void> {
   const exclusions = await cli.api.get(PATH, v.array(exclusionSchema));
+  const nameOf = await deviceNames(cli);
   const table = cli.table(exclusions, [
-    { title: "DEVICE", cell: ({ device }) => device },
-    { title: "KIND", cell: ({ kind }) => kind ?? "all" },
+    { title: "DEVICE", cell: ({ device }) => nameOf(device) },
+    { title: "KIND", cell: ({ kind }) => kindText(kind ?? "all") },
     { title: "FROM", cell: ({ time_zone, from }) => zonedText(time_zone, Date.parse(from)) },
     { title: "TO", cell: ({ time_zone, to }) => zonedText(time_zone, Date.parse(to)) },
     { title: "TIME ZONE", cell: ({ time_zone }) => time_zone, dropRank: 1 },
@@ -38,7 +41,7 @@ export async function exclude(
 ): Promise<void> {
   const exclusion = await cli.api.post(PATH, { device, kind, from, to, note }, exclusionSchema);
   const undo = `To undo this, run "watercooler devices exclusions remove ${exclusion.id}".`;
-  cli.report(exclusion, `Excluded ${readingsText(exclusion)}.\n${undo}\n`);
+  cli.report(exclusion, `Excluded ${await readingsText(cli, exclusion)}.\n${undo}\n`);
 }
 
 export async function restore(cli: Cli, id: string): Promise<void> {
@@ -48,12 +51,14 @@ export async function restore(cli: Cli, id: string): Promise<void> {
 
   // Send the request even if the ID is unknown, because the Pi's error message explains that.
   await cli.api.send("DELETE", path);
-  cli.report(exclusion, `Restored ${exclusion ? readingsText(exclusion) : "the readings"}.\n`);
+  const readings = exclusion ? await readingsText(cli, exclusion) : "the readings";
+  cli.report(exclusion, `Restored ${readings}.\n`);
 }
 
-function readingsText({ device, kind, from, to, time_zone }: ExclusionDocument): string {
+async function readingsText(cli: Cli, { device, kind, from, to, time_zone }: ExclusionDocument) {
+  const name = (await deviceNames(cli))(device);
   const start = zonedText(time_zone, Date.parse(from));
   const end = zonedText(time_zone, Date.parse(to));
-  const readings = kind === null ? "all readings" : `the ${kind} readings`;
-  return `${readings} from ${device} between ${start} and ${end} (${time_zone})`;
+  const readings = kind === null ? "all readings" : `the ${kindText(kind)} readings`;
+  return `${readings} from "${name}" between ${start} and ${end} (${time_zone})`;
 }

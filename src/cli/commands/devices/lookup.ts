@@ -2,12 +2,13 @@
 
 import * as v from "valibot";
 import { EXIT, ExitError } from "#base/exit";
-import { unknownName } from "#base/text/nearest";
+import { nearest, unknownName } from "#base/text/nearest";
 import { isCalled } from "#base/text/readable-id";
 import { allDeviceSettingsSchema, deviceSchema } from "#office/devices/schemas";
 import { nodeSchema } from "#office/nodes/schemas";
 import { roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
+import { emptyIfFailed } from "../../client.ts";
 
 interface Named {
   readonly id: string;
@@ -41,11 +42,13 @@ export function findByNameOrId<T extends Named>(
       `There is more than one match for "${wanted}". Use an ID instead: ${ids}.`,
     );
 
-  const names = items.flatMap(({ id, name }) => [id, name.toLowerCase()]);
-  throw new ExitError(
-    EXIT.failed,
-    unknownName(what, wanted, [...new Set(names.filter((name) => !name.startsWith("did:")))]),
+  // Only suggest an ID if the user seems to have mistyped one.
+  const names = [...new Set(items.map(({ name }) => name.toLowerCase()))];
+  const nearId = nearest(
+    wanted,
+    items.map(({ id }) => id),
   );
+  throw new ExitError(EXIT.failed, unknownName(what, wanted, nearId ? [...names, nearId] : names));
 }
 
 /** Finds a device by its ID or name. The result has its settings, so it needs an administrator. */
@@ -64,6 +67,12 @@ export async function recordedDeviceId(cli: Cli, wanted: string): Promise<string
   return devices.some(({ name }) => isCalled(name, wanted))
     ? findByNameOrId(devices, wanted, "device").id
     : wanted;
+}
+
+/** Returns a function that looks up a device's name. A removed device only has its ID left. */
+export async function deviceNames(cli: Cli): Promise<(id: string) => string> {
+  const devices = await fetchDevices(cli).catch(emptyIfFailed);
+  return (wanted) => devices.find(({ id }) => id === wanted)?.name ?? wanted;
 }
 
 /** Returns the keys of all rooms, including those that have a device but no readings yet. */

@@ -16,7 +16,7 @@ import { signalQuality } from "#office/devices/shared/signal";
 import { piName } from "#office/nodes/shared/pi-name";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { duration, formatReading, quantity, terminalFormats } from "../../format.ts";
+import { duration, formatReading, kindText, quantity } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 import { stateText } from "../office/actuators.ts";
 import { deviceOf, fetchDeviceSettings, fetchDevices, fetchPis, findByNameOrId } from "./lookup.ts";
@@ -96,7 +96,7 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
   const choices = (first.channels ?? []).map(({ kind, names, used }) => {
     const channelList = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
     const command = `watercooler devices set-channel ${first.id} ${kind} NAME`;
-    return `\nChannels for ${kind}: ${channelList}\nTo use another channel, run: ${command}\n`;
+    return `\nChannels for ${kindText(kind)}: ${channelList}\nTo use another channel, run: ${command}\n`;
   });
 
   cli.report({ ...first, settings }, table + choices.join("") + (text ?? ""));
@@ -130,15 +130,29 @@ type Value = Pick<ReadingDocument, "kind" | "value" | "unit"> & { readonly stale
 
 function valuesText(values: readonly Value[], degrees: Degrees): string {
   const text = ({ kind, value, unit, stale }: Value) =>
-    `${kind} ${formatReading(kind, { value, unit }, degrees)}${stale ? " (stale)" : ""}`;
+    `${kindText(kind)} ${formatReading(kind, { value, unit }, degrees)}${stale ? " (stale)" : ""}`;
   return values.map(text).join(", ");
 }
 
 /** Finds a device's current reading by its kind, or by a channel such as `desk.temperature`. */
-function findReading(readings: readonly ReadingDocument[], device: string, channel: string) {
-  const current = readings.filter((reading) => reading.device === device && !reading.stale);
-  const choices = current.map((reading) => ({ id: reading.channel, name: reading.kind, reading }));
-  return findByNameOrId(choices, channel, `recent ${device} reading`).reading;
+function findReading(
+  readings: readonly ReadingDocument[],
+  { id, name }: { readonly id: string; readonly name: string },
+  channel: string,
+) {
+  const own = readings.filter(({ device }) => device === id);
+  const choices = own.map((reading) => ({ id: reading.channel, name: reading.kind, reading }));
+  const current = choices.filter(({ reading }) => !reading.stale);
+  const isWanted = (choice: (typeof choices)[number]) => [choice.id, choice.name].includes(channel);
+
+  if (current.length === 0 || (choices.some(isWanted) && !current.some(isWanted))) {
+    throw new ExitError(
+      EXIT.failed,
+      `"${name}" has no recent ${kindText(channel)} reading. Check that the sensor is working, ` +
+        "and then try again.",
+    );
+  }
+  return findByNameOrId(current, channel, `reading from "${name}" called`).reading;
 }
 
 /** Stores the offset that makes a sensor agree with a number, or with a sensor next to it. */
@@ -147,11 +161,11 @@ export async function calibrate(
   wanted: string,
   options: { readonly reference: string; readonly kind: string; readonly for: number },
 ): Promise<void> {
-  const { id, settings: old } = await deviceOf(cli, wanted);
+  const { id, name, settings: old } = await deviceOf(cli, wanted);
   const degrees = await cli.degrees();
   const referenceValue = parseReference(options, degrees);
   const referenceDevice =
-    referenceValue !== undefined ? undefined : (await deviceOf(cli, options.reference)).id;
+    referenceValue !== undefined ? undefined : await deviceOf(cli, options.reference);
 
   const values: number[] = [];
   const endMs = performance.now() + options.for * SECOND_MS;
@@ -161,7 +175,7 @@ export async function calibrate(
     // This pause needn't handle Ctrl-C, because the next request then fails and ends the loop.
     if (values.length > 0) await sleep(PAUSE_MS);
     const readings = await fetchReadings(cli);
-    last = findReading(readings, id, options.kind);
+    last = findReading(readings, { id, name }, options.kind);
     values.push(Number(last.value));
     referenceSum += Number(
       referenceDevice ? findReading(readings, referenceDevice, last.kind).value : referenceValue,
@@ -175,11 +189,12 @@ export async function calibrate(
       `Can't calibrate ${kind} readings, because they aren't numbers. Choose another --kind.`,
     );
 
-  const scale = unit === "degC" ? differenceIn(1, degrees) : 1;
+  const differenceText = (value: number) =>
+    unit === "degC" ? quantity(differenceIn(value, degrees), `°${degrees}`) : quantity(value, unit);
   const spread = Math.max(...values) - Math.min(...values);
   if (isKind(kind) && spread > (KINDS[kind].spreadMax ?? Infinity)) {
-    const change = quantity(spread * scale, unit === "degC" ? `°${degrees}` : unit);
-    const problem = `The reading from ${id} changed by ${change} during calibration`;
+    const change = differenceText(spread);
+    const problem = `The reading from "${name}" changed by ${change} during calibration`;
     throw new ExitError(
       EXIT.failed,
       `${problem}. Leave the sensor to settle for an hour, then try again.`,
@@ -192,13 +207,13 @@ export async function calibrate(
   const offset = settings.offsets?.[channel] ?? 0;
   await cli.api.send("PATCH", `/v1/devices/${id}`, { offsets: { [channel]: offset } });
 
-  const added = terminalFormats("LC_NUMERIC").number(offset * scale, 3);
+  const added = differenceText(offset);
   const shownText = quantity(shown, unit, degrees);
   const referenceText = quantity(reference, unit, degrees);
   const before = `The sensor read ${shownText} and the reference was ${referenceText}`;
   cli.report(
     { id, channel, unit, offset },
-    `${before}. ${id} now has a ${kind} offset of ${added}.\n`,
+    `${before}. The ${kindText(kind)} offset of "${name}" is now ${added}.\n`,
   );
 }
 
@@ -210,7 +225,9 @@ function parseReference(
   const [, digits, unit] = /^(-?\d+(?:[.,]\d+)?) ?°?([CF])?$/.exec(reference.toUpperCase()) ?? [];
   if (digits === undefined) return undefined;
 
-  if (kind === "temperature" && degrees === "F" && unit === undefined) {
+  // The option can also name a channel, such as `desk.temperature`.
+  const isTemperature = /(?:^|\.)temperature$/i.test(kind);
+  if (isTemperature && degrees === "F" && unit === undefined) {
     throw new ExitError(
       EXIT.usage,
       `Add a unit to the reference value, such as ${digits}F or ${digits}C.`,
@@ -239,5 +256,8 @@ export async function chooseChannel(
     const patch = patchBetween(settings, withChannel(settings, kind, used)) ?? {};
     await cli.api.send("PATCH", `/v1/devices/${id}`, patch);
   }
-  cli.report({ id, kind, channel: used }, `"${name}" now uses the channel ${used} for ${kind}.\n`);
+  cli.report(
+    { id, kind, channel: used },
+    `"${name}" now uses the channel ${used} for ${kindText(kind)}.\n`,
+  );
 }

@@ -21,6 +21,11 @@ export const commands = {
       example: "watercooler up --config ./watercooler.yaml",
       json: "print the Pi's details as JSON when it is ready",
     })
+      .option(
+        "--port <port>",
+        `the port for the dashboard (default: the configured or last used port, or ${API_PORT})`,
+        wholeNumber(1, PORT_MAX),
+      )
       .option("--new", "on first start, create a new office even if the network already has one")
       .option(
         "--join <code>",
@@ -73,6 +78,7 @@ export const commands = {
 } satisfies CommandFile;
 
 interface UpOptions extends LocalOptions {
+  readonly port?: number;
   readonly new?: true;
   readonly join?: string;
   readonly scan?: true;
@@ -87,7 +93,11 @@ async function up(cli: Cli, options: UpOptions): Promise<number> {
 
   const { config, warnings } = await load(cli, options);
   for (const line of warnings) cli.stderr(`warning: ${line}\n`);
-  const complete = withCertificate(withScan(config, options));
+  if (options.port !== undefined && config.api.listen === "") {
+    throw new ExitError(EXIT.usage, "You can't use --port, because api.listen is off.");
+  }
+
+  const complete = withCertificate(withOptions(config, options));
   if (!complete.ok) throw new ExitError(EXIT.badConfiguration, complete.error);
 
   if (options.new || options.join !== undefined) {
@@ -101,14 +111,27 @@ async function up(cli: Cli, options: UpOptions): Promise<number> {
   };
   return cli.runNode(initialConfig, {
     onReady: cli.json ? cli.printJson : undefined,
-    onSetup: (link) => void import("../../qr.ts").then((qr) => cli.stdout(qr.setupText(link))),
+    onSetup: (link) => void import("../../qr.ts").then((qr) => cli.stdout(qr.setupText(link, cli))),
     reload: async () => {
       const loaded = await tryLoad(cli, options);
       if (!loaded.ok) return loaded;
-      const next = withCertificate(withScan(loaded.value.config, options));
+      const next = withCertificate(withOptions(loaded.value.config, options));
       return next.ok ? next : err([next.error]);
     },
   });
+}
+
+/** Applies the options that override the configuration file. */
+function withOptions(config: Config, options: UpOptions): Config {
+  return withPort(withScan(config, options), options);
+}
+
+/** `--port` only replaces the port of `api.listen`, so that it never exposes a private API. */
+function withPort(config: Config, { port }: UpOptions): Config {
+  if (port === undefined) return config;
+
+  const listen = config.api.listen.replace(/\d+$/, String(port));
+  return { ...config, api: { ...config.api, listen } };
 }
 
 /** `--scan` implies `neighbours.scan: yes`. */

@@ -31,7 +31,7 @@ import { defineUpdateActions } from "./updates.ts";
 
 const LOST_OPTION = ["--lost", "for a lost or stolen Pi, also revoke all open join codes"] as const;
 
-const ADVICE_AFTER_LOSS =
+const STEPS_AFTER_LOSS =
   "\nAll open join codes have been revoked. Anyone who has the Pi's SD card can read the secrets " +
   "on it. Change your Wi-Fi password, the login password of your Pis, and the passwords of your " +
   "integrations, devices and administrators. Then check the list again with " +
@@ -115,7 +115,7 @@ async function listCodes(cli: Cli): Promise<void> {
   const table = cli.table(codes, [
     { title: "ID", cell: ({ id }) => id },
     { title: "USED", cell: ({ used, uses }) => `${used} of ${uses}` },
-    { title: "STATE", cell: ({ state }) => state },
+    { title: "STATE", cell: ({ state }) => state.replace("-", " ") },
     { title: "EXPIRES", cell: ({ expires_at }) => localTime(expires_at) },
     { title: "CREATED BY", cell: ({ created_by }) => created_by.name },
   ]);
@@ -239,7 +239,7 @@ async function removePi(
   cli.report(
     { id, name, successor: successor?.id ?? null, full_access: review.items },
     `${handover}Permanently removed ${removed}. Its history and any settings that were changed ` +
-      `through it are kept.\n\n${review.text}${lost ? ADVICE_AFTER_LOSS : ""}`,
+      `through it are kept.\n\n${review.text}${lost ? STEPS_AFTER_LOSS : ""}`,
   );
 }
 

@@ -175,5 +175,5 @@ async function restart(cli: Cli, wanted: string): Promise<void> {
   }
 
   await cli.api.send("POST", `/v1/nodes/${pi.id}/restart`);
-  cli.report({ id: pi.id, name: pi.name }, `Asked ${wanted} to restart.\n`);
+  cli.report({ id: pi.id, name: pi.name }, `Asked ${pi.name} to restart.\n`);
 }

@@ -2,9 +2,11 @@
 // on different Pis, only one change wins. The other can be restored or dismissed here.
 
 import * as v from "valibot";
+import type { Degrees } from "#base/language/degrees";
 import { type ConflictDocument, conflictSchema } from "#office/conflicts/schemas";
+import { conflictTitle } from "#office/conflicts/shared/title";
 import type { Cli } from "../../cli.ts";
-import { localTime } from "../../format.ts";
+import { localTime, terminalFormats } from "../../format.ts";
 import { apiAction, type DefineCommand } from "../../options.ts";
 
 const PATH = "/v1/conflicts";
@@ -22,7 +24,9 @@ export const addConflictCommands: DefineCommand = (settings, run) => {
 
 async function list(cli: Cli): Promise<void> {
   const conflicts = await cli.api.get(PATH, v.array(conflictSchema));
-  cli.report(conflicts, conflicts.map(describe).join("\n") || "There are no conflicts.\n");
+  const degrees = await cli.degrees();
+  const entries = conflicts.map((conflict) => describe(conflict, degrees));
+  cli.report(conflicts, entries.join("\n") || "There are no conflicts.\n");
 }
 
 async function restore(cli: Cli, id: string): Promise<void> {
@@ -35,15 +39,14 @@ async function dismiss(cli: Cli, id: string): Promise<void> {
   cli.report({ id }, "Dismissed the conflict. The current value stays in effect.\n");
 }
 
-function describe(conflict: ConflictDocument): string {
-  const { id, key, name, field, kept, lost } = conflict;
-  const subject = name === "" ? key : `${name} (${key})`;
+function describe(conflict: ConflictDocument, degrees: Degrees): string {
+  const { id, kept, lost } = conflict;
   const show = (value: unknown) =>
     conflict.is_private ? "a private value" : (JSON.stringify(value) ?? "no value");
   const current = conflict.is_deleted ? "deleted" : show(kept.value);
 
   const lines = [
-    field === "" ? subject : `${subject}: ${field}`,
+    conflictTitle(conflict, terminalFormats("LC_NUMERIC"), degrees),
     `  In effect:   ${current}, by ${kept.by} at ${localTime(kept.at)}`,
     `  Not applied: ${show(lost.value)}, by ${lost.by} at ${localTime(lost.at)}`,
     `  To keep it as it is, run: watercooler settings conflicts dismiss ${id}`,

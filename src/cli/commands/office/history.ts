@@ -13,10 +13,10 @@ import {
 import { summarisePoints } from "#office/history/shared/point-figures";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
-import { localClock, localDate, localTime, quantity } from "../../format.ts";
+import { kindText, localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile, parseSeconds } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
-import { recordedDeviceId } from "../devices/lookup.ts";
+import { deviceNames, recordedDeviceId } from "../devices/lookup.ts";
 import { addImportCommands } from "./history-import.ts";
 
 const TIME_EXAMPLES = "such as 2026-11-21T08:00:00Z or -7d (7 days before its end)";
@@ -90,8 +90,9 @@ async function history(
   if (room === undefined) return printRooms(await cli.api.get(path, officeHistorySchema), cli);
 
   const document = await cli.api.get(path, historySchema);
-  const title = document.room && (await roomNames(cli))(document.room);
-  cli.stdout(chart({ ...document, ...(title && { room: title }) }, await cli.degrees(), cli));
+  const nameOf = await (options.device ? deviceNames(cli) : roomNames(cli));
+  const name = nameOf((options.device ? document.device : document.room) ?? room);
+  cli.stdout(chart(name, document, await cli.degrees(), cli));
 }
 
 async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<void> {
@@ -103,7 +104,7 @@ async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<vo
     );
 
   const span = `from ${localTime(from)} to ${localTime(to)}`;
-  if (rooms.length === 0) return cli.stdout(`All rooms, ${kind}: no readings ${span}\n`);
+  if (rooms.length === 0) return cli.stdout(`No room has ${kindText(kind)} readings ${span}.\n`);
 
   const degrees = await cli.degrees();
   const rows = rooms.map(({ name, points }) => ({ name, ...summarisePoints(points) }));
@@ -112,7 +113,7 @@ async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<vo
     title: figure.toUpperCase(),
     cell: (row: (typeof rows)[number]) => valueText(row[figure], unit, degrees),
   }));
-  cli.stdout(`All rooms, ${kind}, ${span}\n`);
+  cli.stdout(`All rooms, ${kindText(kind)}, ${span}\n`);
   cli.stdout(cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns]));
 }
 
@@ -125,12 +126,12 @@ function buildQuery(kind: string, { from, to, step }: HistoryOptions): URLSearch
   return query;
 }
 
-function chart(document: HistoryDocument, degrees: Degrees, cli: Cli): string {
-  const { room, device, kind, unit, from, to, points } = document;
-  const title = `${room ?? device}, ${kind}`;
+function chart(name: string, document: HistoryDocument, degrees: Degrees, cli: Cli): string {
+  const { kind, unit, from, to, points } = document;
+  const title = `${name}, ${kindText(kind)}`;
   const latest = points.at(-1);
   if (latest === undefined) {
-    return `${title}: no readings from ${localTime(from)} to ${localTime(to)}\n`;
+    return `${name} has no ${kindText(kind)} readings from ${localTime(from)} to ${localTime(to)}.\n`;
   }
 
   const text = (value: number) => valueText(value, unit, degrees);

@@ -73,7 +73,7 @@ async function listPeople(cli: Cli, { building }: { readonly building?: string }
     ...(people.some((person) => person.building) ? [buildingColumn] : []),
     { title: "SINCE", cell: since },
     { title: "ROOM", cell: (person) => (person.room ? titleOf(person.room) : ""), dropRank: 3 },
-    { title: "DEVICE", cell: (person) => latestDevice(person)?.mac ?? "-", dropRank: 1 },
+    { title: "MAC", cell: (person) => latestDevice(person)?.mac ?? "-", dropRank: 1 },
     { title: "NOTE", cell: notes },
   ]);
   cli.stdout(text);
@@ -119,8 +119,7 @@ async function add(cli: Cli, name: string, mac: string): Promise<void> {
 
 const PRIVATE_ADDRESS_NOTE =
   "This is a private MAC address, so the phone or laptop may change it. To stay registered, " +
-  "its\n" +
-  "owner should open the dashboard on it now, and again whenever the address changes.\n";
+  "its owner should open the dashboard on it now, and again whenever the address changes.\n";
 
 async function rename(cli: Cli, person: string, name: string): Promise<void> {
   const found = await findPerson(cli, person);

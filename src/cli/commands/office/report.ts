@@ -92,9 +92,11 @@ async function reportText(document: ReportDocument, cli: Cli): Promise<string> {
   return `${reportSummary(document, terminalFormats("LC_TIME"))}
 
 ${cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns])}
-BAD AIR is time above ${limits.co2_ppm} ppm. WARM is time above ${warm}.
-COLD is time below ${cold}. A room can have its own comfort range.
+BAD AIR is the time with CO₂ above ${limits.co2_ppm} ppm. WARM is the time above ${warm}.
+COLD is the time below ${cold}. A room can have its own comfort range.
 The limits apply during working hours and whenever a room is in use.
-USE covers working hours only. An empty cell means that there is no data.
+DATA is the share of the period that has readings. USE covers working hours only.
+(EMPTY) is the part of the previous column during which no one was in the room.
+An empty cell means that there is no data.
 `;
 }

@@ -9,7 +9,7 @@ import { canonicalMac } from "#base/mac";
 import { SECOND_MS } from "#base/time/time";
 import { type ReceivedDocument, receivedSchema, reporterSchema } from "#office/network/schemas";
 import type { Cli } from "../../cli.ts";
-import { localTime } from "../../format.ts";
+import { countOf, localTime } from "../../format.ts";
 import { apiAction, parseSeconds, type RunWork } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";
 
@@ -85,9 +85,12 @@ async function report(cli: Cli, options: ReportOptions): Promise<number> {
     };
   }
 
-  const counts = `${total.accepted} accepted, ${total.rejected} rejected`;
-  const skipped = total.skipped > 0 ? `, ${total.skipped} skipped as stale or permanent` : "";
-  cli.report(total, `Reported as "${total.reporter}": ${counts}${skipped}.\n`);
+  const sentences = [
+    `Reported ${countOf(total.accepted, "host")} as "${total.reporter}".`,
+    total.skipped > 0 && `Skipped ${countOf(total.skipped, "stale or permanent record")}.`,
+    total.rejected > 0 && `The Pi rejected ${countOf(total.rejected, "line")}.`,
+  ];
+  cli.report(total, `${sentences.filter(Boolean).join(" ")}\n`);
   return total.rejected === 0 ? EXIT.done : EXIT.failed;
 }
 

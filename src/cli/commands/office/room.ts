@@ -9,7 +9,7 @@ import { feedCheckSchema } from "#office/calendars/schemas";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import type { Cli } from "../../cli.ts";
-import { ago, formatReading, quantity, roomTitle } from "../../format.ts";
+import { ago, countOf, formatReading, kindText, quantity, roomTitle } from "../../format.ts";
 import { apiAction, type DefineCommand } from "../../options.ts";
 import { problemLine } from "../../problem-line.ts";
 import { readLine } from "../../prompt.ts";
@@ -114,10 +114,9 @@ async function show(cli: Cli, path: string, document: unknown): Promise<void> {
 async function askForCalendarAddress(cli: Cli): Promise<string> {
   const address = (await readLine("Calendar address", "hidden")).trim();
   const found = await cli.api.post("/v1/calendars/check", { address }, feedCheckSchema);
-  const skipped = found.skipped > 0 ? ` Events that couldn't be read: ${found.skipped}.` : "";
-  cli.stderr(
-    `Connected to the calendar. Bookings in the next 7 days: ${found.bookings}.${skipped}\n`,
-  );
+  const skipped = found.skipped > 0 ? ` ${countOf(found.skipped, "event")} couldn't be read.` : "";
+  const bookings = countOf(found.bookings, "booking");
+  cli.stderr(`Connected to the calendar, which has ${bookings} in the next 7 days.${skipped}\n`);
   return address;
 }
 
@@ -184,7 +183,7 @@ function readingTable(cli: Cli, { readings, targets }: RoomDocument, degrees: De
   });
 
   return cli.table(rows, [
-    { title: "KIND", cell: ({ kind }) => kind },
+    { title: "KIND", cell: ({ kind }) => kindText(kind) },
     { title: "VALUE", cell: ({ kind, now }) => (now ? formatReading(kind, now, degrees) : "-") },
     { title: "TARGET", cell: ({ target: to }) => (to ? quantity(to.value, to.unit, degrees) : "") },
     { title: "UPDATED", cell: ({ now }) => (now ? ago(now.age_s) : "-") },

@@ -5,7 +5,7 @@ import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, KINDS } from "#base/readings/kind";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
-import { ago, formatReading, roomTitle } from "../../format.ts";
+import { ago, formatReading, kindText, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
 import { addRoomCommands, stateText } from "./room.ts";
@@ -83,7 +83,7 @@ function newestAge(readings: RoomDocument["readings"]): string {
 
 function note(readings: RoomDocument["readings"]): string {
   const entries = Object.entries(readings);
-  const staleKinds = entries.filter(([, { stale }]) => stale).map(([kind]) => kind);
+  const staleKinds = entries.filter(([, { stale }]) => stale).map(([kind]) => kindText(kind));
   const notes = staleKinds.length === 0 ? [] : [`stale: ${staleKinds.join(", ")}`];
   if (entries.some(([, { simulated }]) => simulated)) notes.push("simulated");
   return notes.join("; ");

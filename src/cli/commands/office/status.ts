@@ -65,7 +65,7 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     verbose && mesh.connections.length > 0 ? connectionTable(mesh, nodes, cli) : "",
     verbose ? versionAndSyncText(self, mesh) : "",
     hint === undefined ? "" : `${hint}\n`,
-    access?.setup_link ? (await import("../../qr.ts")).setupText(access.setup_link) : "",
+    access?.setup_link ? (await import("../../qr.ts")).setupText(access.setup_link, cli) : "",
   ];
   cli.stdout(parts.filter((part) => part !== "").join("\n"));
 }
@@ -113,8 +113,16 @@ function versionAndSyncText({ version }: SelfDocument, { digest }: MeshDocument)
   return `Watercooler ${version}\n${sync}\n`;
 }
 
+const SYSTEM_LABELS = {
+  chat: "Chat",
+  notifications: "Notifications",
+  mqtt: "MQTT",
+  influx: "InfluxDB",
+  heartbeat: "Heartbeat",
+};
+
 function integrationLine({ system, name, detail }: IntegrationDocument): string {
-  return `${system} ${name}: ${detail}\n`;
+  return `${SYSTEM_LABELS[system]} (${name}): ${detail}\n`;
 }
 
 /** The cell for each state. The table is sorted in this order. */

@@ -10,7 +10,7 @@ import { roomSchema, roomTargetSchema } from "#office/rooms/schemas";
 import { parseTarget } from "#office/rooms/shared/target-value";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
-import { forShell, quantity, roomTitle } from "../../format.ts";
+import { forShell, kindText, quantity, roomTitle } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { displayRoomName, resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { fetchThermostats, thermostatText } from "./thermostats.ts";
@@ -48,7 +48,7 @@ async function listTargets(cli: Cli): Promise<void> {
 
   const table = cli.table(targets, [
     { title: "ROOM", cell: ({ room }) => titleOf(room) },
-    { title: "KIND", cell: ({ kind }) => kind },
+    { title: "KIND", cell: ({ kind }) => kindText(kind) },
     { title: "TARGET", cell: ({ value, unit }) => quantity(value, unit, degrees) },
   ]);
   const none =
@@ -128,13 +128,13 @@ export async function setTarget(
     ? thermostatText(thermostat, degrees, roomTitle(existing ?? { room, name: "" }))
     : "";
   if (value.value === null) {
-    const cleared = `Cleared the ${kind} target for ${name}.\n`;
+    const cleared = `Cleared the ${kindText(kind)} target for ${name}.\n`;
     return cli.report({ room, kind, value: null }, cleared + note);
   }
 
   const stored = await cli.api.get(targetPath, roomTargetSchema);
   const amount = quantity(stored.value, stored.unit, degrees);
-  const shown = `Set the ${kind} target for ${name} to ${amount}`;
+  const shown = `Set the ${kindText(kind)} target for ${name} to ${amount}`;
   const roomArgument = roomKey(name) === room ? room : forShell(name);
   const comfort =
     "To make this the comfort temperature, run: " +

@@ -20,7 +20,7 @@ import { sensorName } from "#office/rooms/shared/sensor-name";
 import { drawBars } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { unreachable } from "../../client.ts";
-import { formatReading, localSeconds, roomTitle } from "../../format.ts";
+import { formatReading, kindText, localSeconds, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom } from "../../room-names.ts";
 import { whyUnknown } from "./unknown-reason.ts";
@@ -206,7 +206,7 @@ function printRooms(
       const columns = [
         time,
         roomTitle({ room, name: label }),
-        kind,
+        kindText(kind),
         state,
         source,
         trend(key, at, value),

@@ -6,6 +6,7 @@ import { KIND_NAMES, UNITS, unitOf } from "#base/readings/kind";
 import { kindOfName } from "#base/readings/parse-value";
 import { unknownName } from "#base/text/nearest";
 import type { Cli } from "../../cli.ts";
+import { countOf, formatReading, kindText } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { hasKeyboard } from "../../prompt.ts";
 import { displayRoomName, resolveTypedRoom, visibleRoom } from "../../room-names.ts";
@@ -74,9 +75,12 @@ async function send(cli: Cli, words: readonly string[], options: GivenFields): P
 
 /** Describes how a reading was understood, including the default unit if none was given. */
 function describeReading({ kind, value, unit }: SentReading): string {
-  if (kind === "leak") return `leak ${value ? "wet" : "dry"}`;
-  if (kind === "contact") return `contact ${value ? "closed" : "open"}`;
-  return `${kind} ${value} ${unit ?? UNITS[unitOf(kind)].symbol}`.trim();
+  const symbol = unit ?? UNITS[unitOf(kind)].symbol;
+  const isState = unitOf(kind) === "boolean";
+  const shown = isState
+    ? formatReading(kind, { value: Boolean(value), unit: "boolean" })
+    : `${value} ${symbol}`;
+  return `${kindText(kind)} ${shown}`.trim();
 }
 
 async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
@@ -98,8 +102,15 @@ async function sendInput(cli: Cli, given: GivenFields): Promise<number> {
   });
   await stream.send(process.stdin, given);
 
-  const { sent, late, failed } = stream.counts;
-  const history = late > 0 ? ` (${late} into the history)` : "";
-  cli.report(stream.counts, `Readings: ${sent} sent${history}, ${failed} failed\n`);
-  return failed === 0 ? EXIT.done : EXIT.failed;
+  cli.report(stream.counts, `${describeCounts(stream.counts)}\n`);
+  return stream.counts.failed === 0 ? EXIT.done : EXIT.failed;
+}
+
+function describeCounts({ sent, late, failed }: ReadingStream["counts"]): string {
+  const sentences = [
+    `Sent ${countOf(sent, "reading")}.`,
+    late > 0 && `${countOf(late, "older reading")} only went into the history.`,
+    failed > 0 && `${countOf(failed, "reading")} couldn't be sent.`,
+  ];
+  return sentences.filter(Boolean).join(" ");
 }

@@ -4,7 +4,9 @@ import { type Degrees, differenceIn } from "#base/language/degrees";
 import type { Formats } from "#base/language/formats";
 import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
+import { KINDS, type Kind } from "#base/readings/kind";
 import { COMFORT_FIELDS, COMFORT_KINDS } from "#config/shared/comfort-range";
+import { RULE_DAYS } from "#config/shared/rule";
 import { sectionOf } from "./settings-pages.ts";
 
 /** Each `path` names a setting, such as `presence.away_after`. */
@@ -54,6 +56,16 @@ export function kindOfSetting(path: string): "temperature" | "humidity" | "co2" 
   if (limit !== undefined) return COMFORT_KINDS[limit];
 
   return /^thermostat\.|\.temperature_offset$/.test(path) ? "temperature" : undefined;
+}
+
+/** Translates a choice, such as a weekday or a kind of reading. An unknown one stays unchanged. */
+export function settingWord(choice: string, formats: Formats): string {
+  const day = (RULE_DAYS as readonly string[]).indexOf(choice);
+  if (day >= 0) return formats.weekday(day, "short");
+
+  const t = textsIn(formats.language, "settings");
+  if (Object.hasOwn(KINDS, choice)) return t(`${choice as Kind}.title`, { ns: "kinds" });
+  return optionalText(t, "words", choice) ?? choice;
 }
 
 /** Removes the ID of a rule or destination from a path, because all items share their texts. */

@@ -181,8 +181,8 @@ test("the guide's scripts report the phones of a VLAN without a Pi", { skip }, a
 
   const command = fromGuide("| watercooler network report");
   assert.match(onPi("false | watercooler network report").stderr, /The report was ignored/);
-  assert.match(onPi(command).stdout, /1 accepted, 0 rejected/);
+  assert.match(onPi(command).stdout, /Reported 1 host as "[^"]+"\.\n/);
   const withMistake = onPi(command.replace('echo "', 'printf "\\nnonsense\\n%s" "'));
-  assert.match(withMistake.stdout, /1 accepted, 1 rejected/);
+  assert.match(withMistake.stdout, /Reported 1 host .* rejected 1 line\./);
   assert.deepEqual([withMistake.status, /line \d+/.exec(withMistake.stderr)?.[0]], [1, "line 2"]);
 });
