@@ -52,6 +52,11 @@ test("chat answers use the office's unit", async (context) => {
   assert.match(await reply("kitchen temp", { office: { temperature_unit: "F" } }), /Fahrenheit/);
 });
 
+test("the chat bot links to the dashboard if it can't answer", async (context) => {
+  const reply = await replierOf(context);
+  assert.match(await reply("which batteries need replacing"), /: https?:\/\/[^/]+\/#\/devices$/);
+});
+
 test("answers contain names only if this is configured, and notify nobody", async (context) => {
   const reply = await replierOf(context);
   for (const question of ["who's in?", "where is ana", "quem está?"]) {

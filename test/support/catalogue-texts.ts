@@ -36,7 +36,8 @@ export function textPattern<Name extends keyof Catalogues>(
   const template = t(key, { count, skipInterpolation: true, defaultValue: "" });
 
   assert.ok(template, `${catalogue} has no text ${String(key)}`);
-  for (const name of Object.keys(figures)) {
+  // A count can select the plural form without appearing in it.
+  for (const name of Object.keys(figures).filter((figure) => figure !== "count")) {
     assert.ok(template.includes(`{{${name}}}`), `"${template}" has no placeholder ${name}`);
   }
 

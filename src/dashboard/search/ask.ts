@@ -19,6 +19,7 @@ export const QUESTION_LENGTH_MAX = 240;
 const TYPING_PAUSE_MS = 250;
 
 interface Reply extends Pick<AnswerDocument, "answer" | "suggestions"> {
+  readonly link?: AnswerDocument["link"];
   readonly isUnderstood?: boolean;
   readonly offer?: Offer;
 }
@@ -37,7 +38,7 @@ const NO_REPLY: Reply = { answer: "" };
  * the user types, `ask` to submit a question, and `accept` to carry out an offer.
  */
 export function useQuestions(locale: Locale) {
-  const [{ answer, suggestions = [], offer }, setReply] = useState(NO_REPLY);
+  const [{ answer, suggestions = [], link, offer }, setReply] = useState(NO_REPLY);
   const user = useUser();
   // Requests are numbered, so that a late reply to an earlier one can be ignored.
   const latest = useRef(0);
@@ -74,7 +75,7 @@ export function useQuestions(locale: Locale) {
     if (requestId === latest.current) setReply({ answer: result });
   };
 
-  return { answer, suggestions, offer, ask, complete, accept };
+  return { answer, suggestions, link, offer, ask, complete, accept };
 }
 
 function queryOf(question: string, { settings: { language, degrees }, format }: Locale) {
@@ -94,10 +95,10 @@ async function fetchAnswer(question: string, locale: Locale, user?: User): Promi
   const offer = createOffer(document, locale);
   if (offer !== undefined) return { answer: locale.t("pressToDo"), isUnderstood: true, offer };
 
-  const { answer, suggestions = [], intent, alternative } = document;
+  const { answer, suggestions = [], intent, alternative, link } = document;
   if (alternative) return { answer, isUnderstood: true, offer: targetOffer(alternative, locale) };
 
-  return { answer, suggestions, isUnderstood: intent !== "unknown" };
+  return { answer, suggestions, link, isUnderstood: intent !== "unknown" };
 }
 
 /** Whether an answer proposes a change that a visitor can't make. */
@@ -130,7 +131,7 @@ function createOffer(answer: AnswerDocument, locale: Locale): Offer | undefined 
   if (target !== undefined) return targetOffer(target, locale);
   if (desired === undefined) return undefined;
 
-  const names = { room: roomName(desired.room), actuator: desired.actuator };
+  const names = { room: roomName(desired.room), actuator: desired.name };
   const action = t(desired.state === "on" ? "offers.actuatorOn" : "offers.actuatorOff", names);
   const span = desired.for && format.span(Number.parseFloat(desired.for));
   const label = span ? t("offers.for", { action, span }) : action;

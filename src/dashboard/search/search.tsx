@@ -73,7 +73,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const problems = useProblems();
   const [text, setText] = useState("");
   const [selectedIndex, setSelectedIndex] = useState<number | undefined>(undefined);
-  const { answer, suggestions, offer, ask, complete, accept } = useQuestions(locale);
+  const { answer, suggestions, link, offer, ask, complete, accept } = useQuestions(locale);
   const input = useRef<HTMLInputElement>(null);
   const [devices] = usePolled<DeviceDocument[]>("/v1/devices", DEVICES_MS, []);
 
@@ -194,6 +194,11 @@ function SearchPanel({ office }: { office: LiveOffice }) {
         {found.length === 0 && answer === "" && !isEmpty && <p class="muted">{t("enterAsks")}</p>}
         {/* Below the list, so that a late suggestion moves nothing. */}
         {!isEmpty && questions}
+        {link && (
+          <a class="answer-link" href={link.path.replace("/#", "#")} onClick={close}>
+            {link.text}
+          </a>
+        )}
       </div>
     </div>
   );

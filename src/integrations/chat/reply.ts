@@ -22,11 +22,21 @@ export async function replyTo(
 
   const names = view.people.map(({ person }) => person);
   const options = { ...config.office, degrees: config.office.temperature_unit };
-  const { answer, suggestions = [] } = await answerQuestion(question || "help", view, options);
-  return withoutMentions(
+  const {
+    answer,
+    suggestions = [],
+    link,
+  } = await answerQuestion(question || "help", view, options);
+  const text = withoutMentions(
     [answer, ...suggestions.map((suggestion) => `• ${suggestion}`)].join("\n"),
     names,
   );
+
+  const url = services.office.dashboardUrl();
+  if (link === undefined || url === undefined) return text;
+
+  // The address is added last, because an invisible joiner inside it would break the link.
+  return `${text}\n${withoutMentions(link.text, names)}: ${url}${link.path}`;
 }
 
 /** Removes URLs and mentions from problems, in the same way as for notifications. */

@@ -4,7 +4,6 @@
 
 import { seconds } from "#feature/fields";
 import { answerActuator, answerSwitch } from "./answers/actuators.ts";
-import { answerAdvice } from "./answers/advice.ts";
 import { answerEnergy } from "./answers/energy.ts";
 import {
   answerDevice,
@@ -21,8 +20,10 @@ import type { Answering, Lines, SentenceName } from "./answers/phrasing.ts";
 import { Phrasing } from "./answers/phrasing.ts";
 import { answerBookings, answerFind, answerOccupancy, answerWho } from "./answers/presence.ts";
 import { answerCompare, answerExtreme, answerReading, answerRoom } from "./answers/readings.ts";
+import { answerRecommendation } from "./answers/recommendations.ts";
 import { answerSetTarget, answerTarget } from "./answers/targets.ts";
 import type { Intent, IntentOfType } from "./intent.ts";
+import { chooseLink } from "./links.ts";
 import { type Parsed, Parser } from "./reading/parse.ts";
 import { placesOf, restrictToScope } from "./reading/scope.ts";
 import { is } from "./reading/sentence.ts";
@@ -67,12 +68,17 @@ export async function answerQuestion(
   if (office.isReadOnly && (first?.target ?? first?.thermostat ?? first?.alternative))
     texts.push(phrasing.text("needsLink"));
 
+  // Answers only cover today's bookings, so they always link to the page that has the others.
+  const isComplete = isAnswered && !phrasing.hasOmissions && intent.type !== "bookings";
+  const link = isComplete ? undefined : chooseLink(terms, office, phrasing);
+
   return {
     answer: texts.join("\n"),
     intent: intent.type,
     ...(ageMs !== undefined && { age_s: seconds(ageMs) }),
     ...(sources.length > 0 && { sources }),
     ...(suggestions.length > 0 && { suggestions }),
+    ...(link && { link }),
     ...(first?.switch && { switch: first.switch }),
     ...(first?.thermostat && { thermostat: first.thermostat }),
     ...(first?.target && { target: first.target }),
@@ -140,7 +146,7 @@ const ANSWERS: Answers = {
   room: answerRoom,
   extreme: answerExtreme,
   compare: answerCompare,
-  advice: answerAdvice,
+  recommendation: answerRecommendation,
   past: answerPast,
   since: answerSince,
   visits: answerVisits,

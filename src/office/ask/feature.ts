@@ -39,6 +39,7 @@ export const askFeature: Feature<AskServices> = {
       problems: () => use(alertsFeature).list(),
       network: () => network.list(),
       subnets: () => network.subnets(),
+      dashboardUrl: () => context.officeUrl() ?? context.urls()[0],
       zone: () => officeWeek(replica).zone,
       halfLifeMs: () => use(settingsFeature).now.occupancy.halfLifeMs,
       bookings: () => use(calendarsFeature).list(),

@@ -63,9 +63,9 @@ export type Intent =
       readonly rooms: readonly string[];
       readonly isYesNo: boolean;
     }
-  /** A request for advice, such as "should I open a window?" or "I'm cold". */
+  /** A request for a recommendation, such as "should I open a window?" or "I'm cold". */
   | {
-      readonly type: "advice";
+      readonly type: "recommendation";
       readonly about: "window" | "closing" | "heating" | "feeling";
       readonly kind: Kind;
       readonly side: Side;
@@ -193,7 +193,7 @@ export const INTENT_NAMES = [
   "room",
   "extreme",
   "compare",
-  "advice",
+  "recommendation",
   "past",
   "since",
   "visits",

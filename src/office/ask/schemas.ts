@@ -17,6 +17,7 @@ export const answerSchema = v.object({
       v.object({
         room: v.string(),
         actuator: v.string(),
+        name: v.string(),
         state: word(["on", "off"]),
         for: v.exactOptional(v.string()),
       }),
@@ -41,6 +42,11 @@ export const answerSchema = v.object({
   suggestions: optionalField(
     list(v.string()),
     "Up to three questions to try instead, if the question couldn't be answered.",
+  ),
+  link: optionalField(
+    v.object({ text: v.string(), path: v.string() }),
+    "The dashboard page to open if the answer is missing or incomplete. Append `path` to the " +
+      "address of any Pi.",
   ),
   sources: optionalField(list(nodeId), "The Pis that provided the readings."),
 });

@@ -87,6 +87,8 @@ interface OfficeReader {
   problems(): readonly Problem[];
   network(): readonly HostDocument[];
   subnets(): readonly SubnetDocument[];
+  /** Returns the address for links in answers, or undefined if this Pi serves no dashboard. */
+  dashboardUrl(): string | undefined;
   zone(): string;
   halfLifeMs(): Millis;
   readonly report: AskView["report"];

@@ -52,22 +52,22 @@ test("an answer explains why data is missing", async () => {
   const silentSensor = office({ nodes: [node(1, "kitchen-pi")] }, [stale]);
   assert.equal(
     await ask("kitchen temp", silentSensor),
-    "I don't know, because the sensor kitchen-pi/climate in kitchen hasn't sent a valid " +
+    "I don't know, because the sensor “climate” in Kitchen hasn't sent a valid " +
       "reading for 4 minutes. The last reading was 21.5 degrees.",
   );
 
   const lost = node(1, "kitchen-pi", { state: "offline", ageMs: 180_000 });
   assert.equal(
     await ask("kitchen temp", office({ nodes: [lost] }, [stale])),
-    "I don't know, because kitchen-pi in kitchen has been offline for 3 minutes. " +
+    "I don't know, because kitchen-pi in Kitchen has been offline for 3 minutes. " +
       "The last reading was 21.5 degrees.",
   );
   assert.match(
     await ask("kitchen co2", office({ nodes: [lost] }, [stale])),
-    /kitchen-pi in kitchen has been offline/,
+    /kitchen-pi in Kitchen has been offline/,
   );
 
-  assert.match(await ask("kitchen co2", silentSensor), /no sensor in kitchen measures CO₂/);
+  assert.match(await ask("kitchen co2", silentSensor), /no sensor in Kitchen measures CO₂/);
   assert.match(await ask("co2?", silentSensor), /no sensor in the office measures CO₂/);
   assert.match(await ask("temp", office({ rooms: [] })), /there are no readings yet/);
 });
@@ -80,8 +80,8 @@ test("a room with only stale readings is never the warmest room", async () => {
   ];
   const ask = async (question: string) =>
     (await answerQuestion(question, office({}, readings))).answer;
-  assert.equal(await ask("warmest room"), "The warmest room is lab 1: 23 degrees.");
-  assert.equal(await ask("coldest room"), "The coldest room is lab 2: 19 degrees.");
+  assert.equal(await ask("warmest room"), "The warmest room is Lab 1, at 23 degrees.");
+  assert.equal(await ask("coldest room"), "The coldest room is Lab 2, at 19 degrees.");
 });
 
 test("an answer names people only if the asker has permission", async () => {
@@ -121,8 +121,8 @@ test("an answer never says that the office is empty while someone may still be i
   assert.equal(await ask(officeWithOccupancy(allEmpty)), nobody);
 
   const moving = { ...allEmpty, lab: { ...empty, state: "taken", movedMs: 1_000 } as const };
-  assert.equal(await ask(officeWithOccupancy(moving)), "Yes. Someone is in lab.");
-  assert.equal(await ask(officeWithOccupancy(moving), "can i lock up"), "No. Someone is in lab.");
+  assert.equal(await ask(officeWithOccupancy(moving)), "Yes. Lab is occupied.");
+  assert.equal(await ask(officeWithOccupancy(moving), "can i lock up"), "No. Lab is occupied.");
 
   // The room's state decides, however recent the last motion is.
   const still = { ...allEmpty, lab: { ...empty, movedMs: 20 * MINUTE_MS } };
@@ -131,11 +131,11 @@ test("an answer never says that the office is empty while someone may still be i
   const { lab: _, ...blind } = allEmpty;
   assert.equal(
     await ask(officeWithOccupancy(blind)),
-    `${nobody}\nI can't check lab, because no motion or presence sensor is working there.`,
+    `${nobody}\nI can't check Lab, because no motion or presence sensor is working there.`,
   );
 
   const phone = { ...officeWithOccupancy(allEmpty), people: OFFICE.people };
-  assert.equal(await ask(phone), "Yes. 2 people in the office: Ana and Rui.");
+  assert.equal(await ask(phone), "Yes. 2 people are in the office: Ana and Rui.");
   const guest = await ask({ ...phone, audience: "public" });
   assert.equal(guest, "Yes. At least one registered phone is in the office.");
 });
@@ -147,7 +147,10 @@ test("an answer says whether a room is occupied or probably free, and why", asyn
   const taken = { state: "taken", likelihood: 0.9 } as const;
   const empty = { state: "empty", likelihood: 0 } as const;
 
-  assert.equal(await ask({ ...taken, count: 2, passedMs: 3_000 }), "No. Reception: 2 people.");
+  assert.equal(
+    await ask({ ...taken, count: 2, passedMs: 3_000 }),
+    "No. There are 2 people in Reception.",
+  );
   assert.equal(
     await ask({ ...taken, movedMs: 90_000 }),
     "No. Reception is probably occupied. Motion was last detected 90 seconds ago.",
@@ -160,7 +163,7 @@ test("an answer says whether a room is occupied or probably free, and why", asyn
   const view = office({}, [reading({ kind: "temperature", room: "kitchen" })]);
   assert.match(
     await answerText("is the kitchen free", view),
-    /no sensor in kitchen that detects people/,
+    /no sensor in Kitchen that detects people/,
   );
 });
 
@@ -177,13 +180,13 @@ test("answers use the names that people gave to rooms, and can be about one floo
   assert.equal(await ask("temp werkstatt süd"), "Werkstatt Süd: 26.4 degrees.");
   assert.equal(
     await ask("coldest room on the 3rd floor"),
-    "Floor 3:\nThe coldest room is kitchen: 22.1 degrees.",
+    "Floor 3:\nThe coldest room is Kitchen, at 22.1 degrees.",
   );
-  assert.equal(await ask("is anyone on floor 3"), "Floor 3:\nYes. Someone is in kitchen.");
+  assert.equal(await ask("is anyone on floor 3"), "Floor 3:\nYes. Kitchen is occupied.");
   assert.match(await ask("is anyone on floor 7"), /there are no rooms on that floor/);
   assert.equal(
     await ask("salas livres no piso 3"),
-    "Piso 3:\nProvavelmente livres (1): Werkstatt Süd.",
+    "Piso 3:\n1 sala está provavelmente livre: Werkstatt Süd.",
   );
 });
 
@@ -199,14 +202,20 @@ test("open doors and windows are listed, however the question is put", async () 
     (await answerQuestion(question, { ...OFFICE, rooms })).answer;
 
   for (const question of ["how many windows are open", "any window open"]) {
-    assert.equal(await ask(question), "A door or window is open in lab.", question);
+    assert.equal(await ask(question), "A door or window is open in Lab.", question);
   }
   assert.equal(
     await ask("are all doors closed"),
-    "A door or window is open in lab. The doors and windows are closed in kitchen.",
+    "A door or window is open in Lab. The doors and windows are closed in Kitchen.",
   );
-  assert.equal(await ask("is the kitchen window open"), "No. Kitchen: door or window closed.");
-  assert.equal(await ask("is the kitchen door closed"), "Yes. Kitchen: door or window closed.");
+  assert.equal(
+    await ask("is the kitchen window open"),
+    "No. The doors and windows are closed in Kitchen.",
+  );
+  assert.equal(
+    await ask("is the kitchen door closed"),
+    "Yes. The doors and windows are closed in Kitchen.",
+  );
 });
 
 test("a question about past motion covers all rooms of a large office", async () => {
@@ -224,10 +233,10 @@ test("a question about past motion covers all rooms of a large office", async ()
     return (await answerQuestion("was anyone here yesterday", { ...OFFICE, rooms, chart })).answer;
   };
 
-  assert.match(await ask("room-290"), /^Yes\. Last motion \(yesterday\): room 290 \(yesterday/);
+  assert.match(await ask("room-290"), /^Yes\. The last motion yesterday was in Room 290 at /);
   assert.match(
     await ask("none"),
-    /^No\. No motion was detected in room 0, .+ and 293 more \(yesterday\)\.$/,
+    /^No\. No motion was detected yesterday in Room 0, .+ or 293 more\.$/,
   );
 });
 
@@ -245,7 +254,7 @@ test("a person who was never seen is not reported as seen long ago", async () =>
   const { answer: text, age_s } = await answerQuestion("where is ana", office({ people }));
   assert.match(
     text,
-    /^I don't know whether Ana is in, because the host has never been seen on the network\.$/,
+    /^I don't know whether Ana is in, because their phone has never been seen on the network\.$/,
   );
   assert.equal(age_s, undefined);
 });
@@ -256,7 +265,7 @@ test("days and times in an answer use the office's time zone, not the Pi's", asy
   const wallMs = sinceWallMs + 7 * HOUR_MS;
   const ask = (zone: string) => answerText("who came in first", office({ people, wallMs, zone }));
   assert.match(await ask("Asia/Tokyo"), /Ana \(08:05\)/);
-  assert.match(await ask("America/Lima"), /Ana \(yesterday 18:05\)/);
+  assert.match(await ask("America/Lima"), /Ana \(yesterday at 18:05\)/);
 });
 
 test("an answer about low batteries is based on the list of problems", async () => {
@@ -268,7 +277,7 @@ test("an answer about low batteries is based on the list of problems", async () 
     "any dead battery",
     "que pilhas estão fracas",
   ]) {
-    assert.match(await answerText(question, view), /^Window \(lab\): .*3%.*$/);
+    assert.match(await answerText(question, view), /^Window \(Lab\): .*3%.*$/);
   }
   assert.equal(
     await answerText("batteries in the kitchen", view),

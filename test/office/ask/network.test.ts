@@ -40,8 +40,8 @@ test("a person whom no Pi could see is reported as unknown with the reason, neve
 test("people whose presence is unknown are listed separately from those who are in or away", async () => {
   const people = [...OFFICE.people, ZOE];
   const unsure = en("peopleUnsure", { people: "Zoe" });
-  const away = en("awayList", { people: /Marta [^Z]*/ });
-  const present = en("peopleIn", { count: "2 people" });
+  const away = en("awayList", { people: /Marta [^Z]*/, count: 1 });
+  const present = en("peopleIn", { count: 2 });
 
   assert.match(await ask("who is away", { people }), pattern`^${away}[^Z]*\n${unsure}`);
   assert.match(await ask("who is in", { people }), pattern`^${present}[^]*${unsure}`);
@@ -64,7 +64,7 @@ test("an answer says whether a host is here, gone or unknown", async () => {
     ask("is the printer online", { devices: [{ ...PRINTER, ...overrides }] });
   assert.match(
     await about({ state: "gone" }),
-    pattern`${en("deviceGone")} ${en("seenLast", { when: /\d\d:\d\d/ })}$`,
+    pattern`${en("deviceGone")} ${en("seenLast", { when: /at \d\d:\d\d/ })}$`,
   );
   assert.match(
     await about({ state: "unknown", reason: "never-seen", last_seen: null, ip: null, ips: [] }),

@@ -11,22 +11,22 @@ import { OFFICE } from "./office.ts";
 type Row = readonly [question: string, answer: RegExp];
 
 // The answers that several questions have in common.
-const IN_KITCHEN = en("somebodyIn", { rooms: /kitchen.*/ });
-const AWAY = en("awayList", { people: /Marta.*/ });
-const AWAY_PT = pt("awayList", { people: /Marta.*/ });
-const TRY_LAB = en("findRoomWith", { room: "lab" });
-const STUFFIEST = en("extreme", { quality: "stuffiest", room: "meeting room", value: /1340.*/ });
+const IN_KITCHEN = en("somebodyIn", { rooms: /Kitchen.*/ });
+const AWAY = en("awayList", { people: /Marta.*/, count: 1 });
+const AWAY_PT = pt("awayList", { count: 1, people: /Marta.*/ });
+const TRY_LAB = en("findRoomWith", { room: "Lab" });
+const STUFFIEST = en("extreme", { quality: "stuffiest", room: "Meeting room", value: /1340.*/ });
 const HOT_LAB = en("since", { room: "Lab", quality: "hot", when: /13:.*/ });
 const HOT_LAB_PT = pt("since", { room: "Lab", quality: "quente", when: /13:.*/ });
-const VISITED = opening("Yes. ", en("visited", { when: "06:00-12:00" }));
+const VISITED = opening("Yes. ", en("visited", { when: "between 06:00 and 12:00" }));
 const FREE_LAB = en("roomFreeSince", { span: "2 hours", when: "13:05" });
 const FREE_LAB_PT = pt("roomFreeSince", { span: "2 horas", when: "13:05" });
-const TWO_IN_PT = pt("peopleIn", { count: "2 pessoas", people: "Ana e Rui" });
-const RUI_IS_IN = en("personInWith", { person: "Rui", details: /open space.*/ });
+const TWO_IN_PT = pt("peopleIn", { count: 2, people: "Ana e Rui" });
+const RUI_IS_IN = en("personInWith", { person: "Rui", details: /Open space.*/ });
 const ANA_IS_IN_PT = pt("personInWith", { person: "Ana", details: /.*09:05.*/ });
-const TWO_FREE = en("freeRooms", { count: 2, rooms: "lab and reception" });
-const TWO_FREE_PT = pt("freeRooms", { count: 2, rooms: "lab e reception" });
-const TRY_LAB_PT = opening(pt("findRoomWith", { room: "lab" }));
+const TWO_FREE = en("freeRooms", { count: 2, rooms: "Lab and Reception" });
+const TWO_FREE_PT = pt("freeRooms", { count: 2, rooms: "Lab e Reception" });
+const TRY_LAB_PT = opening(pt("findRoomWith", { room: "Lab" }));
 const TARGET = en("target", { room: "Lab", value: "21 degrees", person: "Ana" });
 const TARGET_PT = pt("target", { room: "Lab", value: "21 graus" });
 const OFFLINE = opening(en("nodeSilent", { node: "storage-pi", span: "3 hours" }));
@@ -104,10 +104,10 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["whats the tempurature in the kichen", /^Kitchen: 22\.1 degrees/],
     ["is it too loud in the open space", /^No\. Open space: 47\.1 decibels/],
     ["air in meeting room ok?", /^No\. .*1340/],
-    ["rooms above 25", /^Above 25 degrees \(1\): lab \(26\.4/],
+    ["rooms above 25", /^1 room is above 25 degrees: Lab \(26\.4/],
     ["kitchen temp in F", /71\.8 degrees Fahrenheit/],
     ["temp meeting", /^Meeting room: 23\.9/],
-    ["its freezing in reception", /^Reception: 18\.2 degrees, cold/],
+    ["its freezing in reception", /^Reception is cold, at 18\.2 degrees/],
     ["qual a temp do lab", /^Lab: 26,4 graus\.$/],
     ["temp cozinha", /^Kitchen: 22,1/],
     ["tá frio na receção?", /^Sim\. .*18,2/],
@@ -127,25 +127,25 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["todas as salas", /^Kitchen: .*\nLab:/],
   ],
   extreme: [
-    ["coldest room", en("extreme", { quality: "coldest", room: "reception", value: /18\.2.*/ })],
+    ["coldest room", en("extreme", { quality: "coldest", room: "Reception", value: /18\.2.*/ })],
     ["which room has the worst air", STUFFIEST],
     ["highest co2", STUFFIEST],
     [
       "warmest room apart from the lab",
-      pattern`meeting room.*23\.9.*\n${en("leftOut", { names: "lab" })}`,
+      pattern`Meeting room.*23\.9.*\n${en("leftOut", { names: "Lab" })}`,
     ],
     [
       "coldest room on the 1st floor",
-      pattern`^Floor 1:\n${en("extreme", { quality: "coldest", room: "meeting room" })}`,
+      pattern`^Floor 1:\n${en("extreme", { quality: "coldest", room: "Meeting room" })}`,
     ],
     [
       "qual é a sala mais quente?",
-      pt("extreme", { quality: /.*quente/, room: "lab", value: /26,4.*/ }),
+      pt("extreme", { quality: /.*quente/, room: "Lab", value: /26,4.*/ }),
     ],
-    ["que sala está mais fresca", /reception: 18,2/],
-    ["qual é a sala mais sossegada", /lab: 36/],
-    ["sala mais quente exceto o laboratório", /meeting room: 23,9/],
-    ["sala mais fria no primeiro andar", /^Piso 1:\n.*meeting room/],
+    ["que sala está mais fresca", /Reception: 18,2/],
+    ["qual é a sala mais sossegada", /Lab: 36/],
+    ["sala mais quente exceto o laboratório", /Meeting room: 23,9/],
+    ["sala mais fria no primeiro andar", /^Piso 1:\n.*Meeting room/],
   ],
   compare: [
     ["is reception colder than the kitchen", /^Yes\. .*18\.2.*22\.1/],
@@ -162,31 +162,31 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["diferença de temperatura entre o lab e a cozinha", /4,3 graus/],
     ["o lab tem menos barulho que a cozinha", /^Sim\. Lab: 36/],
   ],
-  advice: [
-    ["im boiling", en("adviceRoom", { quality: "coldest", room: "reception", value: /18\.2.*/ })],
-    ["im cold", en("adviceRoom", { quality: "warmest", room: "lab", value: /26\.4.*/ })],
-    ["should we open the window in the meeting room", en("adviceWindow", { rooms: /.*1340.*/ })],
-    ["can i close the window in the lab", en("adviceClose", { rooms: /.*486.*/ })],
-    ["should I turn on the heating", /^Cold \(1\): reception/],
-    ["tenho frio", /lab: 26,4/],
-    ["estou com calor", /reception: 18,2/],
-    ["abro a janela da meeting room?", pt("adviceWindow", { rooms: /.*1340.*/ })],
-    ["vale a pena abrir a janela na cozinha", pt("adviceNoWindow", { rooms: /.*620.*/ })],
-    ["devo ligar o aquecimento", /^Fria \(1\): reception/],
+  recommendation: [
+    ["im boiling", en("betterRoom", { quality: "coldest", room: "Reception", value: /18\.2.*/ })],
+    ["im cold", en("betterRoom", { quality: "warmest", room: "Lab", value: /26\.4.*/ })],
+    ["should we open the window in the meeting room", en("openWindow", { rooms: /.*1340.*/ })],
+    ["can i close the window in the lab", en("closeWindow", { rooms: /.*486.*/ })],
+    ["should I turn on the heating", /^1 room is cold: Reception/],
+    ["tenho frio", /Lab: 26,4/],
+    ["estou com calor", /Reception: 18,2/],
+    ["abro a janela da meeting room?", pt("openWindow", { rooms: /.*1340.*/ })],
+    ["vale a pena abrir a janela na cozinha", pt("noNeedToOpen", { rooms: /.*620.*/ })],
+    ["devo ligar o aquecimento", /^Fria \(1\): Reception/],
   ],
   past: [
     [
       "how warm was the lab yesterday",
-      en("past", { room: "Lab", when: "yesterday", low: "20 degrees", high: /22\.5.*/ }),
+      en("past", { room: "Lab", when: "yesterday", low: "20", high: /22\.5.*/ }),
     ],
     [
       "highest co2 today",
       en("pastHighest", {
-        kind: "CO₂",
+        kind: "CO₂ level",
         during: "today",
         value: /16[12]\d .*/,
-        room: "meeting room",
-        when: /11:.*/,
+        room: "Meeting room",
+        when: /at 11:.*/,
       }),
     ],
     [
@@ -195,7 +195,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
         kind: "temperature",
         during: "today",
         value: "24.8 degrees",
-        room: "kitchen",
+        room: "Kitchen",
       }),
     ],
     ["was the meeting room stuffy yesterday", /^Yes\. .*14[78]\d/],
@@ -204,7 +204,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
       en("pastMean", { room: "Lab", when: "yesterday", value: /21\.\d degrees/ }),
     ],
     ["co2 mais alto de hoje", /16[12]\d.*11:/],
-    ["temperatura ontem no lab", /^Lab, ontem: .*22,5/],
+    ["temperatura ontem no lab", pt("past", { room: "Lab", when: "ontem", high: "22,5 graus" })],
     [
       "qual foi a temperatura máxima ontem no laboratório",
       pt("pastHighest", { kind: "temperatura", during: "ontem", value: /22,5.*/ }),
@@ -250,7 +250,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["quem chegou primeiro", /Ana \(09:05\) e Rui/],
   ],
   who: [
-    ["whos at the office", en("peopleIn", { count: "2 people", people: "Ana and Rui" })],
+    ["whos at the office", en("peopleIn", { count: 2, people: "Ana and Rui" })],
     ["anyone left in the office", pattern`^Yes\. .*\n${IN_KITCHEN}`],
     ["can i lock up", pattern`^No\. .*\n${IN_KITCHEN}`],
     ["everybody gone?", pattern`^No\. .*\n${IN_KITCHEN}`],
@@ -258,7 +258,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["anybody in the lab", opening("No. ", en("roomFreeFor", { room: "Lab" }))],
     [
       "anyone upstairs",
-      pattern`^Floor 1 and floor 2:\nYes\. .*\n${en("somebodyIn", { rooms: "meeting room and open space" })}`,
+      pattern`^Floor 1 and floor 2:\nYes\. .*\n${en("somebodyIn", { rooms: "Meeting room and Open space" })}`,
     ],
     ["quem está no escritório?", TWO_IN_PT],
     ["quantas pessoas estão no escritório", TWO_IN_PT],
@@ -300,13 +300,13 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["que sala está livre?", TWO_FREE_PT],
     ["a cozinha está livre?", /^Não\./],
     ["a sala de reuniões está ocupada", /^Sim\./],
-    ["salas livres no piso 1", /^Piso 1:\n.*\(1\): lab/],
+    ["salas livres no piso 1", /^Piso 1:\n1 sala .*: Lab/],
   ],
   bookings: [
     ["is the lab booked", opening("Lab: ", en("noCalendar"))],
     ["which rooms are booked", opening(en("noCalendar"))],
     ["how long is the meeting room booked", /^Meeting room: /],
-    ["next meeting in the lab", /^Lab: /],
+    ["next meeting in the Lab", /^Lab: /],
     ["is the lab reserved today", /^Lab: /],
     ["o lab está reservado?", opening("Lab: ", pt("noCalendar"))],
     ["que salas estão reservadas", opening(pt("noCalendar"))],
@@ -327,19 +327,19 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["preciso de silêncio para trabalhar", TRY_LAB_PT],
     ["preciso de uma sala calma", TRY_LAB_PT],
     ["onde me posso sentar a trabalhar sem barulho", TRY_LAB_PT],
-    ["quero uma sala fresca", opening(pt("findRoomWith", { room: "reception" }))],
+    ["quero uma sala fresca", opening(pt("findRoomWith", { room: "Reception" }))],
   ],
   target: [
     ["target lab", TARGET],
     ["what is the lab set to", TARGET],
     ["whats the target temperature of the lab", TARGET],
     ["targets", TARGET],
-    ["target kitchen", en("targetNone", { room: "kitchen" })],
+    ["target kitchen", en("targetNone", { room: "Kitchen" })],
     ["alvo do lab", TARGET_PT],
     ["qual é a temperatura alvo do laboratório", TARGET_PT],
     ["quem definiu a temperatura do lab", TARGET_PT],
     ["termostato", TARGET_PT],
-    ["alvo da cozinha", pt("targetNone", { room: "kitchen" })],
+    ["alvo da cozinha", pt("targetNone", { room: "Kitchen" })],
   ],
   actuator: [
     ["why is the AC on", en("actuatorOn", { room: "Lab", actuator: "cooling", why: /.*26\.4/ })],
@@ -361,9 +361,9 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ],
     [
       "is the coffee machine on",
-      en("actuatorUnknown", { room: "Kitchen", actuator: "coffee-machine" }),
+      en("actuatorUnknown", { room: "Kitchen", actuator: "device “coffee-machine”" }),
     ],
-    ["is the light on in the kitchen", /^Kitchen: 320 lux/],
+    ["is the light on in the kitchen", /^Kitchen is lit .* 320 lux/],
     [
       "porque está o ar condicionado ligado?",
       pt("actuatorOn", { room: "Lab", actuator: "ar condicionado", why: /.*26,4/ }),
@@ -477,16 +477,16 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["de quem é 3c:22:fb:01:02:03", pt("deviceUnknown")],
   ],
   "set-target": [
-    ["set meeting room to 21", /target meeting-room temperature 21$/],
-    ["please set the kitchen to 21.5 degrees", /target kitchen temperature 21\.5$/],
-    ["set the lab to 70°F", /target lab temperature 70F$/],
-    ["set lab humidity to 45%", /target lab humidity 45$/],
+    ["set meeting room to 21", /targets set meeting-room temperature 21$/],
+    ["please set the kitchen to 21.5 degrees", /targets set kitchen temperature 21\.5$/],
+    ["set the lab to 70°F", /targets set lab temperature 70F$/],
+    ["set lab humidity to 45%", /targets set lab humidity 45$/],
     ["set meeting room to 2100", en("setImplausible", { value: "2100 degrees" })],
     ["set the temperature to 21", en("setWhich")],
-    ["põe a sala de reuniões a 21,5", /target meeting-room temperature 21\.5$/],
-    ["mete a cozinha a 22 graus por favor", /target kitchen temperature 22$/],
-    ["muda a temperatura do lab para 20ºC", /target lab temperature 20$/],
-    ["define o co2 do lab para 1.000 ppm", /target lab co2 1000$/],
+    ["põe a sala de reuniões a 21,5", /targets set meeting-room temperature 21\.5$/],
+    ["mete a cozinha a 22 graus por favor", /targets set kitchen temperature 22$/],
+    ["muda a temperatura do lab para 20ºC", /targets set lab temperature 20$/],
+    ["define o co2 do lab para 1.000 ppm", /targets set lab co2 1000$/],
     ["põe a temperatura a 21", pt("setWhich")],
   ],
   switch: [
@@ -496,7 +496,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["start the coffee machine", /switch kitchen coffee-machine on$/],
     [
       "turn the heating on",
-      en("actuatorWhich", { choices: "heater (reception) and radiator (meeting room)" }),
+      en("actuatorWhich", { choices: "heater (Reception) or radiator (Meeting room)" }),
     ],
     ["liga o ar condicionado no lab", /switch lab ac on$/],
     [
@@ -507,7 +507,7 @@ const QUESTIONS: Readonly<Record<Intent["type"], readonly Row[]>> = {
     ["desliga o aquecedor", pt("actuatorWhich")],
     [
       "liga a ventoinha na cozinha",
-      pt("actuatorMissing", { actuator: "ventoinha", rooms: "kitchen" }),
+      pt("actuatorMissing", { actuator: "ventoinha", rooms: "Kitchen" }),
     ],
   ],
   iam: [
@@ -530,6 +530,7 @@ for (const [intent, rows] of Object.entries(QUESTIONS)) {
       const answer = await answerQuestion(question, OFFICE);
       assert.equal(answer.intent, intent, answer.answer);
       assert.match(answer.answer, expected);
+      assert.doesNotMatch(answer.answer, /did:key|sentences\.|undefined|NaN|[{}]| [ ,.]|\(\)/);
     });
   }
 }

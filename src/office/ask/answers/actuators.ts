@@ -37,7 +37,7 @@ export const answerActuator: Answering<"actuator"> = (view, phrasing, asked) => 
   const shown = found.toSorted((left, right) => isOn(right) - isOn(left)).slice(0, LINES_MAX);
   return [
     ...shown.map((actuator) => stateLine(withCurrentValue(actuator, view.rooms), phrasing)),
-    ...truncationNote(phrasing, found, LINES_MAX),
+    ...truncationNote(phrasing, found, LINES_MAX, "notAllDevices"),
   ];
 };
 
@@ -65,10 +65,10 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
 
   if (others.length > 0) {
     const choices = found.map(({ room, name }) => `${name} (${phrasing.room(room)})`);
-    return [{ text: phrasing.text("actuatorWhich", { choices: phrasing.list(choices) }) }];
+    return [{ text: phrasing.text("actuatorWhich", { choices: phrasing.list(choices, "or") }) }];
   }
 
-  const { room, actuator, node } = first;
+  const { room, actuator, name, node } = first;
   if (first.mode === "manual" && first.state === state && forMs === undefined) {
     return [stateLine(first, phrasing), { text: phrasing.text("nothingToChange") }];
   }
@@ -79,7 +79,7 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
     value: state,
   });
   const duration = forMs !== undefined && { for: `${forMs / SECOND_MS}s` };
-  return [{ text, sources: [node], switch: { room, actuator, state, ...duration } }];
+  return [{ text, sources: [node], switch: { room, actuator, name, state, ...duration } }];
 };
 
 /**
@@ -161,8 +161,8 @@ export function missingActuatorLine(
 }
 
 /**
- * Describes an actuator's state and the reason for it, as in "Lab: heating is on. Temperature is
- * 19.4 degrees, and the target is 21 degrees."
+ * Describes an actuator's state and the reason for it, as in "The heating in Lab has been on
+ * since 09:30. The temperature is 19.4 degrees, and the target is 21 degrees."
  */
 function stateLine(
   { room, name, kind, state, desired, since, reason, until, next, node }: ActuatorView,
@@ -175,7 +175,7 @@ function stateLine(
   });
   const text = phrasing.text(state === null ? "actuatorUnknown" : STATES[state], {
     room: phrasing.room(room),
-    actuator: kind === "switch" ? name : phrasing.actuator(kind),
+    actuator: kind === "switch" ? phrasing.text("namedDevice", { name }) : phrasing.actuator(kind),
     when: phrasing.moment(Date.parse(since)),
     why: phrasing.withNextChange(why, besidesOverride(next), kind),
   });

@@ -51,11 +51,11 @@ function problemLine(view: AskView, phrasing: Phrasing, problem: Problem): Answe
   const pi = view.nodes.find(({ id }) => subject.kind === "pi" && id === subject.id);
   if (pi !== undefined && pi.state !== "online") {
     const offline = offlineLine(phrasing, pi);
-    // The line already says that the Pi is offline, so only the advice is added.
-    const advice = isOfType(problem, "pi-offline")
+    // The line already says that the Pi is offline, so only the remedy is added.
+    const remedy = isOfType(problem, "pi-offline")
       ? textsIn(language, "problems")("checkOfflinePi")
       : `${capitalized(detail)}.`;
-    return { ...offline, text: `${offline.text} ${advice}` };
+    return { ...offline, text: `${offline.text} ${remedy}` };
   }
 
   const node =

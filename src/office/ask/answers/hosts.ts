@@ -114,7 +114,7 @@ export const answerNewHosts: Answering<"new-hosts"> = (view, phrasing) => {
   const lineOf = (host: HostDocument) => {
     const line = deviceLine(view, phrasing, host);
     if (!host.first_seen) return line;
-    const when = phrasing.moment(Date.parse(host.first_seen));
+    const when = phrasing.at(Date.parse(host.first_seen));
     return { ...line, text: `${line.text} ${phrasing.text("seenFirst", { when })}` };
   };
   if (hosts.every((host) => host.new === undefined)) {
@@ -222,9 +222,9 @@ function seenText(phrasing: Phrasing, device: HostDocument): string {
   const status =
     state === "gone"
       ? phrasing.text("deviceGone")
-      : phrasing.text("deviceUnsure", { why: whyUnknown(phrasing, device) });
+      : phrasing.text("deviceUnsure", { why: whyUnknown(phrasing, device, "theHost") });
   if (last_seen === null) return status;
-  return `${status} ${phrasing.text("seenLast", { when: phrasing.moment(Date.parse(last_seen)) })}`;
+  return `${status} ${phrasing.text("seenLast", { when: phrasing.at(Date.parse(last_seen)) })}`;
 }
 
 function nodeLine(phrasing: Phrasing, node: NodeView): AnswerLine {

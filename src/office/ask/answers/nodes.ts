@@ -25,7 +25,7 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
   const problems = alerts.filter((alert) => !suggested.includes(alert));
 
   const nodes = view.nodes.filter(({ room }) => isWithin(where, room));
-  // A Pi that has only just gone offline has no alert yet, so it is mentioned without advice.
+  // A Pi that has only just gone offline has no alert yet, so it is listed without a remedy.
   const justOffline = nodes.filter(
     ({ id, state }) => state !== "online" && !problems.some(({ subject }) => subject.id === id),
   );

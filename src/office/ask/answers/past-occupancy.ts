@@ -52,7 +52,7 @@ export const answerVisits: Answering<"visits", Promise<Lines>> = async (view, ph
   }
 
   const names = known.map(({ room }) => phrasing.room(room));
-  const text = phrasing.text("notVisited", { rooms: phrasing.list(names), when });
+  const text = phrasing.text("notVisited", { rooms: phrasing.list(names, "or"), when });
   const people = isAboutNames ? await pastPeopleLines(view, phrasing, where, asked.span) : [];
   // A clear yes or no needs the history of every room.
   if (!isYesNo || known.length !== rooms.length) return [...people, { text }];
@@ -109,7 +109,7 @@ async function visitedRooms(
   return exact.flatMap((past) => {
     const point = motionIn(past);
     if (point === undefined) return [];
-    return `${phrasing.room(past.room)} (${phrasing.moment(point.atMs)})`;
+    return `${phrasing.room(past.room)} ${phrasing.at(point.atMs, span)}`;
   });
 }
 

@@ -97,6 +97,7 @@ async function linesOfPast(
 ): Promise<Lines> {
   const { kind, span, side, form } = asked;
   if (kind === "contact") return known.map((past) => wasOpenLine(phrasing, past, span));
+  if (kind === "leak") return known.map((past) => wasWetLine(phrasing, past, span));
 
   const peak = side && findPeak(known, side);
   if (peak !== undefined && form === "range" && !span.isMoment) {
@@ -122,9 +123,9 @@ async function peakLine(
   const { kind, span, isYesNo } = asked;
   const text = phrasing.text(peak.side === "above" ? "pastHighest" : "pastLowest", {
     room: phrasing.room(peak.room),
-    value: phrasing.value(kind, peak.value),
-    when: phrasing.moment(peak.atMs),
-    kind: phrasing.kind(kind),
+    value: phrasing.amount(kind, peak.value),
+    when: phrasing.at(peak.atMs, span),
+    kind: phrasing.measure(kind),
     during: phrasing.during(span),
   });
   if (!isYesNo) return { text };
@@ -159,19 +160,23 @@ function roomLine(
   past: RoomPast,
 ): AnswerLine {
   const { room, points } = past;
-  const slots = { room: phrasing.room(room), when: phrasing.during(span) };
+  const slots = {
+    room: phrasing.room(room),
+    kind: phrasing.measure(kind),
+    when: phrasing.during(span),
+  };
   if (form === "mean" && !span.isMoment) {
-    const value = phrasing.value(kind, meanOf(points.map(({ mean }) => mean)));
+    const value = phrasing.amount(kind, meanOf(points.map(({ mean }) => mean)));
     return { text: phrasing.text("pastMean", { ...slots, value }) };
   }
 
-  const low = phrasing.value(kind, findPeak([past], "below")?.value ?? 0);
-  const high = phrasing.value(kind, findPeak([past], "above")?.value ?? 0);
-  if (span.isMoment || low === high) {
-    const value = phrasing.value(kind, points[0]?.mean ?? 0);
+  const low = findPeak([past], "below")?.value ?? 0;
+  const high = findPeak([past], "above")?.value ?? 0;
+  if (span.isMoment || phrasing.amount(kind, low) === phrasing.amount(kind, high)) {
+    const value = phrasing.amount(kind, points[0]?.mean ?? 0);
     return { text: phrasing.text("pastValue", { ...slots, value }) };
   }
-  return { text: phrasing.text("past", { ...slots, low, high }) };
+  return { text: phrasing.text("past", { ...slots, ...phrasing.range(kind, low, high) }) };
 }
 
 /** Gives the average of all rooms together, if there are several and all of them were read. */
@@ -189,7 +194,8 @@ function overallMeanLines(
   const text = phrasing.text("pastMean", {
     room: phrasing.text(view.isPart ? "theseRooms" : "office"),
     when: phrasing.during(span),
-    value: phrasing.value(kind, mean),
+    kind: phrasing.measure(kind),
+    value: phrasing.amount(kind, mean),
   });
   return [{ text }];
 }
@@ -199,7 +205,15 @@ function wasOpenLine(phrasing: Phrasing, { room, points }: RoomPast, span: TimeS
   const open = points.findLast(({ min }) => min < 1);
   const slots = { room: phrasing.room(room), when: phrasing.during(span) };
   if (open === undefined) return { text: phrasing.text("wasClosed", slots) };
-  return { text: phrasing.text("wasOpen", { ...slots, at: phrasing.moment(open.atMs) }) };
+  return { text: phrasing.text("wasOpen", { ...slots, at: phrasing.at(open.atMs, span) }) };
+}
+
+/** Says whether a leak sensor was wet at any time during a period. */
+function wasWetLine(phrasing: Phrasing, { room, points }: RoomPast, span: TimeSpan): AnswerLine {
+  const sentence = points.some(({ max }) => max > 0) ? "wasWet" : "wasDry";
+  return {
+    text: phrasing.text(sentence, { room: phrasing.room(room), when: phrasing.during(span) }),
+  };
 }
 
 /** Finds the highest or lowest value in all the rooms. In a tie, the first one wins. */
@@ -267,6 +281,6 @@ function sinceLine(
   if (kind === "contact") return wasOpenLine(phrasing, { room, points }, span);
   return line("sinceNever", {
     peak: phrasing.value(kind, peak.value),
-    when: phrasing.moment(peak.atMs),
+    when: phrasing.at(peak.atMs),
   });
 }

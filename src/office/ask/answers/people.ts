@@ -33,10 +33,13 @@ export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRo
 /** Explains why no Pi can tell whether a person is in, and adds when they were last seen. */
 function unsureLine(phrasing: Phrasing, presence: AskedPerson): AnswerLine {
   const { person, sinceWallMs } = presence;
-  const text = phrasing.text("personUnsure", { person, why: whyUnknown(phrasing, presence) });
+  const text = phrasing.text("personUnsure", {
+    person,
+    why: whyUnknown(phrasing, presence, "theirPhone"),
+  });
   if (sinceWallMs === undefined) return { text };
 
-  const lastSeen = phrasing.text("seenLast", { when: phrasing.moment(sinceWallMs) });
+  const lastSeen = phrasing.text("seenLast", { when: phrasing.at(sinceWallMs) });
   return { text: `${text} ${lastSeen}` };
 }
 
@@ -59,7 +62,7 @@ function presentText(
 
 function awayText(phrasing: Phrasing, { person, sinceWallMs }: AskedPerson): string {
   if (sinceWallMs === undefined) return phrasing.text("personNotIn", { person });
-  return phrasing.text("personAway", { person, when: phrasing.moment(sinceWallMs) });
+  return phrasing.text("personAway", { person, when: phrasing.at(sinceWallMs) });
 }
 
 /** Explains how to register a phone or laptop. It doesn't register anything itself. */
@@ -90,9 +93,9 @@ function awayListText(phrasing: Phrasing, away: readonly AskedPerson[]): string 
     .toSorted((left, right) => earliestFirst(right, left))
     .map(({ person, sinceWallMs }) => {
       if (sinceWallMs === undefined) return person;
-      return phrasing.text("lastSeen", { person, when: phrasing.moment(sinceWallMs) });
+      return phrasing.text("lastSeen", { person, when: phrasing.at(sinceWallMs) });
     });
-  return phrasing.text("awayList", { people: phrasing.list(names) });
+  return phrasing.text("awayList", { people: phrasing.list(names), count: String(names.length) });
 }
 
 function earliestFirst(left: AskedPerson, right: AskedPerson): number {

@@ -9,7 +9,7 @@ import { textsIn } from "#base/language/translate";
 import type { ActuatorKind } from "#base/readings/actuator";
 import { type Kind, UNITS, type Unit, unitOf } from "#base/readings/kind";
 import { kindName } from "#base/readings/kind-name";
-import { roomKey } from "#base/text/room-name";
+import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { localDate, localTime, timeOnDay, WEEKDAYS } from "#base/time/week";
 import {
@@ -22,7 +22,8 @@ import { type Language, phrasesOf } from "../languages/language.ts";
 import type { AnswerDocument } from "../schemas.ts";
 import type { AskView } from "../view.ts";
 
-export type SentenceName = keyof Catalogues["answers"]["sentences"];
+type WithoutPlural<Key> = Key extends `${infer Name}_${string}` ? Name : Key;
+export type SentenceName = WithoutPlural<keyof Catalogues["answers"]["sentences"]>;
 type TimeUnit = "second" | "minute" | "hour" | "day";
 
 /** A duration uses the largest unit in which it is at least 2, so that rounding loses little. */
@@ -36,6 +37,18 @@ const NOW_MS_MAX = 1_000;
 const WEEK_DAYS = 7;
 /** The most lines or items in a list, so that an answer is easy to read on a phone. */
 export const LINES_MAX = 8;
+
+/** The sentences that admit that an answer leaves something out. */
+const OMISSIONS: readonly SentenceName[] = [
+  "noData",
+  "more",
+  "moreLines",
+  "notAll",
+  "notAllDevices",
+  "range",
+];
+/** The kinds whose name isn't a quantity by itself. We say "the sound level", not "the sound". */
+const LEVELS: readonly Kind[] = ["co2", "pm25", "sound", "light"];
 
 /** A line of an answer, with the age and sources of its data. */
 export interface AnswerLine
@@ -56,6 +69,8 @@ export type Answering<Type extends Intent["type"], Result = Lines> = (
 
 /** Writes answers in one language, with the names of an office's rooms and the asker's unit. */
 export class Phrasing {
+  /** Whether a sentence so far has left something out, so that the answer needs a link. */
+  hasOmissions = false;
   readonly isFahrenheit: boolean;
   private readonly t: TFunction<"answers">;
   readonly formats: Formats;
@@ -82,6 +97,8 @@ export class Phrasing {
 
   /** Translates a sentence and fills in its slots. The slot `count` selects the plural form. */
   text(name: SentenceName, slots: Readonly<Record<string, string>> = {}): string {
+    if (OMISSIONS.includes(name)) this.hasOmissions = true;
+
     const count = Number(slots.count ?? 0);
     const options = { replace: slots, count, missingInterpolationHandler: () => "" };
     const text = this.t(`sentences.${name}`, options);
@@ -97,9 +114,9 @@ export class Phrasing {
     return this.text("noData", { why: this.text(why, slots) });
   }
 
-  /** Returns a room's name. Without one, the key `meeting-room` becomes "meeting room". */
+  /** Returns a room's name. Without one, the key `meeting-room` becomes "Meeting room". */
   room(room: string): string {
-    return this.names.get(room) ?? room.replaceAll(/[-_]+/g, " ");
+    return this.names.get(room) ?? nameOfRoomKey(room);
   }
 
   /**
@@ -112,7 +129,7 @@ export class Phrasing {
     return isTaken ? roomKey(name) : room;
   }
 
-  /** Lists rooms by name, as in "lab and meeting room". */
+  /** Lists rooms by name, as in "Lab and Meeting room". */
   rooms(rooms: readonly string[]): string {
     return this.list(rooms.map((room) => this.room(room)));
   }
@@ -120,6 +137,24 @@ export class Phrasing {
   kind(kind: Kind): string {
     if (kind === "contact") return this.text("contacts");
     return kind === "count" ? this.text("headcount") : kindName(kind, this.language.name);
+  }
+
+  /** Names a kind as something that can be high or low, such as "temperature" or "CO₂ level". */
+  measure(kind: Kind): string {
+    return LEVELS.includes(kind) ? this.text("level", { kind: this.kind(kind) }) : this.kind(kind);
+  }
+
+  /** Formats a value for a sentence that already names its kind: "972 ppm", without "of CO₂". */
+  amount(kind: Kind, value: number | boolean): string {
+    return this.quantity(Number(value), unitOf(kind));
+  }
+
+  /** Formats the ends of a range, such as "406" and "972 ppm". Only the second has the unit. */
+  range(kind: Kind, low: number, high: number) {
+    return {
+      low: this.formats.number(this.round(low, unitOf(kind)), 3),
+      high: this.amount(kind, high),
+    };
   }
 
   actuator(kind: Exclude<ActuatorKind, "switch">): string {
@@ -148,9 +183,7 @@ export class Phrasing {
 
   quantity(value: number, unit: Unit): string {
     const isFahrenheit = this.isFahrenheit && unit === "degC";
-    const shown = isFahrenheit ? fromCelsius(value, "F") : value;
-    const scale = 10 ** UNITS[unit].decimals;
-    const text = this.withUnit(Math.round(shown * scale) / scale, unit);
+    const text = this.withUnit(this.round(value, unit), unit);
     return isFahrenheit ? this.text("inFahrenheit", { value: text }) : text;
   }
 
@@ -186,27 +219,42 @@ export class Phrasing {
 
     const format: NextChangeFormat = {
       quantity: (kind, value) => this.quantity(value, unitOf(kind)),
-      clock: (at) => this.moment(Date.parse(at)),
+      clock: (at) => {
+        const atMs = Date.parse(at);
+        return this.isToday(atMs) ? this.clock(atMs) : `${this.clock(atMs)} ${this.onDay(atMs)}`;
+      },
     };
     const sentence = explainNextChange(next, this.language.name, format, actuator);
     return `${reason} ${sentence}`;
   }
 
-  /** Formats a time, with its day unless that is today: "13:05" or "yesterday 13:05". */
+  /** Formats a time that follows "since" or "until": "13:05" or "yesterday at 13:05". */
   moment(atMs: Millis): string {
-    const day = this.daysBetween(atMs, this.nowMs) === 0 ? "" : `${this.day(atMs)} `;
-    return day + this.clock(atMs);
+    const time = this.clock(atMs);
+    return this.isToday(atMs) ? time : this.text("dayAtTime", { day: this.day(atMs), time });
   }
 
-  /** Formats a period, such as "yesterday" or "Monday 06:00-12:00". */
+  /**
+   * Says when something happened: "at 13:05" or "on Monday at 13:05". It leaves out the day if the
+   * sentence has already named it as part of `period`.
+   */
+  at(atMs: Millis, period?: TimeSpan): string {
+    const time = this.clock(atMs);
+    const isDayClear = period
+      ? this.daysBetween(period.fromMs, period.toMs - 1) === 0
+      : this.isToday(atMs);
+    return this.text(isDayClear ? "atTime" : "dayAtTime", { day: this.onDay(atMs), time });
+  }
+
+  /** Formats a period, such as "yesterday" or "on Monday between 06:00 and 12:00". */
   during({ fromMs, toMs, isMoment }: TimeSpan): string {
-    if (isMoment) return this.moment(fromMs);
+    if (isMoment) return this.at(fromMs);
 
     if (this.isMidnight(fromMs) && this.isMidnight(toMs)) {
       const isRecent = this.daysBetween(fromMs, this.nowMs) < WEEK_DAYS;
       const first = this.day(fromMs);
       const last = isRecent ? this.day(toMs - 1) : this.date(toMs - 1);
-      return first === last ? first : `${first}-${last}`;
+      return first === last ? this.onDay(fromMs) : this.text("fromTo", { first, last });
     }
 
     if (toMs === this.nowMs && this.isMidnight(fromMs)) {
@@ -221,23 +269,41 @@ export class Phrasing {
         : this.text("lastSpan", { span: this.span(spanMs) });
     }
 
-    const isOneDay = this.daysBetween(fromMs, toMs) === 0;
-    return `${this.moment(fromMs)}-${isOneDay ? this.clock(toMs) : this.moment(toMs)}`;
+    if (this.daysBetween(fromMs, toMs) > 0) {
+      return this.text("fromTo", { first: this.moment(fromMs), last: this.moment(toMs) });
+    }
+
+    const hours = this.text("between", { first: this.clock(fromMs), last: this.clock(toMs) });
+    return this.isToday(fromMs) ? hours : `${this.onDay(fromMs)} ${hours}`;
   }
 
   /** Joins words, as in "a, b and c". A long list ends with the number of omitted words. */
-  list(words: readonly string[]): string {
+  list(words: readonly string[], conjunction: "and" | "or" = "and"): string {
     if (words.length > LINES_MAX) {
-      const count = String(words.length - LINES_MAX + 1);
-      return this.joined([...words.slice(0, LINES_MAX - 1), this.text("more", { count })]);
+      const more = this.text("more", { count: String(words.length - LINES_MAX + 1) });
+      return this.list([...words.slice(0, LINES_MAX - 1), more], conjunction);
     }
-    return this.joined(words);
-  }
 
-  private joined(words: readonly string[]): string {
     const last = words.at(-1) ?? "";
     if (words.length < 2) return last;
-    return this.text("and", { first: words.slice(0, -1).join(", "), last });
+    return this.text(conjunction, { first: words.slice(0, -1).join(", "), last });
+  }
+
+  /** Converts a value to the asker's unit, and rounds it to that unit's precision. */
+  private round(value: number, unit: Unit): number {
+    const shown = this.isFahrenheit && unit === "degC" ? fromCelsius(value, "F") : value;
+    const scale = 10 ** UNITS[unit].decimals;
+    return Math.round(shown * scale) / scale;
+  }
+
+  private isToday(atMs: Millis): boolean {
+    return this.daysBetween(atMs, this.nowMs) === 0;
+  }
+
+  /** Names a day with its preposition, if it needs one: "yesterday" or "on Monday". */
+  private onDay(atMs: Millis): string {
+    const day = this.day(atMs);
+    return [0, 1].includes(this.daysBetween(atMs, this.nowMs)) ? day : this.text("onDay", { day });
   }
 
   /** Names a day, such as "today", "Monday" or "18 Dec". */
@@ -274,15 +340,16 @@ export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** Returns a note that the answer only covers `countMax` rooms, or no lines if it covers all. */
+/** Returns a note that the answer only covers `countMax` items, or no lines if it covers all. */
 export function truncationNote(
   phrasing: Phrasing,
-  rooms: readonly unknown[],
+  items: readonly unknown[],
   countMax: number,
+  sentence: "notAll" | "notAllDevices" = "notAll",
 ): Lines {
-  if (rooms.length <= countMax) return [];
-  const slots = { count: String(countMax), all: String(rooms.length) };
-  return [{ text: phrasing.text("notAll", slots) }];
+  if (items.length <= countMax) return [];
+  const slots = { count: String(countMax), all: String(items.length) };
+  return [{ text: phrasing.text(sentence, slots) }];
 }
 
 /** Describes a condition, such as "hot" or, with a limit, "above 25 degrees". */
@@ -300,6 +367,6 @@ export function qualityText(
 /** Returns the first `LINES_MAX` lines, followed by the number of lines left out, if any. */
 export function firstLines(phrasing: Phrasing, lines: Lines): Lines {
   if (lines.length <= LINES_MAX) return lines;
-  const more = phrasing.text("more", { count: String(lines.length - LINES_MAX) });
-  return [...lines.slice(0, LINES_MAX), { text: `… ${more}.` }];
+  const text = phrasing.text("moreLines", { count: String(lines.length - LINES_MAX) });
+  return [...lines.slice(0, LINES_MAX), { text }];
 }

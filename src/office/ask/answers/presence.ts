@@ -127,8 +127,12 @@ const REASONS: Readonly<Record<UnknownReason, SentenceName>> = {
 };
 
 /** Says why no Pi can tell whether a host or a person is here. */
-export function whyUnknown(phrasing: Phrasing, { reason }: Pick<AskedPerson, "reason">): string {
-  return phrasing.text(REASONS[reason ?? "not-checked"]);
+export function whyUnknown(
+  phrasing: Phrasing,
+  { reason }: Pick<AskedPerson, "reason">,
+  host: "theHost" | "theirPhone",
+): string {
+  return phrasing.text(REASONS[reason ?? "not-checked"], { host: phrasing.text(host) });
 }
 
 /** Names the people whose presence is unknown, with one line for each reason. */
@@ -137,7 +141,8 @@ export function unknownLines(view: AskView, phrasing: Phrasing): Lines {
   if (unknown.length === 0) return [];
   if (view.audience === "public") return [{ text: phrasing.text("phonesUnsure") }];
 
-  return [...groupBy(unknown, (person) => whyUnknown(phrasing, person))].map(([why, group]) => {
+  const byReason = groupBy(unknown, (person) => whyUnknown(phrasing, person, "theirPhone"));
+  return [...byReason].map(([why, group]) => {
     const people = phrasing.list(group.map(({ person }) => person));
     return { text: phrasing.text("peopleUnsure", { people, why }) };
   });
@@ -149,7 +154,7 @@ function phoneLines(view: AskView, phrasing: Phrasing, inside: readonly AskedPer
   if (view.audience === "public") return [{ text: phrasing.text("phonesIn") }];
 
   const people = phrasing.list(inside.map(({ person }) => person));
-  const count = phrasing.value("count", inside.length);
+  const count = String(inside.length);
   return [peopleLine(phrasing.text("peopleIn", { people, count }), inside)];
 }
 
@@ -159,7 +164,7 @@ function takenLines(view: AskView, phrasing: Phrasing): Lines {
   if (taken.length === 0) return [];
 
   const rooms = phrasing.list(taken.map(({ room }) => phrasing.room(room)));
-  return [sensorLine(phrasing.text("somebodyIn", { rooms }), taken)];
+  return [sensorLine(phrasing.text("somebodyIn", { rooms, count: String(taken.length) }), taken)];
 }
 
 /** Reports that no one was detected, provided that a sensor or a phone could have shown it. */
@@ -265,7 +270,7 @@ function describeOccupancy(
   const { count = 0, movedMs = 0 } = found.occupancy ?? {};
   const detected = phrasing.text(occupancySentence(view, found), {
     room: phrasing.room(room),
-    count: phrasing.value("count", count),
+    count: String(count),
     moved: phrasing.ago(movedMs),
     span: phrasing.span(quietMs(found.occupancy)),
   });
@@ -359,7 +364,7 @@ function suggestRoom(
   const others = names.filter((key) => key !== room).map((key) => phrasing.room(key));
   if (others.length === 0) return sensorLine(text, free);
 
-  const more = phrasing.text("findOthers", { rooms: phrasing.list(others) });
+  const more = phrasing.text("findOthers", { rooms: phrasing.list(others, "or") });
   return sensorLine(`${text} ${more}`, free);
 }
 
@@ -380,7 +385,7 @@ function availabilityOf(room: FullRoomView): Occupied | undefined {
   return AVAILABILITY[roomState(room).state];
 }
 
-/** Describes today's current or next booking of each room. */
+/** Describes today's current and next booking of each room. */
 export const answerBookings: Answering<"bookings"> = (view, phrasing, { where }) => {
   const rooms = roomsOf(view, where);
   const none = phrasing.text("noCalendar");
@@ -389,10 +394,30 @@ export const answerBookings: Answering<"bookings"> = (view, phrasing, { where })
 
   const lines = known.slice(0, LINES_MAX).map((room) => {
     const name = phrasing.text("roomOnly", { room: phrasing.room(room) });
-    return { text: `${name} ${bookingText(view, phrasing, room) ?? none}` };
+    const parts = [
+      name,
+      bookingText(view, phrasing, room) ?? none,
+      followingBookingText(view, phrasing, room),
+    ];
+    return { text: parts.filter(Boolean).join(" ") };
   });
   return [...lines, ...truncationNote(phrasing, known, LINES_MAX)];
 };
+
+/** Says what follows a room's current booking today. Returns undefined if it isn't booked now. */
+function followingBookingText(view: AskView, phrasing: Phrasing, room: string): string | undefined {
+  const { now, bookings = [] } = view.bookings?.get(room) ?? {};
+  if (now === undefined || now === "unknown" || now === "not-booked") return undefined;
+
+  const next = bookings.find(({ from }) => Date.parse(from) > view.wallMs);
+  if (next === undefined || Date.parse(next.from) >= endOfDay(view.zone, view.wallMs)) {
+    return phrasing.text("notBooked");
+  }
+
+  const isBackToBack = bookings.some(({ from, to }) => from < next.from && to >= next.from);
+  const when = phrasing.clock(Date.parse(next.from));
+  return phrasing.text(isBackToBack ? "includesNext" : "bookedFrom", { when });
+}
 
 /**
  * Says until when a room is booked, or when its next booking starts. Back-to-back bookings count as

@@ -102,9 +102,9 @@ function answerInOffice(view: AskView, phrasing: Phrasing, asked: IntentOfType<"
   const high = sortByValue(fresh, "above")[0];
   if (low === undefined || high === undefined) return [];
   const slots = {
-    low: phrasing.value(kind, low.value),
+    low: phrasing.amount(kind, low.value),
     lowRoom: phrasing.room(low.room),
-    high: phrasing.value(kind, high.value),
+    high: phrasing.amount(kind, high.value),
     highRoom: phrasing.room(high.room),
   };
   return [lineOf(phrasing.text("range", slots), fresh)];
@@ -151,7 +151,7 @@ function silentContacts(view: AskView, phrasing: Phrasing): Lines {
     .map(({ room }) => roomReadingLine(view, phrasing, room, "contact"));
 }
 
-/** Gives a value with its rating, as in "Lab: 470 ppm of CO2, fresh." */
+/** Gives a value with its rating, as in "Reception is cold, at 18.2 degrees." */
 function ratedLine(view: AskView, phrasing: Phrasing, reading: RoomReadingView): AnswerLine {
   const { kind, room } = reading;
   if (KINDS[kind].comfort === undefined) return valueLine(phrasing, reading);
@@ -164,8 +164,8 @@ function ratedLine(view: AskView, phrasing: Phrasing, reading: RoomReadingView):
     describeDiscomfort(view, phrasing, reading) ??
     good ??
     phrasing.text(kind === "light" ? "lit" : "comfortable");
-  const value = `${phrasing.value(kind, reading.value)}, ${rating}`;
-  return lineOf(phrasing.text("reading", { room: phrasing.room(room), value }), [reading]);
+  const slots = { room: phrasing.room(room), rating, value: phrasing.value(kind, reading.value) };
+  return lineOf(phrasing.text("ratedReading", slots), [reading]);
 }
 
 /** Lists values that aren't rated, because their rooms are unused outside working hours. */
@@ -187,7 +187,7 @@ function answerAnywhere(
   if (is === "fine") {
     const others = fresh.filter((reading) => !found.includes(reading));
     if (others.length === 0)
-      return lineOf(phrasing.text("allFine", { kind: phrasing.kind(asked.kind) }), fresh);
+      return lineOf(phrasing.text("allFine", { kind: phrasing.measure(asked.kind) }), fresh);
     return lineOf(phrasing.text("notFine", { rooms: withValues(phrasing, others) }), others);
   }
 
@@ -233,7 +233,7 @@ export const answerExtreme: Answering<"extreme"> = (view, phrasing, { kind, side
   const quality = phrasing.quality(kind, side, "degrees");
   const slots = {
     quality: quality ?? "",
-    kind: phrasing.kind(kind),
+    kind: phrasing.measure(kind),
     room: phrasing.room(best.room),
     value: phrasing.value(kind, best.value),
   };
@@ -343,6 +343,11 @@ export function roomReadingLine(
 
 function valueLine(phrasing: Phrasing, reading: RoomReadingView): AnswerLine {
   const { room, kind, value } = reading;
+  if (kind === "contact") {
+    const sentence = value ? "closedDoors" : "openDoors";
+    return lineOf(phrasing.text(sentence, { rooms: phrasing.room(room) }), [reading]);
+  }
+
   const slots = { room: phrasing.room(room), value: phrasing.value(kind, value) };
   return lineOf(phrasing.text("reading", slots), [reading]);
 }
@@ -368,7 +373,7 @@ export function sortByValue<T extends ReadingView>(
   return [...readings].sort((left, right) => sign * (Number(left.value) - Number(right.value)));
 }
 
-/** Lists rooms with their values, as in "lab (26.4 degrees) and kitchen (22 degrees)". */
+/** Lists rooms with their values, as in "Lab (26.4 degrees) and Kitchen (22 degrees)". */
 export function withValues(phrasing: Phrasing, readings: readonly ReadingView[]): string {
   return phrasing.list(
     readings.map(
@@ -393,7 +398,7 @@ function staleLine(view: AskView, phrasing: Phrasing, reading: ReadingView): Ans
   const why =
     from !== undefined && from.state !== "online"
       ? phrasing.noData("offline", { ...slots, node: from.name, span: phrasing.span(from.ageMs) })
-      : phrasing.noData("silentSensor", { ...slots, sensor });
+      : phrasing.noData("silentSensor", { ...slots, sensor: sensor.replace(`${from?.name}/`, "") });
   const last = phrasing.text("lastValue", { value: phrasing.value(kind, value) });
   return { text: `${why} ${last}`, ageMs, sources: [node] };
 }

@@ -21,7 +21,7 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
     !targets.some((target) => (kind ?? target.kind) === target.kind)
   ) {
     return [
-      { text: phrasing.noData("targetNone", { room: phrasing.kind(kind ?? "temperature") }) },
+      { text: phrasing.text("targetNoneInOffice", { kind: phrasing.kind(kind ?? "temperature") }) },
     ];
   }
 
@@ -37,7 +37,7 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
     );
     if (found.length === 0) {
       if (where.scope === "office") return [];
-      const text = phrasing.noData("targetNone", { room: phrasing.room(room) });
+      const text = phrasing.text("targetNone", { room: phrasing.room(room) });
       const none = { text: text + thermostatNote(view, phrasing, room, kind ?? "temperature") };
       const isMeasured = kind !== undefined && readingOf(view, room, kind) !== undefined;
       return isMeasured ? [none, roomReadingLine(view, phrasing, room, kind)] : [none];
@@ -99,7 +99,16 @@ export const answerSetTarget: Answering<"set-target"> = (
       : [];
   }
   if (rooms.length > 1)
-    return [{ text: phrasing.text("setWhich", { rooms: phrasing.rooms(rooms) }) }];
+    return [
+      {
+        text: phrasing.text("setWhich", {
+          rooms: phrasing.list(
+            rooms.map((room) => phrasing.room(room)),
+            "or",
+          ),
+        }),
+      },
+    ];
 
   // For an asker who uses Fahrenheit, "set the lab to 70" means °F, as 70 is too high for °C.
   const impliesFahrenheit =

@@ -124,7 +124,13 @@ const EQUIPMENT: readonly QuestionRule[] = [
       sentence.all("actuator").every(({ actuatorKind }) => isThermostatJob(actuatorKind)),
     means: (sentence) => {
       const side = sentence.all("actuator")[0]?.actuatorKind === "cooling" ? "above" : "below";
-      return { type: "advice", about: "heating", kind: "temperature", side, where: sentence.where };
+      return {
+        type: "recommendation",
+        about: "heating",
+        kind: "temperature",
+        side,
+        where: sentence.where,
+      };
     },
   },
   {
@@ -184,14 +190,14 @@ const EQUIPMENT: readonly QuestionRule[] = [
   },
 ];
 
-const ADVICE: readonly QuestionRule[] = [
+const RECOMMENDATIONS: readonly QuestionRule[] = [
   {
     // "Should we open a window", "can I close the window"
     needs: [["airing", "closing"]],
     takes: [...PLACE, "should", "find"],
     means: (sentence) => {
       const about = sentence.has("closing") ? "closing" : "window";
-      return { type: "advice", about, kind: "co2", side: "above", where: sentence.where };
+      return { type: "recommendation", about, kind: "co2", side: "above", where: sentence.where };
     },
   },
   {
@@ -200,7 +206,7 @@ const ADVICE: readonly QuestionRule[] = [
     takes: ["kind"],
     applies: ({ kind, side }) => kind !== "contact" && side !== undefined,
     means: (sentence) => ({
-      type: "advice",
+      type: "recommendation",
       about: "feeling",
       ...qualityOf(sentence),
       where: sentence.where,
@@ -255,6 +261,8 @@ const PEOPLE: readonly QuestionRule[] = [
     tenses: UNTIL_NOW,
     applies: (sentence) =>
       isAboutPeople(sentence) &&
+      // "How busy was the office" asks for an amount of use, which only the report has.
+      !(sentence.has("how", "howMany") && sentence.has("taken") && sentence.kind !== "count") &&
       // Reject "is the lab free on Thursday", which asks about next Thursday, not the last one.
       (sentence.time.tense === "past"
         ? sentence.has("was", "did") || !sentence.has("be")
@@ -463,7 +471,7 @@ const STRANGER: QuestionRule = {
   means: (sentence) => ({ type: "where", people: [textOf(sentence, "unknown")], isInRoom: false }),
 };
 
-const RULES = [...SMALL_TALK, ...EQUIPMENT, ...ADVICE, ...PEOPLE, ...VALUES, STRANGER];
+const RULES = [...SMALL_TALK, ...EQUIPMENT, ...RECOMMENDATIONS, ...PEOPLE, ...VALUES, STRANGER];
 
 /** At most this many unknown words are accepted as the name of a person or a device. */
 const NAME_WORDS_MAX = 2;

@@ -1,5 +1,5 @@
-// Answers requests for advice, such as "should I open a window?", "should I turn on the heating?"
-// and "I'm cold".
+// Answers requests for a recommendation, such as "should I open a window?", "should I turn on the
+// heating?" and "I'm cold".
 
 import type { Kind } from "#base/readings/kind";
 import type { Side } from "../intent.ts";
@@ -19,12 +19,16 @@ import {
 } from "./readings.ts";
 
 /** For each question, the sentences to use if the air is stuffy and if it is fresh. */
-const WINDOW_ADVICE = {
-  window: ["adviceWindow", "adviceNoWindow"],
-  closing: ["adviceKeepOpen", "adviceClose"],
+const WINDOW_SENTENCES = {
+  window: ["openWindow", "noNeedToOpen"],
+  closing: ["keepWindowOpen", "closeWindow"],
 } as const;
 
-export const answerAdvice: Answering<"advice"> = (view, phrasing, { about, kind, side, where }) => {
+export const answerRecommendation: Answering<"recommendation"> = (
+  view,
+  phrasing,
+  { about, kind, side, where },
+) => {
   const askedRooms = roomsOf(view, where);
   const readings = freshReadings(view, kind).filter(({ room }) => askedRooms.includes(room));
 
@@ -42,7 +46,7 @@ export const answerAdvice: Answering<"advice"> = (view, phrasing, { about, kind,
     const shown = stuffy.length > 0 ? stuffy : sortByValue(relevant, side).slice(0, 1);
 
     const slots = { rooms: withValues(phrasing, shown) };
-    const [ifStuffy, ifFresh] = WINDOW_ADVICE[about];
+    const [ifStuffy, ifFresh] = WINDOW_SENTENCES[about];
     const text = phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots);
     if (where.scope === "office") return [lineOf(text, shown)];
 
@@ -73,5 +77,5 @@ function suggestBetterRoom(view: AskView, phrasing: Phrasing, kind: Kind, side: 
     room: phrasing.room(best.room),
     value: phrasing.value(kind, best.value),
   };
-  return lineOf(phrasing.text("adviceRoom", slots), [best]);
+  return lineOf(phrasing.text("betterRoom", slots), [best]);
 }

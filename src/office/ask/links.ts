@@ -1,0 +1,76 @@
+// Chooses the dashboard page that an answer links to, when the answer is missing or incomplete.
+//
+// Single words such as "battery" decide the page, so this also works for questions that the grammar
+// doesn't understand. `dashboard/browser/route.ts` defines the paths.
+
+import { parsePeriod } from "../report/shared/period.ts";
+import type { Phrasing, SentenceName } from "./answers/phrasing.ts";
+import { Sentence, type Term } from "./reading/sentence.ts";
+import { readTime } from "./reading/time.ts";
+import type { AnswerDocument } from "./schemas.ts";
+import type { AskView } from "./view.ts";
+
+/** The text of a link, and the part of its address that follows `/#/`. */
+type Page = readonly [text: SentenceName, route: string];
+
+/** Returns a link to the page about a question's topic, or undefined if it has no known topic. */
+export function chooseLink(
+  terms: readonly Term[],
+  view: AskView,
+  phrasing: Phrasing,
+): AnswerDocument["link"] {
+  const question = new Sentence(terms, readTime(terms, view).time);
+  const page = findPageOfTopic(question, view) ?? findPageOfRooms(question, view);
+  if (page === undefined) return undefined;
+
+  const [text, route] = page;
+  return {
+    text: phrasing.text(text, { room: phrasing.rooms(question.rooms) }),
+    path: `/#/${route}`,
+  };
+}
+
+/** Finds the page for the topics that have their own page, whichever room the question names. */
+function findPageOfTopic(question: Sentence, view: AskView): Page | undefined {
+  if (question.has("battery")) return ["seeBatteries", "devices"];
+  if (question.has("energy")) return findReport(question, view);
+  if (question.has("nodes") && question.has("address")) return ["seePis", "pis"];
+  if (question.has("address", "device", "subnet", "host", "ip", "mac"))
+    return ["seeHosts", "network"];
+  if (question.has("nodes", "broken")) return ["seeAlerts", "problems"];
+  return question.has("person") ? ["seePeople", "people"] : undefined;
+}
+
+/** Finds the page that shows the readings, devices or use of one room or of all rooms. */
+function findPageOfRooms(question: Sentence, view: AskView): Page | undefined {
+  const [room, otherRoom] = question.rooms;
+  if (room !== undefined && otherRoom === undefined)
+    return ["seeRoom", `room/${encodeURIComponent(room)}`];
+  if (question.kinds.includes("contact")) return ["seeContacts", "devices"];
+
+  const isAboutUse = question.has("free", "taken", "booked", "find");
+  const isAboutPeople =
+    question.has("who", "anyone", "everyone", "nobody", "lockUp") || question.kind === "count";
+  // "Is a room free on Thursday" is about next Thursday, although its time is read as the last one.
+  const isPast = question.time.tense === "past" && !question.has("be", "future");
+  if (isPast && (isAboutUse || isAboutPeople || question.has("actuator")))
+    return findReport(question, view);
+  if (isPast && question.kind !== undefined) return ["seeHistory", "compare"];
+
+  if (question.has("actuator")) return ["seeDevices", "devices"];
+  if (isAboutUse) return ["seeAvailability", ""];
+  if (isAboutPeople && !question.has("room")) return ["seePeople", "people"];
+  if (
+    question.kind !== undefined ||
+    question.has("room", "roomName", "office", "floor", "place", "target")
+  )
+    return ["seeRooms", ""];
+  return question.has("works") ? ["seeAlerts", "problems"] : undefined;
+}
+
+/** Finds the report for the week in which the question's period begins. */
+function findReport({ time }: Sentence, { zone, wallMs }: AskView): Page {
+  // A question can name any number of days ago, even one that no calendar can represent.
+  const fromMs = time.span.fromMs > 0 ? Math.min(time.span.fromMs, wallMs) : wallMs;
+  return ["seeReport", `report/${parsePeriod("this-week", zone, fromMs)?.name ?? ""}`];
+}

@@ -1,0 +1,47 @@
+// Tests that a missing or incomplete answer links to the dashboard page that has the rest.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { answerQuestion } from "#office/ask/ask";
+import { OFFICE } from "./office.ts";
+
+/** It is Tuesday of week 48 in the office. */
+const LINKS = [
+  ["When is the next meeting in the meeting room?", "/#/room/meeting-room"],
+  ["How busy was the office on Thursday?", "/#/report/2026-W47"],
+  ["How busy was the office yesterday?", "/#/report/2026-W48"],
+  ["Is there a room free at 3pm?", "/#/"],
+  ["Is there a room free at 5pm?", "/#/"],
+  ["Did someone leave a window open?", "/#/devices"],
+  ["Which batteries need replacing?", "/#/devices"],
+  ["Was the heating on over the weekend?", "/#/report/2026-W47"],
+  ["Was the heating on in the lab last night?", "/#/room/lab"],
+  ["Was it warmer yesterday?", "/#/compare"],
+  ["Will Ana be in tomorrow?", "/#/people"],
+  ["O aquecimento esteve ligado ontem?", "/#/report/2026-W48"],
+  ["free rooms", undefined],
+  ["tell me a joke", undefined],
+] as const;
+
+for (const [question, path] of LINKS) {
+  test(`the answer to "${question}" links to ${path ?? "no page"}`, async () => {
+    const { link, answer } = await answerQuestion(question, OFFICE);
+    assert.equal(link?.path, path, answer);
+  });
+}
+
+test("a question about how busy the office was isn't answered with its last motion", async () => {
+  const { intent } = await answerQuestion("How busy was the office on Tuesday?", OFFICE);
+  assert.equal(intent, "unknown");
+});
+
+test("an answer that leaves out some rooms links to all of them", async () => {
+  const rooms = [..."abcdefg"].flatMap((wing) =>
+    OFFICE.rooms.map((room) => ({ ...room, room: `${room.room}-${wing}` })),
+  );
+
+  for (const question of ["free rooms", "how is the office", "temperature", "targets"]) {
+    const { link, answer } = await answerQuestion(question, { ...OFFICE, rooms });
+    assert.equal(link?.path, "/#/", answer);
+  }
+});
