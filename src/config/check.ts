@@ -196,6 +196,7 @@ function truncate(text: string, length: number): string {
 function prepareLines(problems: readonly string[]): readonly string[] {
   const distinct = [...new Set(problems.map((line) => line.replace(/\p{Cc}+/gu, " ")))];
   const lines = distinct.slice(0, PROBLEMS_MAX).map((line) => truncate(line, PROBLEM_LENGTH_MAX));
-  const more = distinct.length - PROBLEMS_MAX;
-  return more > 0 ? [...lines, `and ${more} more`] : lines;
+  if (distinct.length <= PROBLEMS_MAX) return lines;
+
+  return [...lines, `Only the first ${PROBLEMS_MAX} of ${distinct.length} problems are shown.`];
 }

@@ -20,7 +20,7 @@ import { ONLY, singleKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 import { nodesFeature } from "#office/nodes/feature";
 import { knownNode, NO_SUCH_NODE, nodeParams } from "#office/nodes/operations";
-import { type Finding, unchecked } from "./finding.ts";
+import { type Finding, warning } from "./finding.ts";
 import { machineChecks } from "./machine.ts";
 import { SupplyWatch } from "./power.ts";
 import * as schemas from "./schemas.ts";
@@ -145,7 +145,9 @@ async function examineMachine(
 ): Promise<readonly Finding[]> {
   const now = { node: "runs", wallMs: clock.wallMs(), supply: () => supply.read() } as const;
   const results = machineChecks(config, now, files).map(([name, run]) =>
-    run().catch((error) => [unchecked(name, "this item", asSentence(messageOf(error)))]),
+    run().catch((error) => [
+      warning(name, "This check couldn't be completed.", asSentence(messageOf(error))),
+    ]),
   );
   return (await Promise.all(results)).flat();
 }

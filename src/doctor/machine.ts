@@ -170,7 +170,13 @@ export function checkCertificate(config: Config): readonly Finding[] {
 
   const read = withCertificate(config);
   if (read.ok) return [fine("https", "The certificate matches its private key.")];
-  return [failure("https", asSentence(read.error), "Fix this problem, then reload the service.")];
+  return [
+    failure(
+      "https",
+      asSentence(read.error),
+      'Fix this problem, then run "sudo systemctl reload watercooler".',
+    ),
+  ];
 }
 
 /** Some checks only run on a Raspberry Pi, because they depend on its firmware and settings. */

@@ -117,7 +117,7 @@ export class IntegrationsService implements Service {
     } catch (error) {
       // The most likely cause is a package that isn't installed.
       this.failure = (error as Error).message;
-      this.context.log.write("error", `integrations are off: ${this.failure}`);
+      this.context.log.write("error", `the integrations couldn't be started: ${this.failure}`);
     }
   }
 

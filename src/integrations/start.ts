@@ -1,6 +1,7 @@
 // Creates and starts the integrations and notification senders that the settings ask for. Each is
 // imported on demand, so that unused integrations and their libraries take no memory.
 
+import { textsIn } from "#base/language/translate";
 import type { Service } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import type { OfficeSettings } from "#config/office-schema";
@@ -140,7 +141,7 @@ function chatSender(
       const bot = chat.id();
       return bot === undefined ? undefined : records.idOf(chat.name, bot, channel);
     },
-    name: `${chat.name} ${channel}`,
+    name: `${textsIn("en", "settings")(`words.${chat.name}`)} (${channel})`,
     chat: chat.name,
     send: (message) => chat.post({ channel, text: textOf(message) }),
   };

@@ -55,7 +55,7 @@ const mistakes: readonly (readonly [text: string, ...says: RegExp[]])[] = [
     /^w\.yaml:1: sensors: this key is unknown/,
     /^w\.yaml:2: actuators: this key is unknown/,
   ],
-  ["hello", /^w\.yaml:1: file: it must be a mapping of node, data/],
+  ["hello", /^w\.yaml:1: file: expected "key: value" pairs, with any of these keys: node, data/],
   ["- 1", /^w\.yaml:1: file: a list is not allowed/],
   ["node:\n  name: 12", /^w\.yaml:2: node\.name: 12 .*in quotes/],
   ["node: {name: a}\nnode: {name: b}", /^w\.yaml:2: invalid YAML: Map keys must be unique$/],

@@ -58,7 +58,7 @@ async function officeOf(context: TestContext, count: number) {
       await office.run(SECOND_MS);
       await finishSending();
     }
-    await until("the server reports its e-mails", () => server.mails.length >= expected, 5_000);
+    await until("the server reports its emails", () => server.mails.length >= expected, 5_000);
     assert.equal(server.mails.length, expected, JSON.stringify(server.mails));
     return server.mails.splice(0);
   };

@@ -40,14 +40,15 @@ export class HealthWatch {
     const isNew = reason !== this.reason;
     this.reason = reason;
     this.toFault = toFault;
-    if (this.state === "failing" && isNew) this.log("warn", "sensor fails", { error: reason });
+    if (this.state === "failing" && isNew)
+      this.log("warn", "a sensor has stopped working", { error: reason });
     if (this.state !== "ok") return;
 
     this.state = "doubtful";
     this.countDoubt();
     this.cancel = this.deps.timers.set(this.limitMs, () => {
       this.state = "failing";
-      this.log("warn", "sensor fails", { error: this.reason });
+      this.log("warn", "a sensor has stopped working", { error: this.reason });
     });
   }
 

@@ -26,7 +26,8 @@ export function mapping<const E extends v.ObjectEntries>(entries: E) {
   const known = Object.keys(entries);
   return v.strictObject(entries, (issue) => {
     if (issue.expected === "never") return unknownKey(String(issue.input), known);
-    if (issue.expected === "Object") return `it must be a mapping of ${known.join(", ")}`;
+    if (issue.expected === "Object")
+      return `expected "key: value" pairs, with any of these keys: ${known.join(", ")}`;
     return "this key is missing";
   });
 }

@@ -79,6 +79,7 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
   if (devices === undefined) return undefined;
 
   const texts = settingsTexts(locale);
+  const sensors = devices.map(({ id, name }) => ({ key: id, name }));
   const sentences = changeSentences(changes, {
     language: locale.settings.language,
     locale: locale.format.formats.locale,
@@ -89,7 +90,7 @@ function useSentences<C extends AuthoredChange>(changes: readonly C[], office: L
     setting: (key) => texts.names.fullTitle(key),
     settingValue: (key, value) =>
       key.startsWith("rules.") && isMapping(value)
-        ? ruleSentence(value, office, locale)
+        ? ruleSentence(value, office, locale, sensors)
         : valueText(key, value, texts),
   });
 

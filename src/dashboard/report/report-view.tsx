@@ -177,7 +177,7 @@ function Contents({ report }: { readonly report: ReportDocument }) {
     return (
       <li key={sentence}>
         <span>
-          {sentence.replace(/ ([h%]\))/g, "\u00a0$1")}{" "}
+          {sentence}{" "}
           {type && <RoomsLink order={FINDING_ORDERS[type]}>{tReport("showRooms")}</RoomsLink>}
         </span>
       </li>

@@ -8,8 +8,10 @@ import {
   COMFORT_KINDS,
   type ComfortSettings,
   DEFAULT_COMFORT,
+  mapComfortFields,
 } from "#config/shared/comfort-range";
 import type { SettingsDocument } from "#office/settings/schemas";
+import { adaptDefault } from "#office/settings/shared/default-temperatures";
 import { fetchDocument } from "../connection/requests.ts";
 import { Amount } from "../forms/settings-controls.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
@@ -61,5 +63,9 @@ export function ComfortFields({ limits, change }: Props) {
 function useOfficeRange(): ComfortSettings | undefined {
   const [settings, setSettings] = useState<SettingsDocument>();
   useEffect(() => void fetchDocument<SettingsDocument>("/v1/settings").then(setSettings), []);
-  return settings && { ...DEFAULT_COMFORT, ...mappingOf(settings.values.comfort_range) };
+  const unit = mappingOf(settings?.values.office).temperature_unit;
+  const defaults = mapComfortFields((field) =>
+    adaptDefault(`comfort_range.${field}`, DEFAULT_COMFORT[field], unit),
+  );
+  return settings && { ...defaults, ...mappingOf(settings.values.comfort_range) };
 }

@@ -307,13 +307,18 @@ export function shownReadings(
   });
 }
 
+/** Returns what a reading measures, such as "Humidity" or "Door". */
+function useReadingTitle({ kind, reading: { mounted_on } }: KindReading): string {
+  const t = useTexts("common");
+  return mounted_on ? t(`contacts.${mounted_on}`) : t(`${kind}.title`, { ns: "kinds" });
+}
+
 /** Shows a room's most prominent reading, which is usually its temperature. */
 export function MainReading({ kind, reading }: KindReading) {
   const { format } = useLocale();
-  const t = useTexts("common");
-  const title = t(`${kind}.title`, { ns: "kinds" });
-  // A leak sensor needs a visible title, because "Dry" alone could describe the air.
-  const needsTitle = kind === "leak";
+  const title = useReadingTitle({ kind, reading });
+  // A value such as "closed", "Dry" or "3" doesn't say what was measured.
+  const needsTitle = format.unit(reading.unit) === "";
   return (
     <p class={`temperature${reading.stale ? " stale" : ""}`} title={sourceText(reading, format)}>
       <span class={needsTitle ? "reading-title" : "visually-hidden"}>{title} </span>
@@ -333,9 +338,7 @@ function OtherReading({
   const isRoomStale = decideRoomLook(room, problems) === "silent";
   const { format } = useLocale();
   const t = useTexts("common");
-  const title = reading.mounted_on
-    ? t(`contacts.${reading.mounted_on}`)
-    : t(`${kind}.title`, { ns: "kinds" });
+  const title = useReadingTitle({ kind, reading });
   return (
     <div class={reading.stale ? "stale" : undefined} title={sourceText(reading, format)}>
       <dt>

@@ -10,7 +10,7 @@ export function ruleSentence(
   rule: WrittenRule,
   { actuators }: LiveOffice,
   { format, settings }: Locale,
-  sensors: readonly RuleSensor[] = [],
+  sensors: readonly Pick<RuleSensor, "key" | "name">[] = [],
 ): string {
   return describeRule(rule, {
     formats: format.formats,

@@ -57,7 +57,7 @@ export function create(settings: EmailSettings, { records, clock }: EmailContext
 
   return {
     id: () => records.idOf("email", server, settings.from),
-    name: `e-mail ${server}`,
+    name: `email (${server})`,
     recipients: [...new Set(settings.recipients)],
     send: (message) => {
       if (message.type === "test") return sendNow(message);

@@ -53,7 +53,7 @@ export function create(
   const account = settings.url === undefined ? config.mqtt : { ...settings, url };
   return {
     id: () => records.idOf("mqtt", url, topic),
-    name: `mqtt ${new URL(url).host}`,
+    name: `MQTT (${new URL(url).host})`,
     send: async (message) => {
       const broker = new BrokerConnection(() => account).open();
       try {

@@ -10,7 +10,7 @@ export function create(settings: NtfySettings, { records }: IntegrationContext):
   const { url, token } = settings;
   return {
     id: () => records.idOf("ntfy", url),
-    name: `ntfy ${new URL(url).host}`,
+    name: `ntfy (${new URL(url).host})`,
     send: (message) =>
       deliver({
         method: "POST",

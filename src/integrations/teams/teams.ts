@@ -11,7 +11,7 @@ import { type Sender, textOf } from "../notifier.ts";
 export function create({ url }: TeamsSettings, { records }: IntegrationContext): Sender {
   return {
     id: () => records.idOf("teams", url),
-    name: `teams ${new URL(url).host}`,
+    name: `Microsoft Teams (${new URL(url).host})`,
     send: (message) => {
       // Unlike a TextBlock, a TextRun is not read as Markdown.
       const body = textOf(message)

@@ -12,7 +12,7 @@ export function create(settings: WebhookSettings, { records }: IntegrationContex
   const { url, secret } = settings;
   return {
     id: () => records.idOf("webhook", url),
-    name: `webhook ${new URL(url).host}`,
+    name: `webhook (${new URL(url).host})`,
     send: async (message) => {
       const body = documentOf(message);
       return deliver({

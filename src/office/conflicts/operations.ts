@@ -31,7 +31,7 @@ export const conflictOperations: readonly Operation<Conflicts>[] = [
   }),
   operation({
     at: "POST /v1/conflicts/{id}/restore",
-    summary: "Replace the value in effect with the change that lost",
+    summary: "Resolve a conflict by applying the other change instead",
     needs: "admin",
     params,
     answers: {

@@ -106,7 +106,9 @@ export class DeviceDiscovery implements Service {
 
     this.state = "discovering";
     void this.discover(mode)
-      .catch((error) => log.write("warn", "no devices found", { reason: messageOf(error) }))
+      .catch((error) =>
+        log.write("warn", "the search for new devices failed", { reason: messageOf(error) }),
+      )
       .finally(() => {
         this.discoveredMs = clock.monotonicMs();
         if (this.state === "discovering") this.state = "waiting";

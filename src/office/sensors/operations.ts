@@ -87,7 +87,7 @@ export const discoveryOperations: readonly Operation<Finders>[] = [
       topic: described(textParameter("tele/hall/SENSOR"), "The topic, without wildcards."),
       field: optionalField(textParameter("BME280"), "The label or path of the value to use."),
       kind: optionalField(kindParameter, "The kind of reading, if the message doesn't name it."),
-      unit: optionalField(textParameter("F"), "The unit of values that name none."),
+      unit: optionalField(textParameter("F"), "The unit to assume for values without a unit."),
     }),
     returns: topicPreviewSchema,
     answers: {

@@ -22,6 +22,7 @@ import {
 import { fileSchema } from "#config/schema";
 import type { Rule } from "#config/shared/rule";
 import { hostFor } from "./secrets.ts";
+import { adaptDefault } from "./shared/default-temperatures.ts";
 
 /** Each rule is stored under a single key. */
 const RULE_KEY = /^rules\.[a-z0-9][\w-]{0,39}$/;
@@ -164,7 +165,7 @@ export function resolve(stored: ReadonlyMap<string, Setting>): Resolved {
   for (const place of CONNECTIONS) checkTogether(place, SCHEMA_BY_KEY.get(place) ?? v.unknown());
   refuse(keysIn("rules").slice(RULES_MAX), [mistakeAt("rules", atMost(RULES_MAX))]);
 
-  let sections: Values = {};
+  let sections = adaptedDefaults(applied.get("office.temperature_unit")?.value);
   for (const [key, { value }] of applied) {
     if (SCHEMA_BY_KEY.has(key)) sections = withValue(sections, key.split("."), value);
   }
@@ -189,6 +190,17 @@ export function resolve(stored: ReadonlyMap<string, Setting>): Resolved {
     return applyOfficeSettings({ ...rule, id: key.slice("rules.".length) }, settings);
   });
   return { settings: { ...settings, rules, notifications }, notificationNames, applied, refused };
+}
+
+/** Returns the defaults that differ from the schema's, because of the office's temperature unit. */
+function adaptedDefaults(unit: unknown): Values {
+  let defaults: Values = {};
+  for (const [key, schema] of SCHEMA_BY_KEY) {
+    const usual: unknown = v.getDefault(schema);
+    const adapted = adaptDefault(key, usual, unit);
+    if (adapted !== usual) defaults = withValue(defaults, key.split("."), adapted);
+  }
+  return defaults;
 }
 
 const SECRET_GONE = {

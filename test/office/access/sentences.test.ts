@@ -84,6 +84,28 @@ test("the old and new text of a changed rule are given in separate sentences", (
   );
 });
 
+test("the generated IDs of rules and destinations never appear in a sentence", () => {
+  for (const id of ["rule-x7k2", "mybo81bj-m0r"]) {
+    assert.equal(
+      sentence(`setting/rules.${id}`, null, { value: "Say “Hi.”" }),
+      "Ana added a rule: Say “Hi.”",
+    );
+  }
+
+  assert.equal(
+    sentence("setting/notifications.webhook-x7k2.to", null, { value: "webhook" }),
+    "Ana added a webhook for notifications.",
+  );
+  assert.equal(
+    sentence("action/test-notification", null, { name: "webhook-x7k2" }),
+    "Ana sent a test notification to a webhook.",
+  );
+  assert.equal(
+    sentence("action/test-notification", null, { name: "mybnts31-ruz" }),
+    "Ana sent a test notification to a destination.",
+  );
+});
+
 test("a change from the command line names the Pi on which the command ran", () => {
   const author = { kind: "root", who: null, node_name: "lab-pi" } as const;
   const change = { key: "room/lab", before: null, value: { name: "Lab" }, deleted: false };

@@ -147,9 +147,9 @@ test("a gap in the data counts as neither empty nor comfortable, and the future 
   const summary = await office.wait(pi.use(reportFeature).summary());
   assert.deepEqual(summary.split("\n"), [
     finding("summary", { first: "2026-01-05", last: "2026-01-11" }),
-    finding("gaps", { rooms: "Lab (3 %)" }),
-    finding("bad-air", { rooms: "Lab (2 h)" }),
-    finding("too-cold", { rooms: "Lab (2,2 h)" }),
+    finding("gaps", { rooms: "Lab (97% do tempo)" }),
+    finding("bad-air", { rooms: "em Lab durante 2 horas" }),
+    finding("too-cold", { rooms: "em Lab durante 2,2 horas" }),
     finding("temperatures"),
     "Lab: 18,0 / 21,8 / 26,0 °C",
   ]);
@@ -379,7 +379,7 @@ test("a name can't inject a formula into the CSV, or a replacement pattern into 
   const [sentence] = findingSentences(report, new Formats("en"));
   assert.equal(
     sentence,
-    t("too-cold", { rooms: `$& (12 h) and ${t("otherRooms", { count: 2 })}` }),
+    t("too-cold", { rooms: `in $& for 12 hours and ${t("inOtherRooms", { count: 2 })}` }),
   );
 });
 

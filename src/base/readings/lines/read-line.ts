@@ -24,7 +24,7 @@ import { isRemark, readRemarks } from "./remarks.ts";
 export interface LineOptions {
   /** The kind of a value that has no label. Labelled values of other kinds are ignored. */
   readonly kind?: string | undefined;
-  /** The units of values that name none, separated by commas, such as "F, Pa". */
+  /** The units to assume for values without a unit, separated by commas, such as "F, Pa". */
   readonly unit?: string | undefined;
   /** The labels or paths to read, separated by commas, such as "BME280.Temperature". */
   readonly field?: string | undefined;

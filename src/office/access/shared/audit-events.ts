@@ -154,6 +154,13 @@ function action({ first, address, now, isAuthor }: ParsedChange, words: Wording)
     return words.say("failed-sign-ins", { name, attempts: String(now.attempts) });
   }
 
+  if (first === "test-notification") {
+    // A destination's ID begins with its type, as in `webhook-x7k2`.
+    return words.say("action-test-notification", {
+      destination: words.destination(name?.split("-")[0]),
+    });
+  }
+
   // A newer version may record actions that this version has no text for.
   return words.say(`action-${first}` as AuditEventName, { name, address }, "unknown");
 }
@@ -330,6 +337,9 @@ function pi({ first, now, old }: ParsedChange, words: Wording) {
   return parts;
 }
 
+/** Matches an ID such as `rule-x7k2`, or such as `mybo81bj-m0r` from version 0.5.0. */
+const GENERATED_RULE_ID = /^rule-|^[m-p][a-z\d]{7}-[a-z\d]{3}$/;
+
 function setting({ key, deleted, before, now, old }: ParsedChange, words: Wording): string {
   const { reader } = words;
   const path = key.slice("setting/".length);
@@ -347,7 +357,8 @@ function setting({ key, deleted, before, now, old }: ParsedChange, words: Wordin
 
   const [section, id = "", field] = path.split(".");
   if (section === "notifications" && field === "to" && (deleted || before === null)) {
-    return words.say(deleted ? "destination-removed" : "destination-added", { from, to });
+    const destination = words.destination(deleted ? old.value : now.value);
+    return words.say(deleted ? "destination-removed" : "destination-added", { destination });
   }
   if (section !== "rules") {
     const figures = { setting: reader.setting(path), from, to };
@@ -356,7 +367,7 @@ function setting({ key, deleted, before, now, old }: ParsedChange, words: Wordin
 
   const isRemoved = deleted || now.value === null;
   // A generated ID would tell the reader nothing.
-  if (id.startsWith("rule-")) {
+  if (GENERATED_RULE_ID.test(id)) {
     if (isRemoved) return words.say("unnamed-rule-removed", { from });
     return words.say(before === null ? "unnamed-rule-added" : "unnamed-rule", { from, to });
   }

@@ -66,6 +66,11 @@ export class Wording {
     return name === undefined ? this.say("a-pi") : `“${name}”`;
   }
 
+  /** Describes a destination of notifications by its type, as in "a webhook". */
+  destination(type: unknown): string {
+    return this.say(`destination-to-${type}` as AuditEventName, {}, "a-destination");
+  }
+
   kind(kind: string): string {
     return isKind(kind) ? kindName(kind, this.reader.language) : kind;
   }

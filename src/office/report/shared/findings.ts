@@ -29,16 +29,22 @@ interface Finding {
   readonly other_rooms: number;
 }
 
-/** Returns a sentence such as "It was too cold in Lab (12 h) and 2 other rooms." */
+/** Returns a sentence such as "It was too cold in Lab for 12 hours and in 2 other rooms." */
 function findingSentence(finding: Finding, formats: Formats): string {
   const t = textsIn(formats.language, "findings");
   const rooms = finding.rooms.map(({ name, value }) => {
-    const hours = formats.number(value, value < 10 ? 1 : 0);
-    return `${name} (${finding.unit === "h" ? `${hours} h` : `${Math.round(100 * value)} %`})`;
+    if (finding.unit === "share") {
+      const percent = Math.round(100 * value);
+      if (finding.type === "gaps") return t("roomWithShare", { name, percent: 100 - percent });
+      return t("roomWithUse", { name, percent });
+    }
+
+    const count = Number(value.toFixed(value < 10 ? 1 : 0));
+    return t("roomWithHours", { name, count, hours: formats.number(count, 1) });
   });
 
   const count = finding.other_rooms;
-  if (count > 0) rooms.push(t("otherRooms", { count }));
+  if (count > 0) rooms.push(t(finding.unit === "h" ? "inOtherRooms" : "otherRooms", { count }));
 
   const list = new Intl.ListFormat(formats.wordsLocale).format(rooms);
   return t(finding.type, { rooms: list });

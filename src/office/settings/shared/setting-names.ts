@@ -30,9 +30,10 @@ export class SettingNames {
     if (path.includes(".") && sectionOf(path) === path) return title;
 
     const [section = "", ...inner] = path.split(".");
-    // A destination's ID is generated, so it would mean nothing to the reader.
-    const entries = section === "notifications" ? [] : inner.slice(0, -1);
-    return `${title} (${[this.title(section), ...entries].join(", ")})`;
+    // The ID of a destination or a rule is generated, so it would mean nothing to the reader.
+    const entries = keyOf(path) === path ? inner.slice(0, -1) : [];
+    const parents = [section, ...entries.map((entry) => `${section}.${entry}`)];
+    return `${title} (${parents.map((parent) => this.title(parent)).join(", ")})`;
   }
 
   /** Returns the help text, if any. A `type` of destination, such as "mqtt", may have its own. */
