@@ -206,11 +206,13 @@ test("the page answers questions and shows the info alerts of a room", {
   await waitForText(page.locator(".answer"), /highest CO2 today/);
   await box.fill("warmest room");
   await box.press("Enter");
-  await page.getByText(/warmest room is boardroom: 24\.3 degrees/).waitFor();
+  await page.getByText(/warmest room is Boardroom, at 24\.3 degrees/).waitFor();
 
   await box.fill("kitchen temp and hum of jupiter");
   await page.getByRole("button", { name: "Ask", exact: true }).click();
   await page.getByText(/don't (?:know|understand)/).waitFor();
+  const link = page.getByRole("link", { name: "Open the page for Kitchen" });
+  assert.equal(await link.getAttribute("href"), "#/room/kitchen");
   await screenshot(page, "asked");
   await page.getByRole("button", { name: "temperature in kitchen", exact: true }).click();
   await page.getByText(/^Kitchen: [\d.]+ degrees\. Open a window\. If it rains/).waitFor();

@@ -17,7 +17,13 @@ for (const language of LANGUAGE_CODES) {
   const formats = new Formats(language);
 
   test(`every ready-made rule is a sentence without keys or gaps (${language})`, () => {
-    const reader = { formats, degrees: "F", room: String, sensor: String, actuator: () => undefined } as const;
+    const reader = {
+      formats,
+      degrees: "F",
+      room: String,
+      sensor: String,
+      actuator: () => undefined,
+    } as const;
     for (const rule of Object.values(READY_RULES)) assertComplete(describeRule(rule, reader));
   });
 

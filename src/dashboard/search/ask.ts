@@ -131,11 +131,12 @@ function createOffer(answer: AnswerDocument, locale: Locale): Offer | undefined 
   if (target !== undefined) return targetOffer(target, locale);
   if (desired === undefined) return undefined;
 
-  const names = { room: roomName(desired.room), actuator: desired.name };
+  const { name, ...request } = desired;
+  const names = { room: roomName(desired.room), actuator: name };
   const action = t(desired.state === "on" ? "offers.actuatorOn" : "offers.actuatorOff", names);
   const span = desired.for && format.span(Number.parseFloat(desired.for));
   const label = span ? t("offers.for", { action, span }) : action;
-  return { label, run: () => switchNow(desired, locale) };
+  return { label, run: () => switchNow(request, locale) };
 }
 
 function targetOffer(target: AskedTarget, locale: Locale): Offer {

@@ -1,6 +1,7 @@
 // The Settings view, which is divided into several pages. All pages share one draft, so a single
 // button saves the changes on all of them.
 
+import { withOfficeDefaults } from "./office-defaults.ts";
 import "../forms/settings-form.css";
 import "./settings.css";
 import { useMemo } from "preact/hooks";
@@ -133,7 +134,7 @@ function Sections({ page, part, settings }: PageProps & { readonly part: string 
           key={section}
           section={section}
           isWanted={section === part}
-          schema={loaded.schema}
+          schema={withOfficeDefaults(loaded.schema, loaded.stored.values)}
           values={values}
           change={edit}
         />

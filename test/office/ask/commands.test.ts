@@ -118,6 +118,7 @@ test("a command is returned to the client in the units of the API", async () => 
     OFFICE,
   );
   assert.deepEqual(wantedSwitch, {
+    name: "heater",
     room: "reception",
     actuator: "heater",
     state: "off",

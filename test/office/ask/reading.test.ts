@@ -17,31 +17,31 @@ import { OFFICE } from "./office.ts";
 // time is Tuesday, 24 November 2026, 15:30.
 const TIMES = {
   "how warm was the lab": [
-    ["from 9am to 3pm yesterday", "yesterday 09:00-15:00"],
-    ["between 2 and 3pm", "14:00-15:00"],
-    ["at 2:30", "14:30"],
-    ["at nine", "09:00"],
-    ["friday night", "Friday 20:00-Saturday 07:00"],
-    ["last friday at 3", "Friday 15:00"],
-    ["3 days ago", "Saturday"],
-    ["a week ago", "17 Nov"],
-    ["before noon", "00:00-12:00"],
+    ["from 9am to 3pm yesterday", "yesterday between 09:00 and 15:00"],
+    ["between 2 and 3pm", "between 14:00 and 15:00"],
+    ["at 2:30", "at 14:30"],
+    ["at nine", "at 09:00"],
+    ["friday night", "from Friday at 20:00 to Saturday at 07:00"],
+    ["last friday at 3", "on Friday at 15:00"],
+    ["3 days ago", "on Saturday"],
+    ["a week ago", "on 17 Nov"],
+    ["before noon", "between 00:00 and 12:00"],
     ["since 8am", "since 08:00"],
-    ["the last 24h", "the last 24 hours"],
-    ["at 11:30 pm", "yesterday 23:30"],
-    ["half an hour ago", "15:00"],
-    ["on Tuesday", "17 Nov"],
+    ["the last 24h", "in the last 24 hours"],
+    ["at 11:30 pm", "yesterday at 23:30"],
+    ["half an hour ago", "at 15:00"],
+    ["on Tuesday", "on 17 Nov"],
     ["this week", "since yesterday"],
-    ["last week", "16 Nov-22 Nov"],
+    ["last week", "from 16 Nov to 22 Nov"],
   ],
   "qual foi a temperatura do lab": [
-    ["das 9 às 11", "09:00-11:00"],
-    ["das 20h às 23h de ontem", "ontem 20:00-23:00"],
-    ["ontem à noite", "ontem 20:00-07:00"],
-    ["há 2 horas", "13:30"],
+    ["das 9 às 11", "entre as 09:00 e as 11:00"],
+    ["das 20h às 23h de ontem", "ontem entre as 20:00 e as 23:00"],
+    ["ontem à noite", "de ontem às 20:00 a hoje às 07:00"],
+    ["há 2 horas", "às 13:30"],
     ["há 3 dias", "sábado"],
     ["depois do almoço", "desde 12:00"],
-    ["no fim de semana", "sábado-domingo"],
+    ["no fim de semana", "de sábado a domingo"],
   ],
 };
 
@@ -52,7 +52,7 @@ for (const [question, times] of Object.entries(TIMES)) {
         { atMs: fromMs, mean: 20, min: 20, max: 20 },
       ];
       const { answer: text } = await answerQuestion(`${question} ${time}`, { ...OFFICE, chart });
-      assert.equal(/^Lab, (.*?): /.exec(text)?.[1], meant, text);
+      assert.equal(/ 20 (?:degrees |graus \()(.*?)\)?\.$/m.exec(text)?.[1], meant, text);
     });
   }
 }

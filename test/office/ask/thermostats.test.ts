@@ -24,7 +24,7 @@ test("an answer about a target says when it ends, and what the thermostat is doi
 
   assert.match(
     await ask("target in the lab"),
-    pattern`${en("targetNone", { room: "lab" })} ${thermostatSays("off")}`,
+    pattern`${en("targetNone", { room: "Lab" })} ${thermostatSays("off")}`,
   );
   assert.match(await ask("set the lab to 22"), en("setWhileOff", { slug: "lab", mode: "heat" }));
 
@@ -113,7 +113,7 @@ test("a share link is enough to make the changes that answers about the AC offer
   }
   assert.match(
     (await ask("cool the hall to 23")).answer,
-    pattern`^${en("actuatorMissing", { actuator: "cooling", rooms: "hall" })}$`,
+    pattern`^${en("actuatorMissing", { actuator: "cooling", rooms: "Hall" })}$`,
   );
   assert.match((await ask("should I turn the AC on in the lab")).answer, /^Yes\. Lab: 27/);
   assert.match((await ask("turn the AC on for 2 hours")).answer, en("switchHow"));

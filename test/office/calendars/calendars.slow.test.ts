@@ -185,16 +185,19 @@ test("a room's state, answers and history reflect both its bookings and its sens
   );
   assert.match(
     await ask("which room is free"),
-    pattern`^${en("freeRooms", { count: 1, rooms: "lab" })}$`,
+    pattern`^${en("freeRooms", { count: 1, rooms: "Lab" })}$`,
   );
   await goTo(10.5);
   assert.equal((await shown())?.now, "booked");
   assert.match(await ask("is the lab taken"), pattern`^Yes\. Lab: ${booked}$`);
   for (const question of ["is the lab booked", "which rooms are booked", "next booking in the lab"])
-    assert.match(await ask(question), pattern`^Lab: ${booked}$`);
+    assert.match(
+      await ask(question),
+      pattern`^Lab: ${booked} ${en("includesNext", { when: "11:00" })}$`,
+    );
   assert.match(
     await ask("o lab está reservado?"),
-    pattern`^Lab: ${pt("bookedUntil", { when: "12:00" })}$`,
+    pattern`^Lab: ${pt("bookedUntil", { when: "12:00" })} ${pt("includesNext")}$`,
   );
   assert.deepEqual(await stateWith(0), ["booked", "nobody-came"]);
   assert.match(await ask("o lab está livre?"), opening("Não", pt("nobodyCame", { when: "12:00" })));

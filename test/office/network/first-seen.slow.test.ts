@@ -52,7 +52,7 @@ test("a host is new for a week, unless it was there on the first day or is only 
     "any new devices today",
     "há dispositivos novos?",
   ]) {
-    assert.match(await ask(pi, question), /: 1\.\n.*10\.0\.0\.6/, question);
+    assert.match(await ask(pi, question), /(^1 new host .*|: 1)\.\n.*10\.0\.0\.6/, question);
   }
 
   forgetLaptop();

@@ -197,14 +197,11 @@ test("every Pi knows who is in and where, until their device leaves", {
       await until(`${question}: ${text}`, isRight, CONVERGE_MS_MAX);
       return answer;
     };
-    await waitForAnswer(
-      "who's at the office",
-      en("peopleIn", { count: "1 person", people: "Ana" }),
-    );
+    await waitForAnswer("who's at the office", en("peopleIn", { count: 1, people: "Ana" }));
     await waitForAnswer("who is in room 0", /^Room 0: Ana\b/);
     const where = await waitForAnswer(
       "where is ana",
-      en("personInWith", { person: "Ana", details: /room 0\b.*/ }),
+      en("personInWith", { person: "Ana", details: /Room 0\b.*/ }),
     );
     assert.deepEqual(where?.sources, [first.get<{ id: string }>("/v1/nodes/self/status")?.id]);
   }

@@ -21,7 +21,7 @@ test("only a bookable room can be free, both in its state and in answers to ques
   assert.equal((await lab(pi)).state_reason, "no-source");
   pi.measure(0, PIR);
   assert.equal((await lab(pi)).state, "free");
-  assert.match(await ask(pi, "which room is free"), en("freeRooms", { count: 1, rooms: "lab" }));
+  assert.match(await ask(pi, "which room is free"), en("freeRooms", { count: 1, rooms: "Lab" }));
 
   await pi.change([roomChange(await lab(pi), { bookable: false })]);
   await pi.change([roomChange(await lab(pi), { floor: "2" })]);
@@ -89,8 +89,8 @@ test("a target only counts as followed if an active thermostat or an effective r
   assert.equal(await warningOf("hall"), undefined);
   assert.match(String(await warningOf("lab")), /Nothing in Lab uses/);
   assert.equal((await lab(pi)).targets.temperature?.value, 22);
-  assert.match(await ask(pi, "target in the lab"), en("notFollowed", { room: "lab" }));
-  assert.match(await ask(pi, "set the lab to 23"), en("notFollowed", { room: "lab" }));
+  assert.match(await ask(pi, "target in the lab"), en("notFollowed", { room: "Lab" }));
+  assert.match(await ask(pi, "set the lab to 23"), en("notFollowed", { room: "Lab" }));
 
   const warm = { kind: "temperature", above_target: 2 };
   const elsewhere = { ...warm, room: "hall", say: "Warm" };

@@ -85,7 +85,7 @@ async function troublesIn(context: TestContext, scene: Scene): Promise<string> {
     assert.equal(Number(row?.[figure]) > 0, isOutOfRange, figure);
     for (const question of [`is the lab ${word}`, `was the lab ${word} today`, `${word} rooms`]) {
       const answer = await ask(question);
-      assert.equal(/^Yes|\(1\): lab/.test(answer), isOutOfRange, `${question}: ${answer}`);
+      assert.equal(/^Yes|1 room is \w+: Lab/.test(answer), isOutOfRange, `${question}: ${answer}`);
     }
     if (isOutOfRange) found.push(word);
   }

@@ -230,8 +230,7 @@ export class Phrasing {
 
   /** Formats a time that follows "since" or "until": "13:05" or "yesterday at 13:05". */
   moment(atMs: Millis): string {
-    const time = this.clock(atMs);
-    return this.isToday(atMs) ? time : this.text("dayAtTime", { day: this.day(atMs), time });
+    return this.isToday(atMs) ? this.clock(atMs) : this.dayAndTime(atMs);
   }
 
   /**
@@ -270,7 +269,7 @@ export class Phrasing {
     }
 
     if (this.daysBetween(fromMs, toMs) > 0) {
-      return this.text("fromTo", { first: this.moment(fromMs), last: this.moment(toMs) });
+      return this.text("fromTo", { first: this.dayAndTime(fromMs), last: this.dayAndTime(toMs) });
     }
 
     const hours = this.text("between", { first: this.clock(fromMs), last: this.clock(toMs) });
@@ -294,6 +293,10 @@ export class Phrasing {
     const shown = this.isFahrenheit && unit === "degC" ? fromCelsius(value, "F") : value;
     const scale = 10 ** UNITS[unit].decimals;
     return Math.round(shown * scale) / scale;
+  }
+
+  private dayAndTime(atMs: Millis): string {
+    return this.text("dayAtTime", { day: this.day(atMs), time: this.clock(atMs) });
   }
 
   private isToday(atMs: Millis): boolean {
