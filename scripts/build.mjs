@@ -26,7 +26,7 @@ const ENTRIES = [
 /** The modules that describe the program: its configuration, its API and its commands. */
 const DESCRIBING = [
   "src/config/json-schema.ts",
-  "src/describe-api.ts",
+  "src/openapi/describe-api.ts",
   "src/cli/program.ts",
   "src/cli/commands/machine/completion.ts",
 ];
@@ -112,7 +112,8 @@ async function buildEverything() {
     rmSync(own, { recursive: true, force: true });
   }
 
-  // The stamp has the time of the start, so that a file changed during the build is built next time.
+  // The stamp has the time of the start, so that a file changed during the build is built next
+  // time.
   const started = new Date();
   copyLocales();
   if (isForPi) for (const part of [page, bundle, describe]) await buildTogether(part);

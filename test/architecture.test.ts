@@ -32,6 +32,7 @@ const TABLE: Readonly<Record<string, readonly string[]>> = {
     "integrations",
     "doctor",
   ],
+  openapi: ["api", "config", "firmware-bridge", "daemon", "demo"],
   dashboard: ["api"],
   cli: ["feature", "config", "api", "firmware-bridge", "trust", "integrations", "doctor", "mcp"],
 };

@@ -35,6 +35,7 @@ function typeText(schema) {
   if ("const" in schema) return code(JSON.stringify(schema.const));
   if (schema.enum !== undefined)
     return schema.enum.map((one) => code(JSON.stringify(one))).join(", ");
+  if (schema.allOf !== undefined) return schema.allOf.map(typeText).join(" with ");
   const choices = schema.oneOf ?? schema.anyOf;
   if (choices !== undefined) return choices.map(typeText).join(" or ");
   if (schema.type === "array") return listText(schema);
@@ -68,6 +69,19 @@ const fieldsText = ({ properties, required = [] }) =>
     .map(([name, one]) => `${code(name)}${required.includes(name) ? "" : "?"}: ${typeText(one)}`)
     .join(", ");
 
+/** A union with more alternatives is shown as a list. */
+const INLINE_CHOICES_MAX = 3;
+
+/** The documents that merge patches change. A patch links there instead of repeating the fields. */
+const PATCHED_DOCUMENTS = {
+  SettingsBody: "OfficeSettings",
+  RulePatchBody: "RuleSettings",
+  DestinationPatch: "Destination",
+  DevicePatchBody: "DeviceBody",
+  OfficeFileBody: "OfficeFileDocument",
+  RoomInFilePatch: "RoomInFile",
+};
+
 /** Documents with fewer fields are repeated instead of linked. */
 const LINKED_FIELDS_MIN = 6;
 
@@ -81,6 +95,9 @@ function repeatedDocument(schema, schemas) {
 }
 
 function fieldItems(schema, schemas) {
+  if (schema.$ref !== undefined) return [`- All fields of ${typeText(schema)}`];
+  if (schema.allOf !== undefined) return schema.allOf.flatMap((part) => fieldItems(part, schemas));
+
   const { properties = {}, required = [] } = schema;
   const repeated = repeatedDocument(schema, schemas);
   const known = new Set(repeated?.fields.map(([name]) => name));
@@ -94,8 +111,20 @@ function fieldItems(schema, schemas) {
   return repeated === undefined ? items : [`- All fields of ${linkTo(repeated.name)}`, ...items];
 }
 
+/** Lists the fields of an object, or the alternatives of a long union. */
+function documentItems(schema, schemas) {
+  const choices = schema.oneOf ?? schema.anyOf ?? [];
+  if (choices.length <= INLINE_CHOICES_MAX) return fieldItems(schema, schemas);
+
+  return ["One of the following:\n", ...choices.map((choice) => `- ${typeText(choice)}`)];
+}
+
 function documentText([name, schema], schemas) {
-  const items = fieldItems(schema, schemas);
+  const patched = PATCHED_DOCUMENTS[name];
+  const items =
+    patched === undefined
+      ? documentItems(schema, schemas)
+      : [`The fields of ${linkTo(patched)}, all of which are optional.`];
   const description = schema.description === undefined ? [] : [cell(schema.description)];
   const type = description.length + items.length > 0 ? [] : [`${typeText(schema)}.`];
   return [

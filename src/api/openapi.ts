@@ -56,7 +56,7 @@ const CONFIG: ConversionConfig = {
 };
 
 /** Returns an OpenAPI 3.1 document that describes every operation and its possible responses. */
-export function openApi(features: readonly Feature[]): object {
+export function openApi(features: readonly Feature[]) {
   const documents: Schemas = Object.assign(
     namedSchemas(apiSchemas),
     ...features.map(({ schemas = {} }) => namedSchemas(schemas)),

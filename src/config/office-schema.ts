@@ -557,7 +557,8 @@ function listOrMapping(item: v.GenericSchema) {
 
 const ID_ALLOWED = "a mapping from IDs to their settings";
 const anyText = v.optional(v.union([v.string(), v.number()], "text"));
-const roomInFile = mapping({
+/** One item of `rooms` in the office file. */
+export const roomInFile = mapping({
   name: anyText,
   floor: anyText,
   building: anyText,

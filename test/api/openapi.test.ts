@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { openApi } from "#api/openapi";
 import { FEATURES } from "#daemon/features";
 import { demoFeature } from "#demo/feature";
+import { describeApi } from "#openapi/describe-api";
 
 interface Operation {
   readonly tags: readonly string[];
@@ -20,7 +20,7 @@ interface Description {
 }
 
 const routes = [...FEATURES, demoFeature()].flatMap(({ operations = [] }) => operations);
-const description = openApi([...FEATURES, demoFeature()]) as Description;
+const description = describeApi() as Description;
 
 test("every operation has exactly one specific tag", () => {
   for (const methods of Object.values(description.paths)) {

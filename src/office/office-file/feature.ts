@@ -44,7 +44,7 @@ export const officeFileFeature: Feature<object> = {
           "Set this to `yes` to also remove items that aren't listed in their section of the file.",
         ),
       }),
-      body: schemas.officeFileDocumentSchema,
+      body: schemas.officeFileBody,
       bodyBytesMax: FILE_BYTES_MAX,
       returns: schemas.importResultSchema,
       answers: {

@@ -10,6 +10,11 @@ export const officeFileDocumentSchema = v.pipe(
       "by ID. Secrets are shown as `(set)` or `(set HOST)`. If you import such a placeholder, " +
       "the stored secret is kept.",
   ),
+);
+
+export const officeFileBody = v.pipe(
+  v.record(v.string(), v.unknown()),
+  v.description("An exported office file, or a part of one. Set a value to null to remove it."),
   v.examples([{ presence: { away_after: "15min" }, rooms: { "meeting-room": { floor: "2" } } }]),
 );
 

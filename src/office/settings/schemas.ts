@@ -1,5 +1,6 @@
 // The API documents and request bodies for settings and rules. They only describe the outer shape,
-// because `resolve.ts` validates the individual settings.
+// because `resolve.ts` validates the individual settings. `src/openapi` adds their exact types to
+// `/openapi.json`.
 
 import * as v from "valibot";
 import { described, list } from "#feature/fields";
@@ -42,7 +43,7 @@ export const settingsBody = v.pipe(
 
 export const ruleBody = v.pipe(
   v.record(v.string(), v.unknown()),
-  v.description("A rule, as described under `rules` in `GET /v1/settings/schema`."),
+  v.description("A complete rule."),
   v.examples([{ kind: "co2", above: 1_200, say: "Please open a window." }]),
 );
 

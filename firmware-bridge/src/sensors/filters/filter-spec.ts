@@ -107,7 +107,7 @@ const FILTERS = {
 };
 const FILTER_NAMES = Object.keys(FILTERS);
 
-const anyFilter = v.union(Object.values(FILTERS));
+export const anyFilter = v.union(Object.values(FILTERS));
 
 /** One filter. Times are in milliseconds. */
 export type FilterSpec = v.InferOutput<typeof anyFilter>;
