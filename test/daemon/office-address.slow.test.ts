@@ -280,7 +280,7 @@ test("without the first Pi, an administrator can manage the office through any o
     await page.getByText(`pi-${added.number} has joined`).waitFor();
 
     const minutes = 20 + pi.number;
-    await tab.show("#/settings/rules/presence");
+    await tab.show("#/settings/presence");
     await page.getByLabel("Away after", { exact: true }).fill(String(minutes));
     await page.getByRole("button", { name: "Save" }).click();
     const settings = () => JSON.stringify(added.get<SettingsDocument>("/v1/settings")?.values);

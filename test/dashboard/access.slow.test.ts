@@ -145,7 +145,7 @@ test("the first steps are ticked off as they are done, and then disappear", { sk
 test("saving a change on any Pi asks the user to sign in, and keeps what they typed", {
   skip,
 }, async () => {
-  const page = await open(`${urlOf(second)}#/settings/rules/presence`, PHONE);
+  const page = await open(`${urlOf(second)}#/settings/presence`, PHONE);
   await page.getByLabel("Away after", { exact: true }).fill("20");
   await button(page, "Save").click();
   await page.getByRole("dialog").getByLabel("Name").waitFor();

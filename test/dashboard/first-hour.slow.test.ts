@@ -171,7 +171,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   await card(mobile, "Library").waitFor({ state: "detached" });
   await desk.getByRole("button", { name: "Add a room" }).waitFor();
 
-  await desk.goto(`${piUrl}/#/settings/rules/presence`);
+  await desk.goto(`${piUrl}/#/settings/presence`);
   await desk.getByLabel("Away after", { exact: true }).fill("20");
   await desk.getByRole("button", { name: "Save" }).click();
   const settings = () => second.get<SettingsDocument>("/v1/settings");

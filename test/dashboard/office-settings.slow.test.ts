@@ -30,12 +30,15 @@ async function makeMistakes(page: Page): Promise<void> {
   const save = () => page.getByRole("button", { name: "Guardar", exact: true }).click();
   const field = (label: string) => page.getByLabel(label, { exact: true });
 
+  await openSettingsPage(page, "Presença");
   await field("Ausente após").fill("5");
   await field("Ausente após: unidade").selectOption("s");
   await save();
   await page.getByText("Indique uma duração entre 10s e 24d.").waitFor();
   await page.getByRole("button", { name: "Descartar" }).click();
 
+  await openSettingsPage(page, "Regras");
+  await page.locator(".item summary").first().click();
   await field("dizer").fill("a".repeat(TEXT_LENGTH));
   await save();
   await page.getByText(/O limite é de 4096 bytes/).waitFor();
@@ -65,7 +68,7 @@ async function setWeek(page: Page): Promise<void> {
   await field("Every year").check();
   await page.getByRole("button", { name: "Add holiday" }).click();
 
-  await page.getByRole("heading", { name: "Time zone, language" }).click();
+  await openSettingsPage(page, "General");
   await field("Time zone").selectOption("America/New_York");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("Saved. Your changes now apply on all Pis that are online.").waitFor();
@@ -192,9 +195,8 @@ test("an administrator edits rules and settings, undoes a change, and resolves a
   await node.setOffice({ rules: { "0-dry": null } });
   assert.deepEqual(await values(), { rules });
 
-  await page.getByRole("heading", { name: "Room occupancy" }).click();
+  await openSettingsPage(page, "Presence");
   await field("Mark a room as free after").fill("3");
-  await page.getByRole("heading", { name: "Presence" }).click();
   await field("Away after").fill("5");
   await field("Away after: unit").selectOption("s");
 
@@ -202,11 +204,11 @@ test("an administrator edits rules and settings, undoes a change, and resolves a
   // link to the page that has the error.
   await openView(page, "Rooms");
   await page.getByRole("link", { name: "Settings not saved yet" }).click();
-  await page.getByRole("link", { name: "Rules not saved yet" }).waitFor();
+  await page.getByRole("link", { name: "Presence not saved yet" }).waitFor();
   await save();
-  await page.getByRole("link", { name: "Rules contains an error" }).waitFor();
+  await page.getByRole("link", { name: "Presence contains an error" }).waitFor();
   await screenshot(page, "settings-mistake-elsewhere");
-  await page.locator(".save").getByRole("link", { name: "Rules" }).click();
+  await page.locator(".save").getByRole("link", { name: "Presence" }).click();
   await page.getByText("Enter a duration between 10s").waitFor();
 
   await field("Away after: unit").selectOption("h");

@@ -8,7 +8,8 @@ import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import type { ProblemAudience, Severity } from "./order.ts";
 
 /** The pages under Settings that a problem can link to. */
-export type SettingsPage = "hours" | "rules" | "alerts" | "integrations" | "access";
+export type SettingsPage =
+  "general" | "hours" | "presence" | "rules" | "alerts" | "integrations" | "access";
 
 export const SUBJECT_KINDS = ["office", "pi", "device", "room", "calendar", "host"] as const;
 export type SubjectKind = (typeof SUBJECT_KINDS)[number];
@@ -234,8 +235,8 @@ export const PROBLEM_TYPES = {
   "changes-lost": OFFICE_CHORE,
   "join-code-overused": { ...OFFICE_CHORE, example: { used: 3, uses: 1 } },
 
-  "settings-refused": { ...choreIn("hours"), example: { keys: "week.monday" } },
-  "time-zone-unknown": choreIn("hours"),
+  "settings-refused": { ...choreIn("general"), example: { keys: "week.monday" } },
+  "time-zone-unknown": choreIn("general"),
   "rule-ignored": { ...choreIn("rules"), example: { device: "heater" } },
   "rule-without-device": { ...choreIn("rules"), example: { device: "fan" } },
   "integrations-failing": { ...choreIn("integrations"), example: DETAIL },

@@ -41,7 +41,7 @@ function parseRoute(hash: string): PageRoute {
   if (first === "people") return { view: first, part: second };
   if (first === "access") return { view: "settings", page: first, part: second };
   if (first === "settings") {
-    const page = SETTINGS_PAGES.find((name) => name === second) ?? "hours";
+    const page = SETTINGS_PAGES.find((name) => name === second) ?? "general";
     return { view: "settings", page, part: third };
   }
   if (first === "pis" && second !== "") return { view: "pi", idOrName: decode(second) };

@@ -20,7 +20,9 @@ export const HELP_PAGES = {
   "add-pi": "getting-started.html#4-add-the-second-pi",
 
   // Settings pages
+  general: "operations.html",
   hours: "heating.html#set-the-working-hours",
+  presence: "people.html",
   rules: "rules.html",
   alerts: "alerts.html#send-notifications",
   integrations: "integrations.html",

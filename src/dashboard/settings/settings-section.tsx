@@ -19,7 +19,10 @@ const ACCESS_CHOICES = { visitors: VISITOR_ROLES, people_and_hosts: PEOPLE_VISIB
 
 /** The sections that most offices use. The others start collapsed, unless they have values. */
 const COMMON_SECTIONS = [
+  "office",
   "week",
+  "presence",
+  "occupancy",
   "rules",
   "notifications",
   "access.visitors",

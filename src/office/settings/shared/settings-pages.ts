@@ -7,10 +7,12 @@ import type { SettingsPage } from "#base/problems/problem-types";
  * specific key, such as `office.quiet_hours`, moves that setting out of its parent's section.
  */
 export const SETTINGS_SECTIONS = {
-  hours: ["week", "office", "thermostat", "comfort_range"],
-  rules: ["rules", "office.quiet_hours", "occupancy", "presence"],
+  general: ["office", "updates", "history"],
+  hours: ["week", "thermostat", "comfort_range"],
+  presence: ["presence", "occupancy"],
+  rules: ["rules", "office.quiet_hours"],
   alerts: ["notifications", "heartbeat"],
-  integrations: ["mqtt", "chat", "calendars", "influx", "history", "updates"],
+  integrations: ["mqtt", "chat", "calendars", "influx"],
   access: ["access.visitors", "access.people_and_hosts", "access", "neighbours"],
 } as const satisfies Record<SettingsPage, readonly string[]>;
 
