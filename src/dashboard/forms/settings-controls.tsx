@@ -6,6 +6,7 @@ import { optionalText } from "#base/language/optional-text";
 import { unitOf } from "#base/readings/kind";
 import { secretHint, type Values } from "#base/settings/values";
 import { kindOfSetting } from "#office/settings/shared/setting-names";
+import { listTimeZones } from "../browser/time-zones.ts";
 import { focusOnOpen, type Option, SecondaryButton, Select } from "../parts/controls.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
@@ -109,8 +110,7 @@ export function Control(props: ControlProps) {
       return <Words {...props} />;
     default:
       if (name === "time_zone") {
-        const zones = [text || "UTC", "UTC", ...(Intl.supportedValuesOf?.("timeZone") ?? [])];
-        const choice = { enum: [...new Set(zones)], default: defaultZone };
+        const choice = { enum: listTimeZones(text), default: defaultZone };
         return <Control {...props} control="choice" schema={choice} />;
       }
       return (

@@ -26,7 +26,7 @@ const NO_PLAN: PlanDocument = { pictures: [], places: {} };
 const KEY_STEP = 0.02;
 /** An uploaded picture is scaled to each of these widths in turn, until it is small enough. */
 const WIDTHS_PX = [1_600, 1_200, 800, 500] as const;
-const WEBP_QUALITY = 0.8;
+const PICTURE_QUALITY = 0.8;
 
 /** The plan's aspect ratio until its picture has loaded. */
 const DEFAULT_RATIO = 1.8;
@@ -341,7 +341,7 @@ function clamp({ x, y }: PlanPlace): PlanPlace {
 
 /**
  * Prepares a picture for upload. An SVG is left unchanged, and other pictures are scaled down and
- * converted to WebP. Returns undefined if that fails, or if the result is too large.
+ * compressed. Returns undefined if that fails, or if the result is too large.
  */
 async function preparePicture(file: File): Promise<Blob | undefined> {
   if (file.type === "image/svg+xml") return file.size > PICTURE_BYTES_MAX ? undefined : file;
@@ -350,16 +350,34 @@ async function preparePicture(file: File): Promise<Blob | undefined> {
   if (bitmap === undefined) return undefined;
 
   for (const width of WIDTHS_PX) {
-    const blob = await resize(bitmap, Math.min(width, bitmap.width));
-    if (blob?.type === "image/webp" && blob.size <= PICTURE_BYTES_MAX) return blob;
+    const blob = await compress(resize(bitmap, Math.min(width, bitmap.width)));
+    if (blob !== null && blob.size <= PICTURE_BYTES_MAX) return blob;
   }
   return undefined;
 }
 
-function resize(bitmap: ImageBitmap, width: number): Promise<Blob | null> {
+function resize(bitmap: ImageBitmap, width: number): HTMLCanvasElement {
   const canvas = document.createElement("canvas");
   canvas.width = width;
   canvas.height = Math.round((bitmap.height * width) / bitmap.width);
   canvas.getContext("2d")?.drawImage(bitmap, 0, 0, canvas.width, canvas.height);
-  return new Promise((resolve) => canvas.toBlob(resolve, "image/webp", WEBP_QUALITY));
+  return canvas;
+}
+
+/** Encodes a picture as WebP, or as JPEG in browsers that can't write WebP, such as Safari. */
+async function compress(canvas: HTMLCanvasElement): Promise<Blob | null> {
+  const encode = (type: string) =>
+    new Promise<Blob | null>((resolve) => canvas.toBlob(resolve, type, PICTURE_QUALITY));
+
+  const webp = await encode("image/webp");
+  if (webp?.type === "image/webp") return webp;
+
+  const context = canvas.getContext("2d");
+  if (context === null) return null;
+
+  // Without a background, the transparent parts would become black in a JPEG.
+  context.globalCompositeOperation = "destination-over";
+  context.fillStyle = "white";
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  return encode("image/jpeg");
 }

@@ -49,13 +49,14 @@ export function Week({ room, thermostat }: Props) {
     const { date, weekday } = localTime("UTC", Date.parse(now.date) + days * DAY_MS);
     const isHoliday = holidays.some((holiday) => covers(holiday, date));
     const text = hours[WEEKDAYS[weekday] ?? "monday"].replace("closed", t("closed"));
-    const noon = `${date}T12:00`;
-    return { noon, isHoliday, part: isHoliday ? undefined : parts[weekday], text };
+    return { date, isHoliday, part: isHoliday ? undefined : parts[weekday], text };
   };
 
   const days = Array.from({ length: DAYS_AHEAD }, (_, index) => dayAt(index));
   const later = days.slice(WEEKDAYS.length).filter(({ isHoliday }) => isHoliday);
-  const dates = later.slice(0, HOLIDAYS_MAX).map(({ noon }) => format.date(noon));
+  const dates = later
+    .slice(0, HOLIDAYS_MAX)
+    .map(({ date }) => format.formats.date(Date.parse(date)));
 
   return (
     <section class={`panel room-week ${mode}`} aria-labelledby="week-title">
@@ -71,14 +72,14 @@ export function Week({ room, thermostat }: Props) {
         </span>
       </p>
       <dl style={{ "--now": now.minute }}>
-        {days.slice(0, WEEKDAYS.length).map(({ noon, isHoliday, part, text }, index) => {
+        {days.slice(0, WEEKDAYS.length).map(({ date, isHoliday, part, text }, index) => {
           const { fromMinute: from = 0, toMinute: to = 0 } = part ?? {};
           const { part: last } = dayAt(index - 1);
           // Working hours that run past midnight continue in the next day's row.
           const night = last && last.toMinute < last.fromMinute ? last.toMinute : 0;
           const style = { "--night": night, "--from": from, "--to": to < from ? DAY_MINUTES : to };
           return (
-            <div key={noon} style={style}>
+            <div key={date} style={style}>
               <dt>
                 {index === 0 ? t("today") : format.formats.weekday(now.weekday + index, "short")}
               </dt>

@@ -370,7 +370,7 @@ export const planPictureSchema = v.object({
     "The floor, written as `FLOOR` or `BUILDING/FLOOR`. Use an empty string for rooms " +
       "without a floor.",
   ),
-  type: v.picklist(["image/svg+xml", "image/png", "image/webp"]),
+  type: v.picklist(["image/svg+xml", "image/png", "image/webp", "image/jpeg"]),
 });
 export type PlanPicture = v.InferOutput<typeof planPictureSchema>;
 

@@ -159,7 +159,11 @@ export const SENSOR_PLATFORMS = {
       pin_inside: v.pipe(pin, v.description("The GPIO (BCM) number of the inner sensor's pin.")),
       chip,
       pull,
-      inverted,
+      inverted: withDefault(
+        flag,
+        false,
+        "Turn this on if a receiver's signal goes high when its beam is broken.",
+      ),
     },
     create: async (config, deps) => {
       const { DoorCounterDriver } = await import("./door-counter.ts");

@@ -10,6 +10,7 @@ import { DATE_ORDERS, type DateOrder } from "#base/readings/files/times";
 import { listUnits } from "#base/readings/files/units";
 import { isRoomKind, type Kind, ROOM_KINDS } from "#base/readings/kind";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
+import { listTimeZones } from "../../browser/time-zones.ts";
 import { type Option, Select } from "../../parts/controls.tsx";
 import { useLocale, useTexts } from "../../texts/locale.ts";
 import type { ChosenFile } from "./chosen-files.ts";
@@ -64,7 +65,7 @@ function TimeFields({ chosen, outcome, correct }: Props) {
   const orders = DATE_ORDERS.map(
     (option): Option<DateOrder> => [option, t(`dateOrders.${option}`)],
   );
-  const zones = new Set([zone ?? "UTC", "UTC", ...Intl.supportedValuesOf("timeZone")]);
+  const zones = listTimeZones(zone);
 
   return (
     <div class="import-fields">
@@ -82,7 +83,7 @@ function TimeFields({ chosen, outcome, correct }: Props) {
         <label>
           {t("timeZone")}
           <Select
-            options={[...zones].map((name) => [name, name])}
+            options={zones.map((name) => [name, name])}
             value={zone}
             choose={(timeZone) => correct({ timeZone })}
           />
