@@ -78,6 +78,7 @@ const PATCHED_DOCUMENTS = {
   RulePatchBody: "RuleSettings",
   DestinationPatch: "Destination",
   DevicePatchBody: "DeviceBody",
+  KindSettingsPatch: "KindSettings",
   OfficeFileBody: "OfficeFileDocument",
   RoomInFilePatch: "RoomInFile",
 };

@@ -51,8 +51,11 @@ const CONFIG: ConversionConfig = {
   target: "draft-2020-12",
   ignoreActions: ["check", "finite", "readonly", "transform"],
   overrideRef: ({ referenceId }) => `#/components/schemas/${referenceId}`,
-  overrideSchema: ({ valibotSchema: { type }, jsonSchema }) =>
-    type === "tuple" ? tupleAsArray(jsonSchema) : undefined,
+  overrideSchema: ({ valibotSchema: { type }, jsonSchema }) => {
+    // Client generators only allow other fields if the schema says so explicitly.
+    if (type === "loose_object") return { ...jsonSchema, additionalProperties: true };
+    return type === "tuple" ? tupleAsArray(jsonSchema) : undefined;
+  },
 };
 
 /** Returns an OpenAPI 3.1 document that describes every operation and its possible responses. */

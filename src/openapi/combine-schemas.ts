@@ -60,6 +60,19 @@ export function mergeAlternatives(union: JsonSchema): JsonSchema {
 }
 
 /**
+ * A workaround for openapi-fetch 0.17. If all fields of an object are optional, its `Writable` type
+ * accepts even `{ ofice: 3 }`, unless one of the fields can only be null. This can be deleted once
+ * `generated-client.slow.test.ts` passes without it.
+ */
+const PLACEHOLDER: JsonSchemas = {
+  _unused: {
+    type: "null",
+    deprecated: true,
+    description: "Leave this out. It only helps generated clients to find misspelt fields.",
+  },
+};
+
+/**
  * Returns the schema of a JSON Merge Patch (RFC 7396) for a value. At every level, the fields of
  * objects become optional and can be null. Lists and references stay as they are.
  */
@@ -74,7 +87,7 @@ export function describePatch(schema: JsonSchema): JsonSchema {
 
   const fields = Object.entries(getFields(schema));
   const patched = fields.map(([name, field]) => [name, describePatchField(field)]);
-  return { ...patch, properties: Object.fromEntries(patched) };
+  return { ...patch, properties: { ...Object.fromEntries(patched), ...PLACEHOLDER } };
 }
 
 function describePatchField(field: JsonSchema): JsonSchema {

@@ -66,25 +66,20 @@ function describeDevicePatch(body: JsonSchema, anyPlatform: JsonSchema): JsonSch
   return retype(body, { ...patch, properties: { ...getFields(patch), ...getFields(body) } });
 }
 
-/** Returns the union of all platforms, and the settings that all sensors or actuators share. */
+/** Returns the union of all platforms, and the settings that all sensors share. */
 function describePlatforms(platforms: readonly JsonSchema[]): JsonSchemas {
-  const roleNames = { sensor: "SensorSettings", actuator: "ActuatorSettings" };
-  const schemas: JsonSchemas = {};
-  const oneOf: JsonSchema[] = [];
+  const sensors = platforms.filter((platform) => roleOf(getPlatformName(platform)) === "sensor");
+  const shared = findSharedFields(sensors);
 
-  for (const [role, name] of Object.entries(roleNames)) {
-    const members = platforms.filter((platform) => roleOf(getPlatformName(platform)) === role);
-    const shared = findSharedFields(members);
-    schemas[name] = shared;
+  const oneOf = platforms.map((platform) => {
+    const title = getPlatformName(platform);
+    if (!sensors.includes(platform)) return { title, ...platform };
 
-    for (const platform of members) {
-      const allOf = [omitFields(platform, shared), referTo(name)];
-      oneOf.push({ title: getPlatformName(platform), allOf });
-    }
-  }
+    return { title, allOf: [omitFields(platform, shared), referTo("SensorSettings")] };
+  });
 
   const description = "The settings that depend on the device's platform.";
-  return { PlatformSettings: { description, oneOf }, ...schemas };
+  return { PlatformSettings: { description, oneOf }, SensorSettings: shared };
 }
 
 function getPlatformName(platform: JsonSchema): string {
