@@ -64,13 +64,13 @@ export function mergeAlternatives(union: JsonSchema): JsonSchema {
  * accepts even `{ ofice: 3 }`, unless one of the fields can only be null. This can be deleted once
  * `generated-client.slow.test.ts` passes without it.
  */
-const PLACEHOLDER: JsonSchemas = {
+const PLACEHOLDER = {
   _unused: {
     type: "null",
     deprecated: true,
     description: "Leave this out. It only helps generated clients to find misspelt fields.",
   },
-};
+} as const;
 
 /**
  * Returns the schema of a JSON Merge Patch (RFC 7396) for a value. At every level, the fields of

@@ -48,14 +48,14 @@ const CORRECT = [
 
 /**
  * Correct statements, each with a replacement that makes it wrong. openapi-fetch allows unknown
- * fields beside valid ones, so some bodies name their type.
+ * fields beside valid ones and inside maps, so some bodies name their type.
  */
 const MISTAKES: readonly [statement: string, right: string, wrong: string][] = [
   [patchSettings("{ office: {} }"), "office: {}", "ofice: 3"],
   [patchSettings('{ presence: { away_after: "5min" } }'), "away_after", "away_afer"],
   [patchSettings("{ thermostat: { eco: 16 } }"), "16", '"16"'],
   [patchSettings(withType("{ thermostat: { eco: 16, frost: 7 } }", "SettingsBody")), "eco", "eko"],
-  [patchSettings("{ rules: { stuffy: { above: 900 } } }"), "above", "abve"],
+  [withType("{ rules: { stuffy: { above: 900 } } }", "SettingsBody"), "above", "abve"],
   [addDevice('{ platform: "bme280", name: "Desk" }'), "bme280", "bme999"],
   [addDevice('{ platform: "relay", name: "Fan", kind: "switch", pin: 17 }'), "pin", "pinn"],
   ...["altitud", "pin"].map((wrong): [string, string, string] => [
@@ -65,7 +65,7 @@ const MISTAKES: readonly [statement: string, right: string, wrong: string][] = [
   ]),
   [patchDevice('{ update_interval: "5s" }'), "interval", "intervall"],
   [patchDevice("{ temperature: { filters: [{ median: 5 }] } }"), "median", "medain"],
-  [importFile('{ rooms: { lab: { floor: "2" } } }'), "floor", "flor"],
+  [withType('{ rooms: { lab: { floor: "2" } } }', "OfficeFileBody"), "floor", "flor"],
   ["settings.presence?.away_after", "away_after", "away_afer"],
   ['device.platform === "bme280" && device.altitude', "bme280", "push"],
   ["room.readings.temperature!.value satisfies number", "temperature", "motion"],
