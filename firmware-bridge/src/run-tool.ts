@@ -2,6 +2,7 @@
 
 import { execFile } from "node:child_process";
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { SECOND_MS } from "#base/time/time";
 
 /** The tools normally take milliseconds, but much longer on a machine that is swapping. */
@@ -10,7 +11,7 @@ const TIMEOUT_MS = 5 * SECOND_MS;
 const OUTPUT_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The program is not installed. */
-export class ToolMissing extends Error {}
+export class ToolMissing extends DiagnosisError {}
 
 /**
  * Runs a command and returns its output. If the command fails, rejects with the first line of its
@@ -19,7 +20,7 @@ export class ToolMissing extends Error {}
 export function runTool(
   command: string,
   args: readonly string[],
-  missing: string,
+  missing: Diagnosis,
 ): Promise<string> {
   // Debian has `ip` and `iw` in a folder that is not in every user's PATH.
   const env = { ...process.env, LC_ALL: "C", PATH: `${process.env.PATH ?? ""}:/usr/sbin:/sbin` };
@@ -30,7 +31,8 @@ export function runTool(
     execFile(command, args, limits, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);
       else if (error.code === "ENOENT") reject(new ToolMissing(missing));
-      else if (error.killed) reject(new Error(diagnose("tool-hangs", { command, seconds })));
+      else if (error.killed)
+        reject(new DiagnosisError(diagnose("tool-hangs", { command, seconds })));
       else reject(new Error(stderr.split("\n", 1)[0] || error.message));
     });
   });

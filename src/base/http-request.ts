@@ -4,6 +4,8 @@
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request as open } from "node:http";
 import { urlToHttpOptions } from "node:url";
 import { fromUtf8 } from "./bytes/bytes.ts";
+import type { DiagnosisCode } from "./problems/diagnoses.ts";
+import { type CodedDiagnosis, type Diagnosis, DiagnosisError } from "./problems/diagnosis.ts";
 import { type Millis, SECOND_MS } from "./time/time.ts";
 
 export interface HttpRequest {
@@ -27,29 +29,46 @@ const REQUEST_MS_MAX = 10 * SECOND_MS;
 /** Longer replies are cut off. */
 const REPLY_BYTES_MAX = 256 * 1024;
 
+const phrase = (code: DiagnosisCode, text: string): CodedDiagnosis => ({ code, values: {}, text });
+
 /** The reason for a connection that the other side has ended without an answer. */
-export const CONNECTION_CLOSED = "connection closed unexpectedly";
+const CONNECTION_CLOSED = phrase("connection-closed", "connection closed unexpectedly");
 /**
  * The reasons for the error codes of the system, OpenSSL and our client libraries. The phrases are
  * those of diagnoses.json, repeated here so that small processes need not load the catalogues.
  */
-const REASONS: readonly (readonly [code: RegExp, reason: string])[] = [
-  [/^ECONNREFUSED$/, "connection refused"],
-  [/^E(HOST|NET)(UNREACH|DOWN)$|^EADDRNOTAVAIL$/, "no route to host"],
-  [/^(ENOTFOUND|EAI_\w+|ETIMEOUT)$/, "host name not found"],
-  [/^ETIMEDOUT$|_TIMEOUT$/, "no answer"],
-  [/^E(PERM|ACCES)$/, "blocked by this Pi's firewall"],
+const REASONS: readonly (readonly [code: RegExp, reason: Diagnosis])[] = [
+  [/^ECONNREFUSED$/, phrase("connection-refused", "connection refused")],
+  [/^E(HOST|NET)(UNREACH|DOWN)$|^EADDRNOTAVAIL$/, phrase("no-route", "no route to host")],
+  [/^(ENOTFOUND|EAI_\w+|ETIMEOUT)$/, phrase("host-not-found", "host name not found")],
+  [/^ETIMEDOUT$|_TIMEOUT$/, phrase("no-answer", "no answer")],
+  [/^E(PERM|ACCES)$/, phrase("connection-blocked", "blocked by this Pi's firewall")],
   [/^E(CONNRESET|CONNABORTED|CONNECTION|PIPE)$/, CONNECTION_CLOSED],
   [/^UND_ERR_(SOCKET|RES_CONTENT_LENGTH_MISMATCH)$|^PEER_|^TRANSPORT_/, CONNECTION_CLOSED],
-  [/^HPE_/, "an invalid answer"],
-  [/^UNABLE_TO_(VERIFY|GET_ISSUER)|_IN_CHAIN$/, "this Pi does not trust its certificate authority"],
-  [/^DEPTH_ZERO_SELF_SIGNED/, "its certificate is self-signed, so this Pi does not trust it"],
+  [/^HPE_/, phrase("invalid-answer", "invalid response")],
+  [
+    /^UNABLE_TO_(VERIFY|GET_ISSUER)|_IN_CHAIN$/,
+    phrase("unknown-authority", "this Pi does not trust its certificate authority"),
+  ],
+  [
+    /^DEPTH_ZERO_SELF_SIGNED/,
+    phrase(
+      "certificate-self-signed",
+      "its certificate is self-signed, so this Pi does not trust it",
+    ),
+  ],
   [
     /^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/,
-    "its certificate has expired, or this Pi's clock is wrong",
+    phrase("certificate-date", "its certificate has expired, or this Pi's clock is wrong"),
   ],
-  [/^ERR_TLS_CERT_ALTNAME_INVALID$/, "its certificate is for a different host name"],
-  [/^ERR_SSL_|^EPROTO$/, "the TLS handshake failed, so this port may not use TLS"],
+  [
+    /^ERR_TLS_CERT_ALTNAME_INVALID$/,
+    phrase("certificate-name", "its certificate is for a different host name"),
+  ],
+  [
+    /^ERR_SSL_|^EPROTO$/,
+    phrase("tls-failed", "the TLS handshake failed, so this port may not use TLS"),
+  ],
 ];
 
 /**
@@ -85,8 +104,11 @@ export async function request(options: HttpRequest): Promise<HttpReply> {
     timeout.signal.throwIfAborted();
     return reply;
   } catch (error) {
-    const hasTimedOut = timeout.signal.aborted;
-    throw new Error(hasTimedOut ? `no answer in ${timeoutMs / SECOND_MS} s` : reasonOf(error));
+    if (!timeout.signal.aborted) throw new DiagnosisError(reasonOf(error));
+
+    const seconds = timeoutMs / SECOND_MS;
+    const text = `no answer in ${seconds} s`;
+    throw new DiagnosisError({ code: "no-answer-within", values: { seconds }, text });
   } finally {
     clearTimeout(timer);
   }
@@ -104,7 +126,7 @@ async function sendPlain(url: URL, outgoing: Outgoing): Promise<HttpReply> {
     const reply = await new Promise<IncomingMessage>((resolve, reject) => {
       sent.on("response", resolve).on("error", reject);
       // If a device answers by switching protocols, the request closes without an error.
-      sent.on("close", () => reject(CONNECTION_CLOSED));
+      sent.on("close", () => reject(new DiagnosisError(CONNECTION_CLOSED)));
       // Node.js only adds this header by itself for methods that usually have a body.
       if (body !== undefined) sent.setHeader("Content-Length", Buffer.byteLength(body));
       sent.end(body);
@@ -164,10 +186,12 @@ async function readLimitedText(body: AsyncIterable<Buffer>): Promise<string> {
 }
 
 /** Returns a one-line reason for a failure. It omits the address, which can contain a secret. */
-export function reasonOf(error: unknown): string {
+export function reasonOf(error: unknown): Diagnosis {
+  if (error instanceof DiagnosisError) return error.diagnosis;
+
   const { name, code, message, cause } = error as NodeJS.ErrnoException;
   if (cause instanceof Error) return reasonOf(cause);
-  if (name === "AbortError" || name === "TimeoutError") return "no answer";
+  if (name === "AbortError" || name === "TimeoutError") return phrase("no-answer", "no answer");
   // A numeric code, such as that of a DOMException, would tell the user nothing.
   if (typeof code === "string") return REASONS.find(([codes]) => codes.test(code))?.[1] ?? code;
   return String(message ?? error).split("\n")[0] ?? "unknown reason";

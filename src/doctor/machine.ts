@@ -4,6 +4,7 @@
 import { access, constants, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { statOf } from "#base/optional-file";
+import { englishOf } from "#base/problems/diagnosis";
 import { asSentence } from "#base/text/as-sentence";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import type { Config } from "#config/config";
@@ -201,7 +202,7 @@ async function checkOverlay(files: Hardware["files"]): Promise<readonly Finding[
  */
 export async function checkI2c(files: Hardware["files"]): Promise<readonly Finding[]> {
   const reason = await whyI2cIsOff(files);
-  return reason === undefined ? [] : [{ check: "i2c", state: "warn", message: reason }];
+  return reason === undefined ? [] : [{ check: "i2c", state: "warn", message: englishOf(reason) }];
 }
 
 const INTERFACES = "/sys/class/net";

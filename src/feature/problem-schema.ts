@@ -1,6 +1,7 @@
 // The API representation of a problem. It lives here because several features return problems.
 
 import * as v from "valibot";
+import { diagnosisSchema } from "#base/problems/diagnosis-schema";
 import { PROBLEM_AUDIENCES, SEVERITIES } from "#base/problems/order";
 import { SUBJECT_KINDS } from "#base/problems/problem-types";
 import { described, list, nodeId, optionalField, word } from "./fields.ts";
@@ -43,6 +44,7 @@ export const problemSchema = v.object({
     "Details that depend on the type of problem. Fields that end in `_c` are in °C, and " +
       "fields that end in `_s` are in seconds.",
   ),
+  diagnosis: v.exactOptional(diagnosisSchema),
   cause: described(
     v.string(),
     "The ID of the problem that caused this problem. If there is no such problem, this is " +

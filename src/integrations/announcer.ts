@@ -5,6 +5,7 @@
 // explains how the Pis agree on the announcer and on what has been sent.
 
 import { reasonOf } from "#base/http-request";
+import { englishOf } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { LASTING_MS } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
@@ -319,7 +320,10 @@ export class Announcer implements Service {
       isSilent && pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();
     const canWait = job.type === "warning" || job.type === "report";
     if (isCutOff && canWait) pending.cutOffUntilMs = clock.monotonicMs() + CUT_OFF_MS;
-    counters.warn(`sending a notification to ${to.notifier.name} failed`, delivery.reason);
+    counters.warn(
+      `sending a notification to ${to.notifier.name} failed`,
+      englishOf(delivery.reason),
+    );
   }
 
   private record(key: string, news: News): void {

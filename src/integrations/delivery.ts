@@ -2,6 +2,7 @@
 // retrying and for handing the work over to another node.
 
 import { type HttpReply, type HttpRequest, reasonOf, request } from "#base/http-request";
+import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** The result of sending something to another system. */
@@ -10,7 +11,7 @@ export type Delivery =
   /** A temporary failure. If the other system requested a delay, `afterMs` holds it. */
   | {
       readonly outcome: "later";
-      readonly reason: string;
+      readonly reason: Diagnosis;
       readonly afterMs?: Millis;
       /** The other system has answered, so the network works. */
       readonly isAnswer?: true;
@@ -18,7 +19,7 @@ export type Delivery =
   /** A permanent failure. The message will be refused until someone fixes the cause. */
   | {
       readonly outcome: "refused";
-      readonly reason: string;
+      readonly reason: Diagnosis;
       /** Any other Pi would be refused too, as with a wrong password, so none should take over. */
       readonly isSameForAllPis?: true;
     };
@@ -95,14 +96,16 @@ export class Attempts {
    * The reason why the last attempt failed, or undefined if it didn't. Only report this as a fault
    * while the node has work waiting, because otherwise no further attempt would clear it.
    */
-  get reason(): string | undefined {
+  get reason(): Diagnosis | undefined {
     return this.last?.failure.reason;
   }
 
   /** Returns the status text `working`, followed by the last attempt's error if there is one. */
   describe(working: string): string {
     const { reason } = this;
-    return reason === undefined ? working : `${working}; this Pi's last attempt failed: ${reason}`;
+    return reason === undefined
+      ? working
+      : `${working}; this Pi's last attempt failed: ${englishOf(reason)}`;
   }
 }
 

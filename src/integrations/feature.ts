@@ -6,6 +6,7 @@
 // does a job fails, another Pi takes over after 20 s without contact.
 
 import * as v from "valibot";
+import { diagnosisFields, englishOf } from "#base/problems/diagnosis";
 import type { Feature } from "#feature/feature";
 import { list, textParameter } from "#feature/fields";
 import { operation, Refused } from "#feature/operation";
@@ -57,7 +58,8 @@ export const integrationsFeature: Feature<IntegrationsService> = {
 
         caller.record("test-notification", { name: params.name });
         const delivered = sent.outcome === "delivered";
-        return { delivered, answer: delivered ? (sent.answer ?? "OK") : sent.reason };
+        const answer = delivered ? (sent.answer ?? "OK") : sent.reason;
+        return { delivered, answer: englishOf(answer), ...diagnosisFields(answer) };
       },
     }),
   ],

@@ -19,7 +19,11 @@ export function findOwnOutcome(
 
   const [fault] = integration.faults?.() ?? [];
   if (fault === undefined) return undefined;
-  return { id, failure: cutToBytes(String(fault.figures.reason), FAILURE_BYTES_MAX) };
+  return {
+    id,
+    failure: cutToBytes(String(fault.figures.reason), FAILURE_BYTES_MAX),
+    diagnosis: fault.diagnosis,
+  };
 }
 
 /** Describes an integration, with the outcomes of all Pis that are online. */
@@ -32,9 +36,11 @@ export function describeIntegration(
 
   const connections = records.online().flatMap((pi) => {
     const outcome = systemsTable.get(replica, pi, ONLY)?.outcomes.find((each) => each.id === id);
-    return outcome
-      ? { node: pi, node_name: nodeName(replica, pi), error: outcome.failure ?? null }
-      : [];
+    if (outcome === undefined) return [];
+
+    const { failure, diagnosis } = outcome;
+    const node = { node: pi, node_name: nodeName(replica, pi) };
+    return { ...node, error: failure ?? null, ...(diagnosis && { diagnosis }) };
   });
   return { ...state, connections };
 }

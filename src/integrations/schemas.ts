@@ -1,6 +1,7 @@
 // The API's response formats for the status of integrations and for test notifications.
 
 import * as v from "valibot";
+import { diagnosisSchema } from "#base/problems/diagnosis-schema";
 import { nodeId } from "#feature/fields";
 
 export const testResultSchema = v.object({
@@ -11,6 +12,7 @@ export const testResultSchema = v.object({
       "The destination's response or the error, such as `HTTP 202` or `connection refused`.",
     ),
   ),
+  diagnosis: v.exactOptional(diagnosisSchema),
 });
 export type TestResultDocument = v.InferOutput<typeof testResultSchema>;
 
@@ -21,7 +23,14 @@ export const integrationSchema = v.object({
   detail: v.string(),
   connections: v.pipe(
     v.optional(
-      v.array(v.object({ node: nodeId, node_name: v.string(), error: v.nullable(v.string()) })),
+      v.array(
+        v.object({
+          node: nodeId,
+          node_name: v.string(),
+          error: v.nullable(v.string()),
+          diagnosis: v.exactOptional(diagnosisSchema),
+        }),
+      ),
     ),
     v.description(
       "The Pis that have tried to connect to this system. `error` is null for a Pi that is " +

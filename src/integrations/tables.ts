@@ -2,6 +2,7 @@
 // task. The IDs are hashes, so they reveal neither a question nor a destination's address.
 
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { diagnosisField } from "#base/problems/diagnosis-schema";
 import { singleKey, textKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
 
@@ -16,6 +17,7 @@ const OUTCOMES_MAX = 8;
 const outcomeRecord = record({
   id: text(1, ID_LENGTH_MAX),
   failure: optional(text(2, FAILURE_BYTES_MAX)),
+  diagnosis: diagnosisField(3),
 });
 export type OutcomeRecord = Parameters<typeof outcomeRecord.encode>[0];
 

@@ -42,8 +42,8 @@ test("a truncated or invalid response fails with a reason", async (context) => {
   for (const [answer, reason] of [
     ["", /closed unexpectedly/],
     [`${OK}Content-Length: 9\r\n\r\non`, /closed unexpectedly/],
-    ["SSH-2.0-OpenSSH\r\n", /an invalid answer/],
-    [`${OK}A: ${"x".repeat(1e5)}\r\n\r\n`, /an invalid answer/],
+    ["SSH-2.0-OpenSSH\r\n", /invalid response/],
+    [`${OK}A: ${"x".repeat(1e5)}\r\n\r\n`, /invalid response/],
     ["HTTP/1.1 101\r\nConnection: upgrade\r\nUpgrade: other\r\n\r\n", /closed unexpectedly/],
   ] as const) {
     const host = await startDevice(context, (socket) => socket.end(answer));

@@ -195,7 +195,7 @@ test("one tap leads from any view to the list of alerts, which says what to do a
   }
 
   await waitForText(rows(page), /Thermometer.*Kitchen.*\(3%\)\. Replace it/);
-  await waitForText(rows(page), /hall-pi.*can't connect to slack/);
+  await waitForText(rows(page), /hall-pi.*can't connect to Slack/);
   assert.deepEqual(await accessibilityIssues(page), []);
   await screenshot(page, "problems-laptop");
 

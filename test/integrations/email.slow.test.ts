@@ -5,6 +5,7 @@ import { join } from "node:path";
 import test, { after, type TestContext } from "node:test";
 import Mailer from "nodemailer/lib/mailer";
 import * as v from "valibot";
+import { englishOf } from "#base/problems/diagnosis";
 import { DAY_MS, SECOND_MS } from "#base/time/time";
 import { email } from "#config/integrations/email";
 import { Composer } from "#integrations/email/composer";
@@ -183,9 +184,18 @@ test("the refusals of Gmail and Microsoft 365 get their own explanations", () =>
     const error = Object.assign(new Error(), { code: "EAUTH", response });
     return classifySmtpError(error, v.parse(email, ACCOUNT)).reason;
   };
-  assert.match(reasonFor("534-5.7.9 Application-specific password required"), /Create an app pass/);
-  assert.match(reasonFor("535 5.7.139 Authentication unsuccessful"), /Authenticated SMTP/);
-  assert.match(reasonFor("550 5.7.30 Basic authentication is not supported"), /Use a connector/);
+  assert.match(
+    englishOf(reasonFor("534-5.7.9 Application-specific password required")),
+    /Create an app pass/,
+  );
+  assert.match(
+    englishOf(reasonFor("535 5.7.139 Authentication unsuccessful")),
+    /Authenticated SMTP/,
+  );
+  assert.match(
+    englishOf(reasonFor("550 5.7.30 Basic authentication is not supported")),
+    /Use a connector/,
+  );
 });
 
 test("a relay's rules aren't blamed on the recipient, or called temporary", () => {
@@ -204,7 +214,7 @@ test("a relay's rules aren't blamed on the recipient, or called temporary", () =
     const responseCode = Number.parseInt(response, 10);
     const error = Object.assign(new Error(), { command, response, responseCode });
     const { reason, outcome } = classifySmtpError(error, v.parse(email, ACCOUNT));
-    assert.match(reason, expected);
+    assert.match(englishOf(reason), expected);
     assert.equal(outcome, responseCode < 500 ? "later" : "refused");
   }
 });

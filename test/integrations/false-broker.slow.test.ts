@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { englishOf } from "#base/problems/diagnosis";
 import type { MqttSettings } from "#config/integrations/home-assistant";
 import { brokerOpener } from "#integrations/home-assistant/broker";
 import { BrokerConnection } from "#integrations/mqtt/mqtt";
@@ -55,7 +56,7 @@ test("a Pi does not store a message of 256 MB (paho.mqtt.golang#754)", async (co
   let reason = "";
   const link = await brokerOpener({ url, username: "" } as MqttSettings)(
     { clientId: "pi", topic: "pi", text: "" },
-    { connected: () => {}, received: () => {}, closed: (why) => (reason = why) },
+    { connected: () => {}, received: () => {}, closed: (why) => (reason = englishOf(why)) },
   );
   context.after(() => link.drop());
   await until("it has left", () => reason !== "");

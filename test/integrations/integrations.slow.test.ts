@@ -230,7 +230,7 @@ async function checkRefusedTokens(office: IntegrationsOffice): Promise<void> {
   });
 
   const doctor = await node.cli("doctor");
-  assert.match(doctor.stdout, /warn +office .*connect to slack .*Slack refused the bot token/);
+  assert.match(doctor.stdout, /warn +office .*connect to Slack .*Slack refused the bot token/);
   const status = await node.cli("status");
-  assert.match(status.stdout, /connect to mattermost .*Mattermost rejected the bot's token/);
+  assert.match(status.stdout, /connect to Mattermost .*Mattermost rejected the bot's token/);
 }

@@ -8,12 +8,12 @@ import {
   type DiagnosisCode,
   diagnose,
   diagnosisIn,
-  recogniseDiagnosis,
 } from "#base/problems/diagnoses";
+import { codesOf, type Diagnosis, type DiagnosisCodes } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
-import { diagnosis } from "#base/problems/fault-error";
+import { deviceFault } from "#base/problems/fault-error";
 import { problemSentence } from "#base/problems/sentence";
-import { faultOfRecord, recordOfFault } from "#office/nodes/fault-record";
+import { faultOfRecord, faultRecord, recordOfFault } from "#office/nodes/fault-record";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
 
 const ENGLISH = catalogueTexts("en/diagnoses.json") as ReadonlyMap<DiagnosisCode, string>;
@@ -31,25 +31,51 @@ function sourcesIn(folder: string): (readonly [string, string])[] {
     });
 }
 
-test("every diagnosis is recognised by its English text, and has a Portuguese one", () => {
-  for (const [code, text] of ENGLISH) {
-    const figures = Object.fromEntries(placeholdersOf(text).map((name) => [name, `<${name}>`]));
-    const english = diagnose(code, figures);
+/** Returns the Portuguese sentence that another Pi shows for a diagnosis. */
+function showOnOtherPi(diagnosis: Diagnosis): string {
+  const decoded = faultRecord.decode(faultRecord.encode(recordOfFault(deviceFault(diagnosis))));
+  const received = decoded.ok && faultOfRecord(decoded.value, ["device"]);
+  assert.ok(received);
+  return problemSentence(received, "pt");
+}
 
-    assert.deepEqual(recogniseDiagnosis(english), { code, figures });
-    assert.equal(diagnosisIn("en", english), english);
-    assert.equal(
-      diagnosisIn("pt", english),
-      PORTUGUESE.get(code)?.replace(/\{\{(\w+)\}\}/g, "<$1>"),
-    );
+test("another Pi translates every diagnosis, even if its English text was reworded", () => {
+  const fill = (text = "") => text.replace(/\{\{(\w+)\}\}/g, "<$1>");
+  for (const [code, text] of ENGLISH) {
+    const values = Object.fromEntries(placeholdersOf(text).map((name) => [name, `<${name}>`]));
+    const diagnosis = diagnose(code, values);
+
+    assert.equal(diagnosisIn("en", diagnosis), fill(text));
+    assert.equal(showOnOtherPi({ ...diagnosis, text: "Reworded." }), fill(PORTUGUESE.get(code)));
   }
+});
+
+test("codes that are unknown, incomplete, too deep or too long show the English text", () => {
+  const wrap = (cause: DiagnosisCodes) => ({ code: "proxy-failed", values: {}, cause });
+  const unusable: DiagnosisCodes[] = [
+    { code: "flux-cold", values: {} },
+    { code: "constructor", values: {} },
+    { code: "common:noAnswer", values: {} },
+    { code: "http-redirect", values: {} },
+    { code: "http-redirect", values: { host: "x".repeat(600) } },
+    wrap({ code: "flux-cold", values: {} }),
+    wrap(wrap(wrap({ code: "no-answer", values: {} }))),
+  ];
+  for (const codes of unusable) {
+    assert.equal(showOnOtherPi({ ...codes, text: "It is cold." }), "It is cold.");
+  }
+});
+
+test("a record without codes, as version 0.5.0 wrote it, keeps its English text", () => {
+  const { text } = diagnose("w1-none");
+  assert.equal(showOnOtherPi(text), text);
 });
 
 test("a long value is shortened, so that another Pi can still translate the diagnosis", () => {
   const detail = diagnose("shelly-rejected", { error: "é".repeat(500) });
-  const received = faultOfRecord(recordOfFault(diagnosis(detail)), ["device"]);
+  const received = faultOfRecord(recordOfFault(deviceFault(detail)), ["device"]);
 
-  assert.ok(received && Buffer.byteLength(detail) <= DIAGNOSIS_BYTES_MAX);
+  assert.ok(received && Buffer.byteLength(detail.text) <= DIAGNOSIS_BYTES_MAX);
   assert.match(problemSentence(received, "pt"), /é…\)\. Verifique as suas definições/);
 });
 
@@ -60,8 +86,8 @@ test("texts from a third party or from another version are left untranslated", (
 });
 
 test("a diagnosis within a diagnosis is translated too, and so is the kind of a reading", () => {
-  const reason = diagnose("value-jumps", { kind: "air pressure" });
-  const text = diagnosisIn("pt", diagnose("value-of-part", { part: "out", reason }));
+  const reason = diagnose("value-jumps", { kind: "pressure" });
+  const text = showOnOtherPi(diagnose("value-of-part", { part: "out", reason }));
   const kind = textsIn("pt", "kinds")("pressure.name");
 
   assert.ok(text.startsWith(`Sensor "out": As leituras de ${kind} `), text);
@@ -69,7 +95,10 @@ test("a diagnosis within a diagnosis is translated too, and so is the kind of a 
 
 test("an abort or a timeout counts as no answer, and a numeric code is never a reason", () => {
   for (const name of ["AbortError", "TimeoutError"]) {
-    assert.equal(reasonOf(new DOMException("The operation has ended.", name)), "no answer");
+    assert.deepEqual(
+      reasonOf(new DOMException("The operation has ended.", name)),
+      diagnose("no-answer"),
+    );
   }
   assert.equal(reasonOf(new DOMException("It is closed.", "InvalidStateError")), "It is closed.");
 });
@@ -81,10 +110,14 @@ test("the reasons of a failed connection are translated", () => {
     SELF_SIGNED_CERT_IN_CHAIN DEPTH_ZERO_SELF_SIGNED_CERT CERT_HAS_EXPIRED
     ERR_TLS_CERT_ALTNAME_INVALID`;
   for (const code of codes.trim().split(/\s+/)) {
-    assert.ok(recogniseDiagnosis(reasonOf({ code })), code);
+    const reason = reasonOf({ code });
+    assert.deepEqual(reason, diagnose(codesOf(reason)?.code as DiagnosisCode));
   }
 
-  const found = fault("device-unreachable", { address: "192.0.2.5", reason: "no answer in 4 s" });
+  const found = fault("device-unreachable", {
+    address: "192.0.2.5",
+    reason: diagnose("no-answer-within", { seconds: 4 }),
+  });
   assert.match(problemSentence(found, "pt"), /sem resposta em 4 s/);
 });
 
@@ -107,7 +140,8 @@ test("no driver hard-codes a sentence, which could not be translated", () => {
   /** These files are exempt, because their texts describe settings or answer API requests. */
   const exemptFiles =
     /(catalogue|platforms?|settings|filter-spec|push|plausibility|other-chips|-codes)\.ts$/;
-  const start = /(?:(?:Error|TooLong|fails?|closed|diagnosis)\(|detail:|reason:|what:|return|=>?)/;
+  const start =
+    /(?:(?:Error|TooLong|fails?|closed|deviceFault)\(|detail:|reason:|what:|return|=>?)/;
   const sentence = /\s*["'`][^"'`\n]*\b[A-Za-z']+ [a-z']+ [a-z']+\b.*/;
   const hardCodedSentence = new RegExp(start.source + sentence.source, "g");
 

@@ -5,6 +5,7 @@
 // "job" is what we ask it to do, which is either cooling or heating.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { ClimateJob, ValveDriver, ValveStatus } from "./driver.ts";
 import {
   allowedSetpoint,
@@ -94,7 +95,7 @@ export function airConditioner(
     async set(degC, job = "cooling") {
       const entity = await reach();
       if (!jobsOf(entity).includes(job)) {
-        throw new Error(diagnose("unit-cannot-heat"));
+        throw new DiagnosisError(diagnose("unit-cannot-heat"));
       }
       await entity.send(buildCommand(entity, job, degC));
       if (isRounded(entity, degC)) roundings++;

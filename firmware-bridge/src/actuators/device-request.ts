@@ -3,6 +3,7 @@
 import * as v from "valibot";
 import { type HttpReply, reasonOf, request } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { FaultError } from "#base/problems/fault-error";
 import { TooLong } from "#base/text/json";
@@ -48,7 +49,7 @@ export async function askDevice(
   });
 
   if (reply.status >= 300 && reply.status < 400) {
-    throw new Error(diagnose("http-redirect", { host }));
+    throw new DiagnosisError(diagnose("http-redirect", { host }));
   }
   return reply;
 }
@@ -69,6 +70,6 @@ export function parseJsonReply<T>(
   const text = reply.status === 200 ? reply.body : "";
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text, { abortEarly: true });
   if (parsed.success) return parsed.output;
-  if (reply.status === 200) throw new Error(diagnose("http-unexpected", { host }));
-  throw new Error(diagnose("http-status", { host, status: reply.status }));
+  if (reply.status === 200) throw new DiagnosisError(diagnose("http-unexpected", { host }));
+  throw new DiagnosisError(diagnose("http-status", { host, status: reply.status }));
 }

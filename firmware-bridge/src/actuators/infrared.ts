@@ -2,6 +2,7 @@
 
 import { readdir, writeFile } from "node:fs/promises";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Switched } from "#base/readings/actuator";
 import { deniedAdvice, isDenied } from "../buses/access-denied.ts";
 import { runTool } from "../run-tool.ts";
@@ -48,7 +49,7 @@ async function findTransmitter(): Promise<string> {
 
   // The message doesn't suggest the `gpio-ir-tx` overlay. That overlay works, but a busy Pi
   // distorts its pulses (raspberrypi/linux#3792).
-  throw new Error(diagnose("infrared-no-sender"));
+  throw new DiagnosisError(diagnose("infrared-no-sender"));
 }
 
 function irCtl(device: string, option: string): Promise<string> {
@@ -58,10 +59,11 @@ function irCtl(device: string, option: string): Promise<string> {
 
 /** Returns an error handler that rethrows known errors with advice on how to fix them. */
 function explainFailure(device: string): (error: Error) => never {
-  return ({ message }) => {
-    if (message.startsWith("EINVAL")) throw new Error(diagnose("infrared-too-long"));
+  return (error) => {
+    const { message } = error;
+    if (message.startsWith("EINVAL")) throw new DiagnosisError(diagnose("infrared-too-long"));
 
     const isDeviceDenied = isDenied(message) && message.includes(device);
-    throw new Error(isDeviceDenied ? deniedAdvice(device, message, "video") : message);
+    throw isDeviceDenied ? new DiagnosisError(deniedAdvice(device, message, "video")) : error;
   };
 }

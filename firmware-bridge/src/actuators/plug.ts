@@ -3,6 +3,7 @@
 import * as v from "valibot";
 import { parseMac } from "#base/mac";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { FaultError } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
@@ -98,5 +99,5 @@ export function addressTakenError(address: string): Error {
 }
 
 export function missingRelayError(channel: number): Error {
-  return new Error(diagnose("plug-no-relay", { channel }));
+  return new DiagnosisError(diagnose("plug-no-relay", { channel }));
 }

@@ -5,6 +5,7 @@ import { createHash, randomBytes } from "node:crypto";
 import * as v from "valibot";
 import type { HttpReply } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import { askDevice, parseJsonReply } from "./device-request.ts";
@@ -72,7 +73,7 @@ export class ShellyClient {
       reply = await this.post(body);
     }
     if (reply.status === 401) this.finder.loginRefused();
-    if (reply.status === 429) throw new Error(diagnose("shelly-too-many-logins"));
+    if (reply.status === 429) throw new DiagnosisError(diagnose("shelly-too-many-logins"));
 
     // A failed RPC call also has status 200, so we have to look for an error in the body.
     const failure = v.object({ error: v.object({ message: v.string() }) });
@@ -82,7 +83,7 @@ export class ShellyClient {
       v.union([failure, v.object({ result })]),
     );
     if ("error" in answer)
-      throw new Error(diagnose("shelly-rejected", { error: answer.error.message }));
+      throw new DiagnosisError(diagnose("shelly-rejected", { error: answer.error.message }));
     return answer.result as T;
   }
 

@@ -6,6 +6,7 @@
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -116,7 +117,7 @@ export class ShellyActuator implements ActuatorDriver {
     const timer = seconds === undefined ? "" : `&timer=${seconds}`;
     const relay = await this.shelly.get(`/relay/${id}?turn=${state}${timer}`, gen1RelaySchema);
     if (timer !== "" && relay.ison === (state === "on") && !relay.has_timer) {
-      throw new Error(diagnose("plug-no-timer"));
+      throw new DiagnosisError(diagnose("plug-no-timer"));
     }
   }
 

@@ -7,8 +7,8 @@
 // time.
 
 import * as v from "valibot";
-import { CONNECTION_CLOSED } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { fault, isOfType } from "#base/problems/fault";
 import { FaultError, faultOfError } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
@@ -86,11 +86,11 @@ export class TasmotaActuator implements ActuatorDriver {
     }
 
     if (this.hasTimer) {
-      if (isInverted) throw new Error(diagnose("plug-timer-inverted"));
+      if (isInverted) throw new DiagnosisError(diagnose("plug-timer-inverted"));
       // Set the timer before switching on, so that the plug is never on without a timer.
       const pulse = toPulseTime(wholeSeconds(state === "on" ? forMs : PRESS_MS));
       const { Set: set } = (await this.pulseTime(` ${pulse}`)) ?? {};
-      if (set !== pulse) throw new Error(diagnose("plug-no-timer"));
+      if (set !== pulse) throw new DiagnosisError(diagnose("plug-no-timer"));
     }
 
     if (state === "on") await power();
@@ -185,7 +185,7 @@ export class TasmotaActuator implements ActuatorDriver {
       const failure = faultOfError(error);
       // If its HTTP API is disabled, the plug closes the connection without responding.
       const isDropped =
-        isOfType(failure, "device-unreachable") && failure.figures.reason === CONNECTION_CLOSED;
+        isOfType(failure, "device-unreachable") && failure.diagnosis?.code === "connection-closed";
       throw isDropped ? needsSetting("SetOption128 1") : error;
     });
 

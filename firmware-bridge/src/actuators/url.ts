@@ -1,6 +1,7 @@
 // The driver for the `http` platform, for devices that have one URL for on and another for off.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Switched } from "#base/readings/actuator";
 import { hasSeconds } from "#base/readings/fail-safe";
 import type { Millis } from "#base/time/time";
@@ -32,14 +33,14 @@ export class UrlActuator implements ActuatorDriver {
 
     const { host } = new URL(url);
     if (status < 200 || status >= 300) {
-      throw new Error(
+      throw new DiagnosisError(
         diagnose(state === "on" ? "http-on-failed" : "http-off-failed", { host, status }),
       );
     }
 
     const { expect = "" } = this.config;
     if (!body.includes(expect))
-      throw new Error(diagnose("http-text-missing", { host, text: expect }));
+      throw new DiagnosisError(diagnose("http-text-missing", { host, text: expect }));
   }
 
   async close(): Promise<void> {}

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { BusMessage } from "@homebridge/dbus-native";
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
-import { diagnosis, FaultError } from "#base/problems/fault-error";
+import { deviceFault, FaultError } from "#base/problems/fault-error";
 import { setNewest } from "#base/set-newest";
 import type { Advertisement } from "./advertisement.ts";
 import { decodeAdvertisement, PATTERNS } from "./formats/all.ts";
@@ -84,11 +84,11 @@ export class BluezScan {
       .filter(([, interfaces]) =>
         interfaces.some(([name, { Powered }]) => name === ADAPTER && Powered === true),
       );
-    if (powered.length === 0) throw new FaultError(diagnosis(diagnose("bluetooth-off")));
+    if (powered.length === 0) throw new FaultError(deviceFault(diagnose("bluetooth-off")));
 
     const [path] =
       powered.find(([, interfaces]) => interfaces.some(([name]) => name === MONITORS)) ?? [];
-    if (path === undefined) throw new FaultError(diagnosis(diagnose("bluetooth-cannot-scan")));
+    if (path === undefined) throw new FaultError(deviceFault(diagnose("bluetooth-cannot-scan")));
     this.adapter = path;
   }
 

@@ -2,7 +2,9 @@
 // listeners, and restarts the scan if it fails or stops receiving packets.
 
 import { diagnose } from "#base/problems/diagnoses";
-import { diagnosis, FaultError } from "#base/problems/fault-error";
+import type { CodedDiagnosis } from "#base/problems/diagnosis";
+import { diagnosisOfFault } from "#base/problems/fault";
+import { deviceFault, diagnosisOfError, FaultError } from "#base/problems/fault-error";
 import { messageOf, withDeadline } from "#base/time/deadline";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
@@ -34,7 +36,7 @@ export class BluezRadio implements Radio {
   private readonly windows = new Set<() => void>();
   private windowMs: Millis | undefined;
   private scan: BluezScan | undefined;
-  private problem: string | undefined;
+  private problem: CodedDiagnosis | undefined;
   private isStarting = false;
   private silentRepeats = 0;
   /** The number of silent scans since the last packet. Undefined until a sensor is heard. */
@@ -84,7 +86,7 @@ export class BluezRadio implements Radio {
   /** Returns advice if this machine can't scan, or undefined if it can. Doesn't start a scan. */
   async examine(): Promise<string | undefined> {
     const scan = await this.open((opened) => opened.check());
-    if (typeof scan === "string") return scan;
+    if ("code" in scan) return scan.text;
     scan.bus.close();
   }
 
@@ -93,7 +95,7 @@ export class BluezRadio implements Radio {
     this.isStarting = true;
     const scan = await this.openScan();
     this.isStarting = false;
-    if (typeof scan === "string") return this.retry(scan);
+    if ("code" in scan) return this.retry(scan);
     if (this.listeners.size === 0) return scan.bus.close();
 
     this.scan = scan;
@@ -108,13 +110,13 @@ export class BluezRadio implements Radio {
   }
 
   /** Resets the adapter if that is due, and starts a scan. Returns the scan, or the problem. */
-  private async openScan(): Promise<BluezScan | string> {
+  private async openScan(): Promise<BluezScan | CodedDiagnosis> {
     const adapter = this.adapterToReset;
     if (adapter !== undefined) await this.reset(adapter);
 
     const scan = await this.open((opened) => opened.start());
     // We turned the adapter off ourselves, so the next attempt has to try to turn it on again.
-    const isStillOff = adapter !== undefined && scan === diagnose("bluetooth-off");
+    const isStillOff = adapter !== undefined && "code" in scan && scan.code === "bluetooth-off";
     if (isStillOff) return diagnose("bluetooth-hangs");
 
     this.adapterToReset = undefined;
@@ -125,12 +127,14 @@ export class BluezRadio implements Radio {
   private async reset(adapter: string): Promise<void> {
     for (const power of ["off", "on"] as const) {
       const result = await this.open((opened) => opened.setPower(adapter, power));
-      if (typeof result !== "string") result.bus.close();
+      if ("bus" in result) result.bus.close();
     }
   }
 
   /** Connects to BlueZ and runs `step` with a time limit. Returns the scan, or the problem. */
-  private async open(step: (scan: BluezScan) => Promise<void>): Promise<BluezScan | string> {
+  private async open(
+    step: (scan: BluezScan) => Promise<void>,
+  ): Promise<BluezScan | CodedDiagnosis> {
     let scan: BluezScan | undefined;
     try {
       await requireAdapter(this.files);
@@ -143,9 +147,7 @@ export class BluezRadio implements Radio {
       return scan;
     } catch (error) {
       scan?.bus.close();
-      return error instanceof FaultError
-        ? String(error.fault.figures.detail)
-        : explain(messageOf(error));
+      return explain(error);
     }
   }
 
@@ -162,11 +164,11 @@ export class BluezRadio implements Radio {
   }
 
   /** Schedules a new scan, and tells the listeners about the problem if it is new. */
-  private retry(problem?: string): void {
+  private retry(problem?: CodedDiagnosis): void {
     this.endScan();
     if (this.listeners.size === 0) return;
     this.cancel = this.timers.set(RETRY_MS, () => void this.start());
-    if (problem === undefined || problem === this.problem) return;
+    if (problem === undefined || problem.text === this.problem?.text) return;
     this.problem = problem;
     for (const listener of [...this.listeners]) listener.fail(problem);
   }
@@ -182,20 +184,24 @@ export class BluezRadio implements Radio {
 /** Throws unless the machine has a Bluetooth adapter that isn't blocked by rfkill. */
 async function requireAdapter(files: SensorFiles): Promise<void> {
   const adapters = (await files.list(ADAPTERS)).filter((name) => /^hci\d+$/.test(name));
-  if (adapters.length === 0) throw new FaultError(diagnosis(diagnose("bluetooth-missing")));
+  if (adapters.length === 0) throw new FaultError(deviceFault(diagnose("bluetooth-missing")));
 
   for (const folder of adapters.map((name) => `${ADAPTERS}/${name}`)) {
     const rfkill = (await files.list(folder)).find((name) => name.startsWith("rfkill"));
     if (rfkill === undefined || (await files.read(`${folder}/${rfkill}/state`)) === "1") return;
   }
-  throw new FaultError(diagnosis(diagnose("bluetooth-blocked")));
+  throw new FaultError(deviceFault(diagnose("bluetooth-blocked")));
 }
 
 /** Turns an error from D-Bus or BlueZ into advice for the user. */
-function explain(error: string): string {
-  if (error.endsWith(".ServiceUnknown")) return diagnose("bluez-missing");
-  if (error.endsWith(".AccessDenied")) {
+function explain(error: unknown): CodedDiagnosis {
+  const known = error instanceof FaultError && diagnosisOfFault(error.fault);
+  if (typeof known === "object") return known;
+
+  const message = messageOf(error);
+  if (message.endsWith(".ServiceUnknown")) return diagnose("bluez-missing");
+  if (message.endsWith(".AccessDenied")) {
     return diagnose("bluez-denied");
   }
-  return diagnose("bluez-failed", { reason: error });
+  return diagnose("bluez-failed", { reason: diagnosisOfError(error) });
 }

@@ -3,8 +3,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
-import { diagnosis } from "#base/problems/fault-error";
+import { deviceFault } from "#base/problems/fault-error";
 import { SILENCE_MS } from "#base/readings/validity";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { PlatformDeps } from "../sensors/platform.ts";
@@ -54,7 +55,7 @@ const nameOf = ({ kind, part }: Measurement) => (part === undefined ? kind : `${
  */
 export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): WirelessDriver {
   const radio = deps.hardware.bluetooth;
-  if (radio === undefined) throw new Error(diagnose("bluetooth-missing"));
+  if (radio === undefined) throw new DiagnosisError(diagnose("bluetooth-missing"));
 
   const scanner = scannerOf(radio, deps);
   const digits = config.password?.replace(/[\s:-]/g, "");
@@ -115,7 +116,7 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
       return silenceMs();
     },
     explainSilence: () =>
-      radio.isSilentAfterReset ? diagnosis(diagnose("bluetooth-silent")) : undefined,
+      radio.isSilentAfterReset ? deviceFault(diagnose("bluetooth-silent")) : undefined,
     choices: () => channels?.choices,
     listen(reception) {
       if (digits !== undefined && !KEY_PATTERN.test(digits)) {
@@ -125,7 +126,7 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
       return scanner.follow(config.mac, {
         key,
         hear: (decoded, signal) => hear(reception, decoded, signal),
-        fail: (problem) => reception.fail(diagnosis(problem)),
+        fail: (problem) => reception.fail(deviceFault(problem)),
       });
     },
   };

@@ -1,5 +1,6 @@
 // The interface to a Bluetooth receiver. `bluez.ts` implements it on Linux, and tests use a fake.
 
+import type { Diagnosis } from "#base/problems/diagnosis";
 import type { Millis } from "#base/time/time";
 import type { Advertisement } from "./advertisement.ts";
 
@@ -9,7 +10,7 @@ export interface RadioListener {
    */
   hear(advertisement: Advertisement): void;
   /** Called with a one-line message that says what to do. The radio retries automatically. */
-  fail(problem: string): void;
+  fail(problem: Diagnosis): void;
 }
 
 /** A Bluetooth receiver. Its methods never throw. */

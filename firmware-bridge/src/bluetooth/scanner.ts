@@ -4,6 +4,7 @@
 // scanner also remembers the "new senders", which are supported sensors that haven't been added to
 // the office yet.
 
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { SensorDeps } from "../sensors/sensor.ts";
 import { SIGNAL_STEP_DB, SteadySignal } from "../wireless/steady-signal.ts";
@@ -33,7 +34,7 @@ interface Sender {
 interface Follower {
   readonly key: Uint8Array | undefined;
   hear(decoded: Decoded, signal: number | undefined): void;
-  fail(problem: string): void;
+  fail(problem: Diagnosis): void;
 }
 
 const scanners = new WeakMap<Radio, Scanner>();
@@ -52,7 +53,7 @@ export class Scanner {
   /** The addresses of the office's devices. These senders are never dropped. */
   adopted: ReadonlySet<string> = new Set();
   /** Advice for the user while the radio isn't working. */
-  problem: string | undefined;
+  problem: Diagnosis | undefined;
   private readonly followers = new Map<string, Follower>();
   private activeEndsMs: Millis = Number.NEGATIVE_INFINITY;
   private cancelScan: (() => void) | undefined;

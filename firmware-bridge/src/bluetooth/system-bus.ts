@@ -5,6 +5,7 @@ import { createConnection as connect } from "node:net";
 import { type BusMessage, createConnection } from "@homebridge/dbus-native";
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 
 /** Adds the low-level message API, which is missing from the package's types. */
 declare module "@homebridge/dbus-native" {
@@ -86,7 +87,7 @@ export class SystemBus {
       const answer = (reply: BusMessage) => {
         this.waiting.delete(serial);
         if (reply.type === REPLY) resolve(reply);
-        else reject(new Error(reply.errorName ?? diagnose("no-dbus")));
+        else reject(new DiagnosisError(reply.errorName ?? diagnose("no-dbus")));
       };
       if (this.connection.stream.destroyed) return answer({});
 

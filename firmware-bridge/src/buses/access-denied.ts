@@ -2,6 +2,7 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 
 /** The group that owns a kind of device file on most systems. */
 type UsualGroup = "dialout" | "gpio" | "i2c" | "video";
@@ -17,7 +18,7 @@ export function isDenied(detail: string): boolean {
  * EACCES means that we aren't in the file's group. EPERM means that the service or container only
  * allows certain devices, and this isn't one of them.
  */
-export function deniedAdvice(path: string, detail: string, usualGroup: UsualGroup): string {
+export function deniedAdvice(path: string, detail: string, usualGroup: UsualGroup): Diagnosis {
   if (/EPERM|Operation not permitted/i.test(detail)) {
     return diagnose("access-not-in-service", { path });
   }

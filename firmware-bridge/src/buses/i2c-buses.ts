@@ -2,6 +2,7 @@
 // A multiplexer splits one bus into several "channels", each of which Linux lists as another bus.
 
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import type { SensorFiles } from "./sysfs/port.ts";
 
 export interface I2cBusInfo {
@@ -51,7 +52,7 @@ const BUS_ON = /^\s*dtparam=(?:[^#]*,)?i2c(?:_arm|1)?(?:=on)?\s*(?:,|#|$)/m;
  * Explains why I2C is unavailable on a Raspberry Pi's pins 3 and 5, and what to do. Returns
  * undefined if I2C is available, or if this machine isn't a Raspberry Pi.
  */
-export async function whyI2cIsOff(files: SensorFiles): Promise<string | undefined> {
+export async function whyI2cIsOff(files: SensorFiles): Promise<Diagnosis | undefined> {
   if ((await files.list("/dev")).includes("i2c-1")) return undefined;
 
   for (const path of BOOT_CONFIGS) {

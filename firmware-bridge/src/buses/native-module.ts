@@ -1,6 +1,7 @@
 // Loads the optional native packages that access hardware, such as `i2c-bus` and `onoff`.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 
 /**
  * Returns the result of `load`. If the package is missing, or was built for another version of
@@ -16,6 +17,6 @@ export async function nativeModule<T>(name: string, load: () => Promise<T>): Pro
       code === "ERR_DLOPEN_FAILED" || /bindings|NODE_MODULE_VERSION/.test(message ?? "");
     if (!isMissing && !isNotBuilt) throw error;
 
-    throw new Error(diagnose("module-not-compiled", { name }));
+    throw new DiagnosisError(diagnose("module-not-compiled", { name }));
   }
 }

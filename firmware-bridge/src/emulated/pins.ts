@@ -1,6 +1,7 @@
 // The pins of an emulated board, which let tests and the demo run GPIO drivers without hardware.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type {
   GpioLine,
   LineEvents,
@@ -17,7 +18,7 @@ export class EmulatedPins {
 
   /** Opens an input. A pin that has never been driven follows its pull resistor. */
   async openInput({ pin, pull }: LineRequest, events: LineEvents): Promise<GpioLine> {
-    if (this.listeners.has(pin)) throw new Error(diagnose("gpio-in-use", { pin }));
+    if (this.listeners.has(pin)) throw new DiagnosisError(diagnose("gpio-in-use", { pin }));
 
     this.listeners.set(pin, events);
     events.level(this.levels.get(pin) ?? (pull === "up" ? 1 : 0));

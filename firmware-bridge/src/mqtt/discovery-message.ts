@@ -11,6 +11,7 @@
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
+import type { CodedDiagnosis, Diagnosis } from "#base/problems/diagnosis";
 import { mappingOf } from "#base/settings/values";
 import { parseJson } from "#base/text/json";
 import { type SetpointScale, toCelsius } from "../actuators/setpoint-scale.ts";
@@ -25,11 +26,13 @@ type ClimateRole = SetpointRole | "commanded" | "mode" | "preset" | "action" | "
 export interface Channel extends SetpointScale {
   /**
    * The meaning of the value. An unsupported entity has the role "unknown", and `entity` then
-   * contains a short description of it, or the reason why it is unsupported.
+   * contains a short description of it.
    */
   readonly role: EntityMeaning["kind"] | ClimateRole | "online" | "last-seen" | "unknown";
   /** The id of the entity within its device. */
   readonly entity: string;
+  /** Why an "unknown" entity is unsupported, if we know more than that we can't read it. */
+  readonly reason?: Diagnosis;
   /** The kind and id of an "unknown" entity that we would use if we could read it. */
   readonly missed?: {
     readonly what: EntityMeaning["kind"] | "climate";
@@ -213,14 +216,15 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
     return [{ ...place, role: "relay", entity, states, command, commands: [off, on] }];
   }
 
-  const sample = [component, deviceClass ?? entity, unit].filter(Boolean).join(" ");
+  const sample = entity || component;
   if (component === "climate") {
     const missed = { what: "climate", entity } as const;
     const mode = parseMode(config, entity);
     const found = mode.modes?.includes("cool")
       ? parseAirConditioner(config, mode)
       : parseValve(config, mode);
-    return typeof found === "object" ? found : [{ ...unknownChannel(found ?? sample), missed }];
+    if (found !== undefined && !("code" in found)) return found;
+    return [{ ...unknownChannel(sample), missed, ...(found && { reason: found }) }];
   }
 
   // Try again without the unit, in case that was the only thing that we didn't understand.
@@ -246,7 +250,10 @@ function parseValve(config: EntityConfig, mode: Channel): readonly Channel[] | u
 }
 
 /** Returns an air conditioner's channels, or the reason why it is unsupported. */
-function parseAirConditioner(config: EntityConfig, mode: Channel): readonly Channel[] | string {
+function parseAirConditioner(
+  config: EntityConfig,
+  mode: Channel,
+): readonly Channel[] | CodedDiagnosis {
   // Prefer a single setpoint. A unit that also has a range only uses it in "heat_cool" mode.
   const single = parseSetpoint(config, mode.entity, "");
   const cooling = single ?? parseSetpoint(config, mode.entity, "_high");

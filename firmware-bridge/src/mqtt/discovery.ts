@@ -7,6 +7,7 @@
 import type { BrokerText, DeviceBroker } from "#base/device-broker";
 import { groupBy } from "#base/group-by";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Fault } from "#base/problems/fault";
 import { faultOfError } from "#base/problems/fault-error";
 import { SECOND_MS } from "#base/time/time";
@@ -84,7 +85,7 @@ export class MqttDiscovery {
   private constructor(private readonly deps: DiscoveryDeps) {
     this.broker = deps.openBroker({
       topics: (url, prefix) => {
-        if (prefix === "") throw new Error(diagnose("mqtt-discovery-off"));
+        if (prefix === "") throw new DiagnosisError(diagnose("mqtt-discovery-off"));
         if (this.url !== url || this.prefix !== `${prefix}/`) this.startOver(url, `${prefix}/`);
         return this.routes().topics;
       },

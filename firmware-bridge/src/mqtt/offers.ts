@@ -2,6 +2,7 @@
 // physical device can have several offers, such as one for each relay.
 
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { isKind } from "#base/readings/kind";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
 import { isRoomName } from "#base/text/room-name";
@@ -76,20 +77,23 @@ export function offersOf(device: MqttDevice) {
   const missed =
     unknown.find((channel) => channel.missed?.what === "climate") ??
     unknown.find((channel) => channel.missed);
+  const shown = { name: visibleText(title) };
   if (offers.length === 0) {
-    const reason = (missed ?? unknown[0])?.entity;
+    const channel = missed ?? unknown[0];
     const what =
-      reason === undefined
-        ? diagnose("found-empty", { name: title })
-        : diagnose("found-unsupported", { name: title, reason });
-    return [{ what: visibleText(what), where }];
+      channel === undefined
+        ? diagnose("found-empty", shown)
+        : diagnose("found-unsupported", { ...shown, reason: explainUnknown(channel) });
+    return [{ what, where }];
   }
   if (missed === undefined) return offers;
 
-  const note = visibleText(
-    diagnose("found-partly-supported", { name: title, reason: missed.entity }),
-  );
+  const note = diagnose("found-partly-supported", { ...shown, reason: explainUnknown(missed) });
   return [...offers, { what: note, where }];
+}
+
+function explainUnknown({ reason, entity }: Channel): Diagnosis {
+  return reason ?? diagnose("found-unusable-entity", { entity: visibleText(entity) });
 }
 
 /**

@@ -2,7 +2,7 @@
 // entered manually. Discovered devices use `sensor.ts` instead.
 
 import type { BrokerText, DeviceBroker } from "#base/device-broker";
-import { diagnosis, faultOfError } from "#base/problems/fault-error";
+import { deviceFault, faultOfError } from "#base/problems/fault-error";
 import { isSlowKind, type Kind } from "#base/readings/kind";
 import { readCurrentLine } from "#base/readings/lines/current";
 import { isOtherText } from "#base/readings/lines/line-error";
@@ -67,7 +67,7 @@ export class TopicSensor implements WirelessDriver {
       if (isRetained || (hasReported && isOtherText(read.error))) return;
 
       this.heardMs = Number.NEGATIVE_INFINITY;
-      return reception.fail(diagnosis(read.error.message));
+      return reception.fail(deviceFault(read.error.diagnosis));
     }
 
     // A retained value can have any age. It may raise a leak alert, but must not start a heater.

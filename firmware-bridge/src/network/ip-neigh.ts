@@ -3,8 +3,9 @@
 import { parseMac } from "#base/mac";
 import { isContainerInterface } from "#base/network/interface-kinds";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { SECOND_MS } from "#base/time/time";
-import { runTool, ToolMissing } from "../run-tool.ts";
+import { runTool } from "../run-tool.ts";
 import { type Neighbour, parseHostIp, type ReadNeighbours } from "./arp-table.ts";
 
 const ARGUMENTS = ["-s", "-json", "neigh", "show"];
@@ -20,8 +21,10 @@ export function createIpNeigh({ interfaces, command = ["ip"] }: IpNeighOptions):
   const [file, ...before] = command;
   const run = () =>
     runTool(file, [...before, ...ARGUMENTS], NOT_INSTALLED).catch((error: Error) => {
-      if (error instanceof ToolMissing) throw error;
-      throw new Error(diagnose("tool-failed", { command: "ip neigh", error: error.message }));
+      if (error instanceof DiagnosisError) throw error;
+      throw new DiagnosisError(
+        diagnose("tool-failed", { command: "ip neigh", error: error.message }),
+      );
     });
   return async () => parseIpNeigh(parseJson(await run()), interfaces);
 }
@@ -32,7 +35,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new Error(diagnose("neighbours-not-json"));
+    throw new DiagnosisError(diagnose("neighbours-not-json"));
   }
 }
 

@@ -9,9 +9,10 @@
 // and marked as stale.
 
 import { isDeepStrictEqual } from "node:util";
-import { diagnose, kindName } from "#base/problems/diagnoses";
+import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
-import { isPlausible, KINDS, type Kind, targetRange, UNITS } from "#base/readings/kind";
+import { isPlausible, KINDS, type Kind, targetRange } from "#base/readings/kind";
 import type { Passage } from "#base/readings/passage";
 import type { Reading, Sending } from "#base/readings/reading";
 import type { Rhythm } from "#base/readings/rhythm";
@@ -31,6 +32,7 @@ import { calibrated, createFilterChain, type FilterChain } from "./filters/filte
 import {
   createSpikeGate,
   createStuckDetector,
+  diagnoseImpossible,
   stuckFault,
   whyImpossible,
 } from "./filters/plausibility.ts";
@@ -228,7 +230,7 @@ export class FilteredSensor implements Sensor {
 
   /** Checks the calibrated value, because a filter such as `multiply` may convert its unit. */
   protected whyImpossible({ kind, value }: Reading): string | undefined {
-    return whyImpossible(kind, calibrated(this.specsOf(kind), value));
+    return whyImpossible(kind, calibrated(this.specsOf(kind), value))?.text;
   }
 
   /** Returns a past reading with the calibration and the usual interval of its channel. */
@@ -256,7 +258,11 @@ export class FilteredSensor implements Sensor {
 
     const corrected = calibrated(this.specsOf(kind), value);
     if (!isPlausible(kind, corrected)) {
-      return this.refuse(channel, `implausible ${kind}`, impossibleDiagnosis(kind, corrected));
+      return this.refuse(
+        channel,
+        `implausible ${kind}`,
+        diagnoseImpossible("value-impossible", kind, corrected),
+      );
     }
 
     const spikeResult = this.checkSpike(channel, nowMs);
@@ -265,7 +271,7 @@ export class FilteredSensor implements Sensor {
     channel.cancelRise?.();
     if (spikeResult === "believed") return this.accept(channel, reading, nowMs);
 
-    this.refuse(channel, `${kind} spike`, diagnose("value-jumps", { kind: kindName(kind, "en") }));
+    this.refuse(channel, `${kind} spike`, diagnose("value-jumps", { kind }));
     if (this.mayBeOverheating(channel, corrected)) this.acceptLater(channel, reading);
   }
 
@@ -384,16 +390,14 @@ export class FilteredSensor implements Sensor {
   }
 
   /** Counts a rejected value, and fails the channel if that repeats or the device sent an error. */
-  private refuse(channel: Channel, label: string, why: string): void {
+  private refuse(channel: Channel, label: string, why: Diagnosis): void {
     this.countRefusal(label);
     channel.refusals += 1;
     const hasFailed = this.deps.guard === "wireless" && Number.isNaN(channel.last.value);
     if (channel.refusals < REFUSALS_UNTIL_FAULT && !hasFailed) return;
 
     const part = channel.last.sensor.slice(this.name.length + 1);
-    const reason = hasFailed
-      ? diagnose("value-failed", { kind: kindName(channel.last.kind, "en") })
-      : why;
+    const reason = hasFailed ? diagnose("value-failed", { kind: channel.last.kind }) : why;
     const detail = part === "" ? reason : diagnose("value-of-part", { part, reason });
     this.fail(channel, fault("sensor-value-failing", { detail }));
   }
@@ -519,14 +523,6 @@ function describeSending(channel: Channel, measuredMs: Millis): Sending | undefi
   const { rhythm, validity, heardMs } = channel;
   if (rhythm === undefined || validity.overdueMs === Infinity) return rhythm;
   return { ...rhythm, overdueMs: Math.ceil(heardMs - measuredMs + validity.overdueMs) };
-}
-
-function impossibleDiagnosis(kind: Kind, value: number): string {
-  const { min, max, unit } = KINDS[kind];
-  const withUnit = (amount: number) =>
-    `${Number(amount.toPrecision(6))} ${UNITS[unit].symbol}`.trim();
-  const figures = { kind: kindName(kind, "en"), value: withUnit(value), min, max: withUnit(max) };
-  return diagnose("value-impossible", figures);
 }
 
 function keyOf({ sensor, kind }: ChannelName): string {

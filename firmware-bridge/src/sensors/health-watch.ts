@@ -2,8 +2,9 @@
 // failure only makes the sensor "doubtful" at first. It becomes "failing" if nothing succeeds
 // within a grace period, which is called its patience.
 
+import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import type { Fault } from "#base/problems/fault";
-import { diagnosis } from "#base/problems/fault-error";
+import { deviceFault } from "#base/problems/fault-error";
 import type { Millis } from "#base/time/time";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import type { SensorDeps, SensorHealth } from "./sensor.ts";
@@ -16,8 +17,8 @@ const UNRELIABLE_COUNT = 5;
 /** Call `works` or `fails` after each attempt. Lasting failures and recoveries are logged. */
 export class HealthWatch {
   private state: "ok" | "doubtful" | "failing" = "ok";
-  private reason = "";
-  private toFault = diagnosis;
+  private reason: Diagnosis = "";
+  private toFault = deviceFault;
   private limitMs = FIRST_PATIENCE_MS;
   private cancel: (() => void) | undefined;
   private hour = { startedMs: Number.NEGATIVE_INFINITY, doubts: 0 };
@@ -36,19 +37,19 @@ export class HealthWatch {
   }
 
   /** Records a failure. `reason` is a one-line message that tells the user what to do. */
-  fails(reason: string, toFault: (reason: string) => Fault = diagnosis): void {
-    const isNew = reason !== this.reason;
+  fails(reason: Diagnosis, toFault: (reason: Diagnosis) => Fault = deviceFault): void {
+    const isNew = englishOf(reason) !== englishOf(this.reason);
     this.reason = reason;
     this.toFault = toFault;
     if (this.state === "failing" && isNew)
-      this.log("warn", "a sensor has stopped working", { error: reason });
+      this.log("warn", "a sensor has stopped working", { error: englishOf(reason) });
     if (this.state !== "ok") return;
 
     this.state = "doubtful";
     this.countDoubt();
     this.cancel = this.deps.timers.set(this.limitMs, () => {
       this.state = "failing";
-      this.log("warn", "a sensor has stopped working", { error: this.reason });
+      this.log("warn", "a sensor has stopped working", { error: englishOf(this.reason) });
     });
   }
 
@@ -67,7 +68,9 @@ export class HealthWatch {
     if (nowMs - this.hour.startedMs >= HOUR_MS) this.hour = { startedMs: nowMs, doubts: 0 };
     this.hour.doubts += 1;
     if (this.hour.doubts !== UNRELIABLE_COUNT) return;
-    this.log("warn", "sensor is unreliable, with frequent brief failures", { error: this.reason });
+    this.log("warn", "sensor is unreliable, with frequent brief failures", {
+      error: englishOf(this.reason),
+    });
   }
 
   private log(level: "info" | "warn", message: string, fields: Record<string, string>): void {

@@ -2,11 +2,13 @@
 // one measurement, and `PolledSensor` adds the schedule, the retries and the health.
 
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import { jittered } from "#base/random";
 import type { Kind } from "#base/readings/kind";
 import type { Reading } from "#base/readings/reading";
-import { messageOf, withDeadline } from "#base/time/deadline";
+import { withDeadline } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import { HealthWatch } from "./health-watch.ts";
 import {
@@ -32,7 +34,7 @@ export interface Measurement {
 export interface MissingKind {
   readonly kind: Kind;
   /** One line that says why, and what to do. */
-  readonly reason: string;
+  readonly reason: Diagnosis;
 }
 
 /**
@@ -129,7 +131,7 @@ export class PolledSensor implements Sensor {
       pauseMs = Math.max(0, nextMs - clock.monotonicMs());
     } catch (error) {
       if (this.emit === undefined) return;
-      this.watch.fails(messageOf(error));
+      this.watch.fails(diagnosisOfError(error));
       pauseMs = this.nextRetryDelay();
     }
 
@@ -140,7 +142,7 @@ export class PolledSensor implements Sensor {
   }
 
   /** Returns why a kind is missing, ignoring the kinds that the settings leave out. */
-  private explainMissing(): string | undefined {
+  private explainMissing(): Diagnosis | undefined {
     const { leftOut = [] } = this.config;
     return this.driver.missing?.().find(({ kind }) => !leftOut.includes(kind))?.reason;
   }

@@ -67,14 +67,14 @@ export class PushSensor extends FilteredSensor {
       const read = this.convertValue(value);
       if (!read.ok) return read;
 
-      const impossible = this.explainImpossible(read.value.reading);
+      const impossible = this.whyImpossible(read.value.reading);
       if (impossible !== undefined) {
         this.handle(read.value.reading);
         return err(impossible);
       }
       checked.push(read.value);
     }
-    return this.admit(checked.map(({ reading }) => reading)) ? ok(checked) : err(TOO_MANY);
+    return this.admit(checked.map(({ reading }) => reading)) ? ok(checked) : err(TOO_MANY.text);
   }
 
   /**
@@ -88,7 +88,7 @@ export class PushSensor extends FilteredSensor {
       if (!read.ok) return read;
 
       const { reading, people } = read.value;
-      const impossible = this.explainImpossible(reading);
+      const impossible = this.whyImpossible(reading);
       if (impossible !== undefined) return err(impossible);
       if (people !== undefined || this.config.leftOut?.includes(reading.kind)) continue;
       corrected.push(this.applyCalibration(reading));
@@ -124,10 +124,5 @@ export class PushSensor extends FilteredSensor {
       return err(`A passage must have a count of 1 to ${PASSING_COUNT_MAX} people.`);
     }
     return ok({ reading, people });
-  }
-
-  private explainImpossible(reading: Reading): string | undefined {
-    const reason = this.whyImpossible(reading);
-    return reason && `${reason}. Check the value and its unit.`;
   }
 }

@@ -3,6 +3,8 @@
 // `buses/serial/serial-line.ts` does the parsing.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import { jittered } from "#base/random";
 import type { Kind } from "#base/readings/kind";
 import { isOftenRaw } from "#base/readings/lines/label";
@@ -11,7 +13,6 @@ import type { LineOptions } from "#base/readings/lines/read-line";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
 import { parseJson } from "#base/text/json";
-import { messageOf } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import {
   forLog,
@@ -63,7 +64,7 @@ export class SerialDriver implements Sensor {
   private readonly portHealth: HealthWatch;
   private readonly lineHealth: HealthWatch;
   /** Why the lines since the last reading were unusable. */
-  private problem: string | undefined;
+  private problem: Diagnosis | undefined;
   /** How specific `problem` is, from 0 to 2. */
   private problemRank = 0;
   /** When each kind was last refused. Good lines of other kinds must not hide that. */
@@ -107,7 +108,7 @@ export class SerialDriver implements Sensor {
   private async tryOpen(): Promise<void> {
     const lines = new TextLines();
     let isFirst = true;
-    let lostReason: string | undefined;
+    let lostReason: Diagnosis | undefined;
 
     try {
       const stream = await this.open({
@@ -133,7 +134,7 @@ export class SerialDriver implements Sensor {
       if (this.emit === undefined) return;
       this.cancelTimer = this.deps.timers.set(PORT_STEADY_MS, () => this.onSteady());
     } catch (error) {
-      this.fail(messageOf(error));
+      this.fail(diagnosisOfError(error));
     }
   }
 
@@ -145,7 +146,7 @@ export class SerialDriver implements Sensor {
     });
   }
 
-  private fail(reason: string): void {
+  private fail(reason: Diagnosis): void {
     this.cancelTimer?.();
     if (this.emit === undefined) return;
 
@@ -190,7 +191,7 @@ export class SerialDriver implements Sensor {
   }
 
   private refuse(error: LineError, text: string): void {
-    const { code, kind, message } = error;
+    const { code, kind, diagnosis } = error;
     const nowMs = this.deps.clock.monotonicMs();
     // Sketches print other things between their readings, such as the altitude or a row of dashes.
     if (isOtherText(error) && nowMs - (this.lastReadingMs ?? -Infinity) < REFUSED_MS) return;
@@ -203,7 +204,7 @@ export class SerialDriver implements Sensor {
     }
 
     if (code === "line-needs-unit" && kind && !isOftenRaw(kind)) this.refusedMs.set(kind, nowMs);
-    this.skip(message, text);
+    this.skip(diagnosis, text);
   }
 
   private report({ sensor, kind, value, ageMs, people, simulated }: SerialReading): void {
@@ -212,10 +213,13 @@ export class SerialDriver implements Sensor {
     this.emit?.({ ...reading, simulated: simulated ?? false, ...(people && { isPassage: true }) });
   }
 
-  private skip(reason: string, text: string): void {
+  private skip(reason: Diagnosis, text: string): void {
     if (BOOT_LINE.test(text)) return;
 
-    this.deps.log.write("warn", "skipped a line of a serial device", { sensor: this.name, reason });
+    this.deps.log.write("warn", "skipped a line of a serial device", {
+      sensor: this.name,
+      reason: englishOf(reason),
+    });
     const line = forLog(text);
     if (text.includes(RADAR_FRAME)) this.problem = diagnose("serial-radar");
     this.problem ??=

@@ -8,6 +8,7 @@ import {
   TemperatureUnit,
 } from "esphome-client";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { ClimateEntity, UnitCommand } from "../actuators/air-conditioner.ts";
 import { type SetpointScale, toCelsius } from "../actuators/setpoint-scale.ts";
 import { rounded } from "../sensors/filters/filter-stages.ts";
@@ -27,7 +28,7 @@ export function airConditionersOf(board: Board): readonly Described[] {
 export function climateEntityOf(board: Board, objectId: string): ClimateEntity {
   const described = airConditionersOf(board).find((entity) => entity.objectId === objectId);
   if (described === undefined) {
-    throw new Error(diagnose("esphome-no-climate", { name: objectId }));
+    throw new DiagnosisError(diagnose("esphome-no-climate", { name: objectId }));
   }
 
   const id = entityId("climate", objectId);

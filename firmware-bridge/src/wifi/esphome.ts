@@ -3,6 +3,7 @@
 
 import { type Entity, entityId } from "esphome-client";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Switched } from "#base/readings/actuator";
 import { isKind } from "#base/readings/kind";
 import { roomKey } from "#base/text/room-name";
@@ -62,7 +63,7 @@ class SharedBoard {
 
   /** Connects if necessary, and checks that the device answers. */
   private async reach(): Promise<Board> {
-    if (this.users.size === 0) throw new Error(diagnose("device-closed"));
+    if (this.users.size === 0) throw new DiagnosisError(diagnose("device-closed"));
 
     this.board ??= this.connect();
     const connecting = this.board;
@@ -199,7 +200,7 @@ export function esphomeSwitch(
     const board = await link.reach();
     const entity = board.switches().find(({ objectId }) => objectId === config.entity);
     if (entity === undefined)
-      throw new Error(diagnose("esphome-no-switch", { name: config.entity }));
+      throw new DiagnosisError(diagnose("esphome-no-switch", { name: config.entity }));
     const state = () => (["off", "on"] as const)[board.stateOf(entity) ?? -1];
     return { board, state };
   };

@@ -1,6 +1,7 @@
 // The polling loop that all Wi-Fi sensors share, and the result of probing a device for discovery.
 
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { faultOfError } from "#base/problems/fault-error";
 import { SILENCE_MS } from "#base/readings/validity";
 import { SECOND_MS } from "#base/time/time";
@@ -10,7 +11,7 @@ import type { DeviceMessage, WirelessDriver } from "../wireless/wireless-sensor.
 
 /** A sensor or actuator that a probe has found. Its texts come from an untrusted device. */
 export interface Probed {
-  readonly name: string;
+  readonly name: Diagnosis;
   /** Includes `platform` and `mac`. If omitted, the device is unsupported, and `name` says why. */
   readonly settings?: Readonly<Record<string, string | number>>;
   readonly values?: readonly Measurement[];

@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { convertUnit } from "#base/readings/convert-unit";
 import type { Kind } from "#base/readings/kind";
 import { mappingOf, valueAt } from "#base/settings/values";
@@ -95,7 +96,7 @@ export function shellySensor(config: BaseConfig & LanConfig, deps: LanDeps) {
     if (statusMac !== mac) throw addressTakenError(shelly.finder.address);
 
     const { values, choices, isEmpty } = extractValues(status, config.channels);
-    if (isEmpty) throw new Error(diagnose("shelly-no-sensors"));
+    if (isEmpty) throw new DiagnosisError(diagnose("shelly-no-sensors"));
 
     const signal = fieldOf(status, "wifi.rssi");
     return { values, choices, signal: typeof signal === "number" ? signal : undefined };

@@ -57,14 +57,22 @@ class ProxyClient extends Pool {
     // TLS doesn't allow an IP address as the server name (SNI).
     const named = isIP(options.servername ?? "") === 0 ? options : { ...options, servername: "" };
     const tunnel = await super.connect(named).catch(({ code }: NodeJS.ErrnoException) => {
-      const reason = code === undefined || /^UND_/.test(code) ? "no answer" : code;
-      throw new ProxyFailure(`the proxy in https_proxy failed: ${reason}`);
+      if (code === undefined || /^UND_/.test(code)) {
+        const cause = { code: "no-answer", values: {} };
+        const text = "the proxy in https_proxy failed: no answer";
+        throw new ProxyFailure({ code: "proxy-failed", values: {}, cause, text });
+      }
+
+      const text = `the proxy in https_proxy failed: ${code}`;
+      throw new ProxyFailure({ code: "proxy-failed", values: { reason: code }, text });
     });
     if (tunnel.statusCode === 200) return tunnel;
 
     tunnel.socket.on("error", () => {}).destroy();
-    throw new ProxyFailure(
-      `the proxy in https_proxy refused the request with HTTP ${tunnel.statusCode}`,
-    );
+    throw new ProxyFailure({
+      code: "proxy-refused",
+      values: { status: tunnel.statusCode },
+      text: `the proxy in https_proxy refused the request with HTTP ${tunnel.statusCode}`,
+    });
   }
 }

@@ -4,6 +4,7 @@
 import { isIP } from "node:net";
 import { addressOf } from "../id.ts";
 import { canonicalAddress, isInSubnet } from "../ip.ts";
+import { DiagnosisError } from "../problems/diagnosis.ts";
 import { isOnOwnNetwork } from "./listen.ts";
 import { isPrivateAddress, isTailnetHost, PRIVATE_DOMAIN } from "./private-networks.ts";
 
@@ -12,7 +13,7 @@ const HTTPS_PORT = 443;
 type Variables = Readonly<Record<string, string | undefined>>;
 
 /** A failure of the proxy. Its message has no address or password, so people may see it. */
-export class ProxyFailure extends Error {}
+export class ProxyFailure extends DiagnosisError {}
 
 /**
  * Returns the value of `https_proxy` if a connection to this host (without brackets) must use it.
@@ -53,5 +54,9 @@ export function proxyUrlFor({ hostname, port }: URL): URL | undefined {
 
   const address = proxy.includes("://") ? proxy : `http://${proxy}`;
   if (/^https?:/i.test(address) && URL.canParse(address)) return new URL(address);
-  throw new ProxyFailure("https_proxy must be a URL such as http://proxy.example.com:3128");
+  throw new ProxyFailure({
+    code: "proxy-invalid",
+    values: {},
+    text: "https_proxy must be a URL such as http://proxy.example.com:3128",
+  });
 }

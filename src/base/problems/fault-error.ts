@@ -1,6 +1,7 @@
 // Lets a driver throw a `Fault`, and turns any caught error back into one.
 
 import { messageOf } from "../time/deadline.ts";
+import { type Diagnosis, DiagnosisError } from "./diagnosis.ts";
 import { type Fault, fault } from "./fault.ts";
 import { problemSentence } from "./sentence.ts";
 
@@ -15,11 +16,17 @@ export class FaultError extends Error {
 }
 
 /** Creates a device fault that is too rare to have its own type. `detail` comes from `diagnose`. */
-export function diagnosis(detail: string): Fault {
+export function deviceFault(detail: Diagnosis): Fault {
   return fault("device-failing", { detail });
 }
 
 /** Returns the fault to report for a device whose driver has thrown this error. */
 export function faultOfError(error: unknown): Fault {
-  return error instanceof FaultError ? error.fault : diagnosis(messageOf(error));
+  return error instanceof FaultError ? error.fault : deviceFault(diagnosisOfError(error));
+}
+
+/** Returns the diagnosis that an error carries, or otherwise the first line of its message. */
+export function diagnosisOfError(error: unknown): Diagnosis {
+  const isCoded = error instanceof DiagnosisError && typeof error.diagnosis === "object";
+  return isCoded ? error.diagnosis : messageOf(error);
 }

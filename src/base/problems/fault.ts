@@ -1,6 +1,8 @@
 // Faults describe what is wrong as a type and some values ("figures") instead of as a sentence, so
 // that they can be shown in any language. `problem-types.ts` lists the types.
 
+import type { TextValues } from "./coded-text.ts";
+import { type Diagnosis, type DiagnosisCodes, diagnosisFields, withCodes } from "./diagnosis.ts";
 import type { Figures, FiguresOf, ProblemType } from "./problem-types.ts";
 
 /** Something that a driver or a service finds wrong. With its subject, it becomes a `Problem`. */
@@ -8,6 +10,8 @@ export interface Fault {
   /** A `ProblemType`, or a type that only a newer Pi knows. */
   readonly type: string;
   readonly figures: Figures;
+  /** The codes for translating the figure `detail` or `reason`, which is in English. */
+  readonly diagnosis?: DiagnosisCodes;
   /**
    * The English sentence from the reporting Pi, which is shown if this Pi doesn't know the type.
    */
@@ -19,7 +23,18 @@ export function fault<Type extends ProblemType>(
   type: Type,
   ...[figures]: keyof FiguresOf<Type> extends never ? [] : [FiguresOf<Type>]
 ): Fault {
-  return { type, figures: figures ?? {} };
+  const given: TextValues = figures ?? {};
+  const name = "detail" in given ? "detail" : "reason";
+  const explanation = given[name];
+  if (typeof explanation !== "object") return { type, figures: given as Figures };
+
+  const inEnglish = { ...given, [name]: explanation.text } as Figures;
+  return { type, figures: inEnglish, ...diagnosisFields(explanation) };
+}
+
+/** Returns the diagnosis in a fault's figure `detail` or `reason`. No type of fault has both. */
+export function diagnosisOfFault({ figures, diagnosis }: Fault): Diagnosis {
+  return withCodes(String(figures.detail ?? figures.reason), diagnosis);
 }
 
 /** Marks an actuator's fault, so that its sentence warns that the relay may still be on. */

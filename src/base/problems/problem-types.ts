@@ -5,6 +5,7 @@
 // notification is sent. Most types are built from shared presets, such as `OUTAGE` and `CHORE`.
 
 import { DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
+import type { Diagnosis } from "./diagnosis.ts";
 import type { ProblemAudience, Severity } from "./order.ts";
 
 /** The pages under Settings that a problem can link to. */
@@ -357,8 +358,11 @@ export type ProblemType = keyof typeof PROBLEM_TYPES;
 
 /** The figures that a type needs. */
 export type FiguresOf<Type extends ProblemType> = {
-  readonly [Name in keyof Example<Type>]: Example<Type>[Name] extends number ? number : string;
+  readonly [Name in keyof Example<Type>]: Example<Type>[Name] extends number
+    ? number
+    : TextFigure<Name>;
 };
+type TextFigure<Name> = Name extends "detail" | "reason" ? Diagnosis : string;
 type Example<Type extends ProblemType> = (typeof PROBLEM_TYPES)[Type]["example"];
 
 export function isProblemType(type: string): type is ProblemType {

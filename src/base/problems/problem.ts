@@ -43,12 +43,23 @@ interface ProblemPlace {
 
 /** Creates the problem for a fault of a particular subject. */
 export function problemOf(fault: Fault, place: ProblemPlace): Problem {
-  const { type, figures } = fault;
+  const { type, figures, diagnosis } = fault;
   const { audience } = rulesOf(type);
   const { subject, room, cause, severity = rulesOf(type).severity } = place;
   const id = problemId(fault, subject);
   const text = problemSentence({ ...fault, subject, severity }, "en");
-  return { id, type, subject, room, severity, audience, figures, cause: cause ?? id, text };
+  return {
+    id,
+    type,
+    subject,
+    room,
+    severity,
+    audience,
+    figures,
+    ...(diagnosis && { diagnosis }),
+    cause: cause ?? id,
+    text,
+  };
 }
 
 /** Splits a result of `problemId` into its parts. Use it when only a problem's ID was stored. */

@@ -8,6 +8,7 @@ import { kindName } from "../readings/kind-name.ts";
 import { ageText } from "../time/duration.ts";
 import { SECOND_MS } from "../time/time.ts";
 import { diagnosisIn } from "./diagnoses.ts";
+import { withCodes } from "./diagnosis.ts";
 import type { Fault } from "./fault.ts";
 import type { Severity } from "./order.ts";
 import { type Figures, isProblemType } from "./problem-types.ts";
@@ -16,6 +17,12 @@ import { messageIn } from "./rule-message.ts";
 /** The figures that hold dates. Pis send them as "2027-01-04" or "2027-01-04 09:00 UTC". */
 const DATE_FIGURES = ["day", "time", "office_time"];
 const DATE = /^(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d) UTC)?$/;
+
+/** The figure `service` holds the key of a chat service. */
+const CHAT_NAMES = new Map<unknown, string>([
+  ["slack", "Slack"],
+  ["mattermost", "Mattermost"],
+]);
 
 interface ProblemReader {
   readonly formats: Formats;
@@ -36,7 +43,7 @@ const celsius = (degC: number) => `${Number(degC.toFixed(1))} °C`;
  * dates, as the API does. Without a `subject`, an offline Pi is called "The Pi".
  */
 export function problemSentence(
-  { type, figures, text, subject, severity }: FaultOrProblem,
+  { type, figures, diagnosis, text, subject, severity }: FaultOrProblem,
   language: LanguageCode,
   reader?: ProblemReader,
 ): string {
@@ -48,7 +55,10 @@ export function problemSentence(
     if (reader && DATE_FIGURES.includes(name))
       return formatDateFigure(String(figure), reader.formats);
     if (name === "kind" && Object.hasOwn(KINDS, figure)) return kindName(figure as Kind, language);
-    if (name === "detail" || name === "reason") return diagnosisIn(language, String(figure));
+    if (name === "detail" || name === "reason") {
+      return diagnosisIn(language, withCodes(String(figure), diagnosis));
+    }
+    if (name === "service") return CHAT_NAMES.get(figure) ?? figure;
     if (typeof figure === "string") return figure;
     if (name.endsWith("_c")) return degrees(figure);
     return name.endsWith("_s") ? ageText(figure * SECOND_MS) : String(figure);

@@ -72,7 +72,7 @@ export function valueAndAge(
 ): Result<{ readonly value: number | boolean; readonly ageMs?: Millis }> {
   const needsNoConversion = typeof given === "boolean" || unit === unitOf(kind);
   const value = needsNoConversion ? given : convertUnit(kind, given, unit ?? "");
-  if (value === undefined) return err(explainLine("line-bad-unit", unit ?? "", kind));
+  if (value === undefined) return err(explainLine("line-bad-unit", unit ?? "", kind).text);
 
   const atMs = parseTimestamp(at ?? 0);
   if (Number.isNaN(atMs)) return err(TIME_RULE);

@@ -1,5 +1,7 @@
 // Helpers for decoding untrusted text.
 
+import { DiagnosisError } from "../problems/diagnosis.ts";
+
 /** Parses JSON. Returns undefined instead of throwing if the text is invalid. */
 export function parseJson(text: string): unknown {
   try {
@@ -10,4 +12,4 @@ export function parseJson(text: string): unknown {
 }
 
 /** Thrown when an untrusted text is too long to be decoded. */
-export class TooLong extends Error {}
+export class TooLong extends DiagnosisError {}

@@ -1,5 +1,6 @@
 // Time limits and delays for promises. They take a `Timers`, so that tests can control time.
 
+import { type Diagnosis, DiagnosisError } from "../problems/diagnosis.ts";
 import type { Millis } from "./time.ts";
 import type { Timers } from "./timers.ts";
 
@@ -18,12 +19,15 @@ export function withDeadline<T>(
   timers: Timers,
   limitMs: Millis,
   promise: Promise<T>,
-  reason: () => string | Error,
+  reason: () => Diagnosis | Error,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const graceMs = Math.floor(limitMs * GRACE_SHARE);
     let cancel = timers.set(limitMs - graceMs, () => {
-      cancel = timers.set(graceMs, () => reject(asError(reason())));
+      cancel = timers.set(graceMs, () => {
+        const why = reason();
+        reject(why instanceof Error ? why : new DiagnosisError(why));
+      });
     });
     promise.then(
       (value) => {

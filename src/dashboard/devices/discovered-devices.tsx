@@ -5,6 +5,7 @@ import type { TFunction } from "i18next";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
 import { diagnosisIn } from "#base/problems/diagnoses";
+import { withCodes } from "#base/problems/diagnosis";
 import { isOfType } from "#base/problems/fault";
 import { ACTUATOR_KINDS } from "#base/readings/actuator";
 import { mayKeepHeating } from "#base/readings/fail-safe";
@@ -95,7 +96,7 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
           }}
         >
           <summary>
-            <b>{diagnosisIn(locale.settings.language, device.what)}</b>
+            <b>{diagnosisIn(locale.settings.language, withCodes(device.what, device.diagnosis))}</b>
             <span>
               {isGone ? t("gone") : valuesText(device.values, locale) || noValuesText(device)}
             </span>
@@ -120,9 +121,9 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
       {unusable.length > 0 && (
         <Folded title={t("unusable", { count: unusable.length })}>
           <ul>
-            {unusable.map(({ id, what, node, where }) => (
+            {unusable.map(({ id, what, diagnosis, node, where }) => (
               <li key={id}>
-                {diagnosisIn(locale.settings.language, what)}{" "}
+                {diagnosisIn(locale.settings.language, withCodes(what, diagnosis))}{" "}
                 <span class="muted">{`${piName(node, office)} · ${where}`}</span>{" "}
                 {/^i2c-\d+ 0x/.test(where) && (
                   <a href={helpHref("chips")} target="_blank" rel="noreferrer">

@@ -1,9 +1,9 @@
 // A live preview in the form for an MQTT sensor, which lets the user check the topic and the other
 // settings before saving them.
 
+import { problemSentence } from "#base/problems/sentence";
 import "./topic-preview.css";
 import { useEffect, useState } from "preact/hooks";
-import { diagnosisIn } from "#base/problems/diagnoses";
 import type { Values } from "#base/settings/values";
 import type { TopicPreviewDocument } from "#office/devices/schemas";
 import { fetchDocument } from "../connection/requests.ts";
@@ -21,7 +21,7 @@ export function TopicPreview({ settings }: { readonly settings: Values }) {
   const t = useTexts("add-device");
   const locale = useLocale();
   const preview = usePreview(settings);
-  const { message, problem, retained, values = [] } = preview ?? {};
+  const { message, problem, fault, retained, values = [] } = preview ?? {};
 
   return (
     <section class="topic-preview" aria-label={t("preview.message")}>
@@ -34,7 +34,11 @@ export function TopicPreview({ settings }: { readonly settings: Values }) {
           <p>{values.map((value) => valuesText([value], locale)).join(" · ")}</p>
         </>
       )}
-      {problem && <p class="note poor">{diagnosisIn(locale.settings.language, problem)}</p>}
+      {problem && (
+        <p class="note poor">
+          {fault ? problemSentence({ ...fault, text: problem }, locale.settings.language) : problem}
+        </p>
+      )}
       {retained && <p class="muted">{t("preview.retained")}</p>}
     </section>
   );

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { diagnosisIn } from "#base/problems/diagnoses";
+import { withCodes } from "#base/problems/diagnosis";
 import type { TestResultDocument } from "#integrations/schemas";
 import { errorText, send } from "../connection/requests.ts";
 import { SecondaryButton } from "../parts/controls.tsx";
@@ -21,8 +22,8 @@ export function SendTest({ name }: { readonly name: string }) {
     const reply = await send("POST", `/v1/notifications/${name}/test`);
     if (!reply.ok) return setResult(errorText(reply, locale.t));
 
-    const { delivered, answer: english } = reply.document as TestResultDocument;
-    const answer = diagnosisIn(locale.settings.language, english);
+    const { delivered, answer: english, diagnosis } = reply.document as TestResultDocument;
+    const answer = diagnosisIn(locale.settings.language, withCodes(english, diagnosis));
     setResult(delivered ? texts.t("test.sent", { answer }) : texts.t("test.failed", { answer }));
   };
 

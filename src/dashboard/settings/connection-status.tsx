@@ -1,6 +1,7 @@
 // Shows in the settings whether the Pis are connected to an integration, such as an MQTT broker.
 
 import { diagnosisIn } from "#base/problems/diagnoses";
+import { withCodes } from "#base/problems/diagnosis";
 import type { IntegrationDocument } from "#integrations/schemas";
 import { usePolled } from "../connection/use-polled.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -33,9 +34,9 @@ function StatusLine({ name, connections = [] }: IntegrationDocument) {
     return <p class="tone-good">{t("connection.connected", { name, pis })}</p>;
   }
 
-  const error = connections[0]?.error;
+  const { error, diagnosis } = connections[0] ?? {};
   if (!error) return <p class="muted">{t("connection.connecting", { name })}</p>;
 
-  const reason = diagnosisIn(language, error);
+  const reason = diagnosisIn(language, withCodes(error, diagnosis));
   return <p class="tone-warning">{t("connection.failed", { name, reason })}</p>;
 }

@@ -16,21 +16,14 @@ const FILES = import.meta.glob<object>(
   },
 );
 
-/** Diagnoses arrive in English. Other languages need the English texts to recognise them. */
-const ENGLISH_DIAGNOSES = import.meta.glob<object>("../../locales/en/diagnoses.json", {
-  import: "default",
-});
-
 /** Maps each language that has finished loading to itself, or to English if loading failed. */
 const outcomes = new Map<LanguageCode, LanguageCode>([["en", "en"]]);
 
 /** Fetches a language's catalogues, and resolves to the language to show. It never rejects. */
 export async function loadLanguage(language: LanguageCode): Promise<LanguageCode> {
-  const languageFiles = Object.entries(FILES).filter(([path]) =>
+  const files = Object.entries(FILES).filter(([path]) =>
     path.includes(`/${LANGUAGE_TAGS[language]}/`),
   );
-  const files =
-    language === "en" ? languageFiles : [...languageFiles, ...Object.entries(ENGLISH_DIAGNOSES)];
   const loads = files.map(async ([path, load]) => addCatalogues({ [path]: await load() }));
   const outcome = await Promise.all(loads).then(
     () => language,

@@ -4,6 +4,7 @@
 // the question in a replicated table, and posts the answer. If the node fails after its claim, the
 // claim expires and the next node takes over. During a network partition, both sides may answer.
 
+import { englishOf } from "#base/problems/diagnosis";
 import { rendezvous } from "#base/rendezvous";
 import type { Service } from "#base/service";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -144,13 +145,13 @@ export class Answerer implements Service {
     if (!this.open.has(pending.id)) return;
     if (posted.outcome !== "later") {
       if (posted.outcome === "refused") {
-        counters.warn(`${service.name} refused an answer`, posted.reason);
+        counters.warn(`${service.name} refused an answer`, englishOf(posted.reason));
       }
       records.claim(pending.id, "answered");
       return this.close(pending, "here");
     }
 
-    counters.warn(`can't post an answer in ${service.name} yet`, posted.reason);
+    counters.warn(`can't post an answer in ${service.name} yet`, englishOf(posted.reason));
     pending.state = "claimed";
     pending.failures += 1;
     const delayMs = Math.max(posted.afterMs ?? 0, pauseMs(pending.failures, random.next()));

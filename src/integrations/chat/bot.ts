@@ -3,6 +3,7 @@
 // hashing. The other nodes stay on standby.
 
 import type { NodeId } from "#base/id";
+import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -15,7 +16,7 @@ export interface ChatSession {
   /** The name of the bot's account, for display. */
   readonly as: string;
   /** Resolves with the reason when the connection has ended. */
-  readonly lost: Promise<string>;
+  readonly lost: Promise<Diagnosis>;
   close(): Promise<void>;
 }
 
@@ -32,7 +33,7 @@ const STABLE_CONNECTION_MS = 5 * SECOND_MS;
 type State =
   | { readonly type: "connecting" | "standby" }
   | { readonly type: "connected"; readonly as: string }
-  | { readonly type: "failing"; readonly reason: string };
+  | { readonly type: "failing"; readonly reason: Diagnosis };
 
 export abstract class ChatBot implements ChatService {
   abstract readonly name: ChatService["name"];
@@ -116,7 +117,7 @@ export abstract class ChatBot implements ChatService {
 
       this.failures =
         clock.monotonicMs() - openedMs >= STABLE_CONNECTION_MS ? 0 : this.failures + 1;
-      this.log("info", `lost the connection to ${this.name}`, reason);
+      this.log("info", `lost the connection to ${this.name}`, englishOf(reason));
       await this.sleep(pauseMs(this.failures, random.next()));
     }
   }
@@ -138,7 +139,7 @@ export abstract class ChatBot implements ChatService {
   }
 
   /** Waits until the session ends, and returns the reason. */
-  private async runSession(session: ChatSession): Promise<string> {
+  private async runSession(session: ChatSession): Promise<Diagnosis> {
     this.session = session;
     this.status = { type: "connected", as: session.as };
     this.log("info", `connected to ${this.name}`, session.as);
@@ -155,7 +156,7 @@ export abstract class ChatBot implements ChatService {
   private recordFailure({ reason, ...failure }: Failure): Millis {
     this.failures += 1;
     this.status = { type: "failing", reason };
-    this.log("warn", `can't connect to ${this.name}`, reason);
+    this.log("warn", `can't connect to ${this.name}`, englishOf(reason));
 
     if (failure.outcome === "refused") return REFUSED_MS;
     return Math.max(failure.afterMs ?? 0, pauseMs(this.failures, this.context.random.next()));

@@ -1,5 +1,6 @@
 // Writes a chat bot's answer to a question, and makes the answer safe to post in a channel.
 
+import { mapTexts } from "#base/problems/diagnosis";
 import type { Problem } from "#base/problems/problem";
 import { visibleLines } from "#base/text/visible-text";
 import { answerQuestion } from "#office/ask/ask";
@@ -46,7 +47,12 @@ function sanitiseProblems(problems: readonly Problem[]): readonly Problem[] {
       name,
       typeof value === "string" ? sanitiseLine(value) : value,
     ]);
-    return { ...problem, figures: Object.fromEntries(figures), text: sanitiseLine(problem.text) };
+    return {
+      ...problem,
+      figures: Object.fromEntries(figures),
+      ...(problem.diagnosis && { diagnosis: mapTexts(problem.diagnosis, sanitiseLine) }),
+      text: sanitiseLine(problem.text),
+    };
   });
 }
 

@@ -3,6 +3,7 @@
 import { cutToBytes } from "#base/bytes/bytes";
 import { reasonOf } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { visibleText } from "#base/text/visible-text";
 import type { EmailSettings } from "#config/integrations/email";
 import type { Failure } from "../delivery.ts";
@@ -78,7 +79,10 @@ export function classifySmtpError(thrown: SmtpError, settings: EmailSettings): F
  * Explains a refusal by a relay or anti-spam policy, or returns undefined for other errors. Servers
  * enforce such policies at any step, so the failed command doesn't reveal the cause.
  */
-function explainPolicy({ command, response = "" }: SmtpError, answer: string): string | undefined {
+function explainPolicy(
+  { command, response = "" }: SmtpError,
+  answer: string,
+): Diagnosis | undefined {
   if (/\b5\.7\.68\b/.test(response)) return diagnose("email-direct-send");
   if (RELAY_DENIED.test(response) || NO_CONNECTOR.test(response)) {
     return diagnose("email-relay", { answer });
@@ -97,23 +101,23 @@ function explainPolicy({ command, response = "" }: SmtpError, answer: string): s
 function explainRefusedLogin(
   { response = "" }: SmtpError,
   { server, password }: EmailSettings,
-): string {
+): Diagnosis {
   if (password === undefined) return diagnose("email-needs-password");
 
   const status = /^\d{3}(?:[ -]\d\.\d+\.\d+)?/.exec(response)?.[0].replace("-", " ");
   const reason = status ?? diagnose("email-no-status");
-  if (reason.startsWith("4")) return diagnose("email-login-later", { reason });
-  if (reason.endsWith("5.7.9") || /(?:^|\.)(?:gmail|googlemail)\.com$/i.test(server)) {
+  if (status?.startsWith("4")) return diagnose("email-login-later", { reason });
+  if (status?.endsWith("5.7.9") || /(?:^|\.)(?:gmail|googlemail)\.com$/i.test(server)) {
     return diagnose("email-app-password", { reason });
   }
-  if (reason.endsWith("5.7.30") || /basic authentication is disabled/i.test(response)) {
+  if (status?.endsWith("5.7.30") || /basic authentication is disabled/i.test(response)) {
     return diagnose("email-no-passwords", { reason });
   }
-  if (reason.endsWith("5.7.139")) return diagnose("email-microsoft", { reason });
+  if (status?.endsWith("5.7.139")) return diagnose("email-microsoft", { reason });
   return diagnose("email-login", { reason });
 }
 
-function explainRefusal(error: SmtpError, answer: string, { from }: EmailSettings): string {
+function explainRefusal(error: SmtpError, answer: string, { from }: EmailSettings): Diagnosis {
   const { command, responseCode, recipient = "" } = error;
   if (command === "STARTTLS") return diagnose("email-no-starttls");
   if (responseCode === 530 && /STARTTLS/i.test(answer)) return diagnose("email-needs-encryption");
@@ -132,7 +136,7 @@ function explainRefusal(error: SmtpError, answer: string, { from }: EmailSetting
   return diagnose("email-message", { answer });
 }
 
-function explainConnectionError(error: SmtpError, { server, port }: EmailSettings): string {
+function explainConnectionError(error: SmtpError, { server, port }: EmailSettings): Diagnosis {
   const { message, originalCode: code = error.code ?? "" } = error;
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") {
     return diagnose("email-certificate-name", { server });

@@ -3,6 +3,7 @@
 
 import { reasonOf, request } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
+import { englishOf } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 import type { Integration, IntegrationContext } from "../context.ts";
@@ -90,7 +91,7 @@ class Heartbeat implements Integration {
     if (delivery.outcome === "delivered") return this.attempts.succeed();
 
     this.attempts.fail(delivery);
-    counters.warn(`the heartbeat to ${this.host} failed`, delivery.reason);
+    counters.warn(`the heartbeat to ${this.host} failed`, englishOf(delivery.reason));
     if (delivery.outcome === "later" && !delivery.isAnswer) {
       this.nextMs = clock.monotonicMs() + RETRY_MS;
     }

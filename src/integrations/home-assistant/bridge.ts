@@ -9,6 +9,7 @@
 // the same retained state.
 
 import { reasonOf } from "#base/http-request";
+import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { rendezvous } from "#base/rendezvous";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -432,7 +433,7 @@ export class Bridge implements Integration {
     await active.link.end(this.topics.slots[active.slot], OFFLINE).catch(() => {});
   }
 
-  private handleLoss(active: ActiveLink, reason: string, kind: "lost" | "refused"): void {
+  private handleLoss(active: ActiveLink, reason: Diagnosis, kind: "lost" | "refused"): void {
     if (this.active !== active) return;
     this.active = undefined;
 
@@ -444,7 +445,10 @@ export class Bridge implements Integration {
       pauseMs(attempts.failures, this.context.random.next()),
     );
     this.nextConnectMs = this.nowMs() + (kind === "refused" ? LOGIN_PAUSE_MS : backoffMs);
-    this.context.counters.warn(`can't connect to the MQTT broker at ${this.host}`, reason);
+    this.context.counters.warn(
+      `can't connect to the MQTT broker at ${this.host}`,
+      englishOf(reason),
+    );
   }
 
   private nowMs(): Millis {

@@ -3,6 +3,7 @@
 
 import { reasonOf } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { SECOND_MS } from "#base/time/time";
 import type { MqttSettings } from "#config/integrations/home-assistant";
 import { isRefusedLogin, loginOptions, MESSAGE_BYTES_MAX } from "../mqtt/login.ts";
@@ -23,7 +24,7 @@ export interface BrokerEvents {
   connected(): void;
   received(message: BrokerMessage): void;
   /** The last event of a connection. "refused" means that another attempt would fail too. */
-  closed(reason: string, kind: "lost" | "refused"): void;
+  closed(reason: Diagnosis, kind: "lost" | "refused"): void;
 }
 
 export interface BrokerLink {
@@ -73,7 +74,7 @@ export function brokerOpener(settings: MqttSettings): OpenBroker {
     });
     client.once("close", () => {
       const reason = failure === undefined ? diagnose("broker-closed") : reasonOf(failure);
-      pending.fail(new Error(reason));
+      pending.fail(new DiagnosisError(reason));
       if (isRefusedLogin(failure)) events.closed("the broker refused the login", "refused");
       else events.closed(reason, "lost");
     });

@@ -6,6 +6,7 @@
 // which drops the oldest when it is full.
 
 import { type HttpReply, reasonOf, request } from "#base/http-request";
+import { englishOf } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { atMost } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -200,7 +201,10 @@ export class Pusher implements Integration {
 
     const isInvalid = INVALID_LINES.includes(reply.status);
     if (delivery.outcome !== "delivered" && !isInvalid) {
-      return this.fail({ ...delivery, reason: `${delivery.reason}${this.quoteReply(reply)}` });
+      return this.fail({
+        ...delivery,
+        reason: `${englishOf(delivery.reason)}${this.quoteReply(reply)}`,
+      });
     }
 
     // Don't resend a batch with invalid lines. The database has already stored its valid lines.
@@ -221,7 +225,10 @@ export class Pusher implements Integration {
     const requestedDelayMs =
       delivery.outcome === "later" ? (delivery.afterMs ?? 0) : LOGIN_PAUSE_MS;
     this.nextMs = this.nowMs() + Math.max(requestedDelayMs, backoffMs);
-    this.context.counters.warn(`sending readings to ${this.host} failed`, delivery.reason);
+    this.context.counters.warn(
+      `sending readings to ${this.host} failed`,
+      englishOf(delivery.reason),
+    );
   }
 
   /** Measures the server's clock offset, so that timestamps are right even if our clock is not. */

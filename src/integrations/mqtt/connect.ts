@@ -8,6 +8,7 @@ import { Socket } from "node:net";
 import { connect as connectClient, type IClientOptions, type MqttClient } from "mqtt";
 import { systemAuthorities } from "#base/network/authorities";
 import { type DiagnosisCode, diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { SECOND_MS } from "#base/time/time";
 import { MESSAGE_BYTES_MAX } from "./login.ts";
 
@@ -26,7 +27,7 @@ export function connect(url: string, options: IClientOptions): MqttClient {
   // Without this, a lamp's command could wait until an earlier packet has been acknowledged.
   if (client.stream instanceof Socket) client.stream.setNoDelay(true);
 
-  const refuse = (code: DiagnosisCode) => client.emit("error", new Error(diagnose(code)));
+  const refuse = (code: DiagnosisCode) => client.emit("error", new DiagnosisError(diagnose(code)));
   let bytes = 0;
   client.stream.on("data", (chunk: Buffer) => {
     bytes += chunk.length;

@@ -5,6 +5,7 @@ import type { MqttClient } from "mqtt";
 import type { OpenDeviceBroker, Subscription } from "#base/device-broker";
 import { reasonOf } from "#base/http-request";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { FaultError } from "#base/problems/fault-error";
 import { messageOf, withDeadline } from "#base/time/deadline";
@@ -23,7 +24,7 @@ const QUEUED_MS_MAX = MINUTE_MS;
 /** A broker that has become silent is noticed after 1.5 times this. */
 const KEEP_ALIVE_S = 10;
 
-class LoginRefused extends Error {}
+class LoginRefused extends DiagnosisError {}
 
 type Account = Parameters<typeof loginOptions>[0] & {
   readonly url: string;
@@ -99,11 +100,11 @@ export class BrokerConnection {
 
   /** Connects if necessary, and brings the handle's subscriptions up to date. */
   private async subscribe(handle: Handle): Promise<MqttClient> {
-    if (!this.handles.has(handle)) throw new Error(diagnose("device-closed"));
+    if (!this.handles.has(handle)) throw new DiagnosisError(diagnose("device-closed"));
 
     const ready = this.connect();
     const client = await ready;
-    if (ready !== this.current?.ready) throw new Error(diagnose("mqtt-broker-changed"));
+    if (ready !== this.current?.ready) throw new DiagnosisError(diagnose("mqtt-broker-changed"));
 
     const before = handle.topics;
     const { url, discovery = "" } = this.account();
@@ -191,7 +192,7 @@ async function connectTo(account: Account, protocolVersion: 4 | 5 = 5): Promise<
  * deliver them all again.
  */
 async function waitBehindMessages(client: MqttClient, request: Promise<unknown>): Promise<unknown> {
-  const timeout = new Error(diagnose("no-answer"));
+  const timeout = new DiagnosisError(diagnose("no-answer"));
   for (let waitedMs = ANSWER_MS_MAX; ; waitedMs += ANSWER_MS_MAX) {
     const before = messageCountOf(client);
     try {
@@ -212,7 +213,9 @@ function awaitAnswer(client: MqttClient, request: Promise<unknown>): Promise<unk
 
     const reason = isRefusal ? messageOf(error) : reasonOf(error);
     const isLogin = !client.connected && isRefusedLogin(error);
-    const cause = isLogin ? new LoginRefused(diagnose("broker-login-refused")) : new Error(reason);
-    throw new FaultError(fault("device-without-broker", { reason: cause.message }), { cause });
+    const cause = isLogin
+      ? new LoginRefused(diagnose("broker-login-refused"))
+      : new DiagnosisError(reason);
+    throw new FaultError(fault("device-without-broker", { reason: cause.diagnosis }), { cause });
   });
 }

@@ -7,6 +7,7 @@
 // If the fetching Pi goes offline, its bookings remain, and another Pi takes over after 5 to 20 s.
 
 import * as v from "valibot";
+import { englishOf, withCodes } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
 import { asSentence } from "#base/text/as-sentence";
@@ -94,7 +95,10 @@ export const calendarsFeature: Feature<Calendars> = {
         caller.record("calendar-check");
         const answer = await fetcher.readFeed({ ...fetcher.query(), address });
         if (!answer.ok) {
-          throw new Refused(422, `This Pi can't read the calendar. ${asSentence(answer.error)}`);
+          throw new Refused(
+            422,
+            `This Pi can't read the calendar. ${asSentence(englishOf(answer.error))}`,
+          );
         }
         return { bookings: answer.value?.count ?? 0, skipped: answer.value?.skipped ?? 0 };
       },
@@ -158,8 +162,10 @@ export class Calendars {
   problems(): readonly Problem[] {
     const { replica, use } = this.context;
     return [...this.fetcher.calendars(replica).keys()].flatMap((room) => {
-      const reason = this.fetcher.rowOf(room)?.value.problem;
-      if (!reason) return [];
+      const { problem, diagnosis } = this.fetcher.rowOf(room)?.value ?? {};
+      if (!problem) return [];
+
+      const reason = withCodes(problem, diagnosis);
 
       const name = use(roomsFeature).nameOf(room);
       const subject = { kind: "calendar", id: room, name } as const;

@@ -6,6 +6,7 @@
 import { equalBytes, toHex, utf8 } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
+import { codesOf, englishOf } from "#base/problems/diagnosis";
 import { TRANSIENT_MS } from "#base/problems/problem-types";
 import { rendezvous } from "#base/rendezvous";
 import type { Service } from "#base/service";
@@ -205,7 +206,8 @@ export class FeedFetcher implements Service {
         : bookings.map((booking) => ({ ...booking, title: undefined })),
       updatedMs: newest?.value.updatedMs ?? 0,
       untilMs,
-      problem: answer.ok ? undefined : answer.error,
+      problem: answer.ok ? undefined : englishOf(answer.error),
+      diagnosis: answer.ok ? undefined : codesOf(answer.error),
     };
 
     const storedRow = bookingsTable.get(replica, self, room);

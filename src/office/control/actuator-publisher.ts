@@ -4,7 +4,7 @@
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Fault } from "#base/problems/fault";
-import { diagnosis } from "#base/problems/fault-error";
+import { deviceFault } from "#base/problems/fault-error";
 import type { Switched } from "#base/readings/actuator";
 import type { Kind } from "#base/readings/kind";
 import { type Clock, MINUTE_MS, type Millis } from "#base/time/time";
@@ -255,7 +255,7 @@ export class ActuatorPublisher {
     const result = stored.ok || !isVital ? stored : actuatorTable.set(context, device.id, row);
     this.failure = result.ok
       ? undefined
-      : diagnosis(diagnose("state-not-stored", { error: result.error.detail }));
+      : deviceFault(diagnose("state-not-stored", { error: result.error.detail }));
     if (result.ok) this.written = { essence, atMs: nowMs };
   }
 

@@ -2,6 +2,8 @@
 // few seconds, and whenever something urgent changes, it collects the facts, runs each controller's
 // check, and publishes the result. It also handles failover between Pis.
 
+import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import type { Service } from "#base/service";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -250,7 +252,7 @@ export class ServedActuators implements Service {
     const { context } = this;
     const { replica, self, clock, log, timers, random, openBroker } = context;
     const device = this.served.get(config.name)?.device;
-    if (device === undefined) throw new Error("another Pi now controls this device");
+    if (device === undefined) throw new DiagnosisError(diagnose("device-handed-over"));
 
     const [former] = rowsOf(replica, device);
     const publisher = new ActuatorPublisher(context, device, () => this.switchEventsMax(), former);

@@ -10,6 +10,7 @@ import { type NodeId, shortId } from "#base/id";
 import { canonicalMac } from "#base/mac";
 import { oncePer } from "#base/once-per";
 import { DIAGNOSIS_BYTES_MAX } from "#base/problems/diagnoses";
+import { diagnosisFields, englishOf } from "#base/problems/diagnosis";
 import { mappingOf } from "#base/settings/values";
 import { hexOf } from "#firmware-bridge/buses/i2c/port";
 import { type DeviceConfig, discoverableOf, parseDevice } from "#firmware-bridge/catalogue";
@@ -107,7 +108,8 @@ export function toDiscoveredDevice(
   const { settings, names = [], values = [] } = found;
   const where = found.where.slice(-TEXT_LENGTH_MAX);
   return parseDiscovered(pi, idOfDiscovered(pi, where, settings), {
-    what: cutToBytes(found.what, DIAGNOSIS_BYTES_MAX),
+    what: cutToBytes(englishOf(found.what), DIAGNOSIS_BYTES_MAX),
+    ...diagnosisFields(found.what),
     where,
     settings: settings && JSON.stringify({ ...settings, pi }),
     isAutomatic: found.use === "by itself" ? 1 : undefined,

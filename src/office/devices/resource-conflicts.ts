@@ -6,6 +6,7 @@ import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
 import { parseMac } from "#base/mac";
 import { diagnose } from "#base/problems/diagnoses";
+import type { CodedDiagnosis, Diagnosis } from "#base/problems/diagnosis";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import { Refused } from "#feature/operation";
 import { isSameButton } from "#firmware-bridge/actuators/infrared-codes";
@@ -65,24 +66,27 @@ function refusal(status: number, id: string, mistake: InputMistake): Refused {
  * changes that were made on both sides of a network partition. In a conflict, a device that an
  * administrator added beats an automatic one, and otherwise the lower ID wins.
  */
-export const blockedDevices = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<string, string> => {
-  const taken = new TakenResources();
-  const inOrder = [...officeDevices(replica).values()].sort(
-    (left, right) =>
-      Number(right.isAdopted) - Number(left.isAdopted) || (left.id < right.id ? -1 : 1),
-  );
-  const reasons = inOrder.flatMap((device) => {
-    if (deviceTable.row(replica, device.id)?.isMergeInvalid) {
-      return [[device.id, diagnose("conflict-merge")] as const];
-    }
+export const blockedDevices = ofTables(
+  DEVICE_SOURCES,
+  (replica): ReadonlyMap<string, Diagnosis> => {
+    const taken = new TakenResources();
+    const inOrder = [...officeDevices(replica).values()].sort(
+      (left, right) =>
+        Number(right.isAdopted) - Number(left.isAdopted) || (left.id < right.id ? -1 : 1),
+    );
+    const reasons = inOrder.flatMap((device) => {
+      if (deviceTable.row(replica, device.id)?.isMergeInvalid) {
+        return [[device.id, diagnose("conflict-merge")] as const];
+      }
 
-    const mistake = findMistake(device) ?? taken.take(device);
-    return mistake === undefined ? [] : [[device.id, diagnosisOf(mistake)] as const];
-  });
-  return new Map(reasons);
-});
+      const mistake = findMistake(device) ?? taken.take(device);
+      return mistake === undefined ? [] : [[device.id, diagnosisOf(mistake)] as const];
+    });
+    return new Map(reasons);
+  },
+);
 
-function diagnosisOf({ type, figures }: InputMistake): string {
+function diagnosisOf({ type, figures }: InputMistake): CodedDiagnosis {
   if (type === "same-codes") return diagnose("conflict-same-codes");
   if (type === "same-pins") return diagnose("conflict-same-pins");
   if (type !== "already-used") return diagnose("conflict-bad-pin");

@@ -1,6 +1,7 @@
 // The API's schemas for devices, their settings and platforms, pins, and discovered devices.
 
 import * as v from "valibot";
+import { diagnosisSchema } from "#base/problems/diagnosis-schema";
 import { PLAIN_FAIL_SAFES } from "#base/readings/fail-safe";
 import {
   described,
@@ -13,6 +14,7 @@ import {
   value,
   word,
 } from "#feature/fields";
+import { problemSchema } from "#feature/problem-schema";
 
 const signal = optionalField(v.number(), "The signal strength at the nearest Pi, in dBm.");
 
@@ -193,6 +195,7 @@ export const discoveredDeviceSchema = v.object({
   node_name: v.string(),
   role: word(["sensor", "actuator"]),
   what: v.string(),
+  diagnosis: v.exactOptional(diagnosisSchema),
   where: v.string(),
   settings: described(
     v.nullable(deviceSettingsSchema),
@@ -213,5 +216,9 @@ export const topicPreviewSchema = v.object({
   ),
   values: list(v.object({ kind, value, unit })),
   problem: described(v.nullable(v.string()), "Why the broker or the message can't be used."),
+  fault: optionalField(
+    v.pick(problemSchema, ["type", "figures", "diagnosis"]),
+    "The same problem as a type with values, from which the dashboard translates it.",
+  ),
 });
 export type TopicPreviewDocument = v.InferOutput<typeof topicPreviewSchema>;

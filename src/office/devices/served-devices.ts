@@ -4,7 +4,7 @@
 
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
-import { diagnosis } from "#base/problems/fault-error";
+import { deviceFault } from "#base/problems/fault-error";
 import type { Service } from "#base/service";
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -236,7 +236,7 @@ export class Devices implements Service {
   ): Fault | undefined {
     const { replica } = this.context;
     const conflict = blockedDevices(replica).get(id);
-    if (conflict !== undefined) return diagnosis(conflict);
+    if (conflict !== undefined) return deviceFault(conflict);
 
     const hasNoRoom = room === undefined && replica.state(pi) === undefined;
     const roomFault = hasNoRoom ? fault("device-without-room") : undefined;

@@ -3,7 +3,7 @@
 
 import type { NodeId } from "#base/id";
 import { textsIn } from "#base/language/translate";
-import { type Fault, fault, isOfType } from "#base/problems/fault";
+import { diagnosisOfFault, type Fault, fault, isOfType } from "#base/problems/fault";
 import { type Problem, type ProblemSubject, problemOf } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
 import { mayKeepHeating } from "#base/readings/fail-safe";
@@ -106,7 +106,7 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
     const reporter = server && pis.get(server);
     if (reporter && isOfType(found, "device-without-broker")) {
       const type = isBrokerUsed ? "pi-without-broker" : "broker-unreachable";
-      const cause = problemAt(reporter, fault(type, { reason: String(found.figures.reason) }));
+      const cause = problemAt(reporter, fault(type, { reason: diagnosisOfFault(found) }));
       return [cause, problemOf(found, { subject, room, cause: cause.id })];
     }
 

@@ -5,6 +5,7 @@
 
 import * as v from "valibot";
 import { many, nested, optional, real, record, text, uint } from "#base/bytes/tlv";
+import { diagnosisField } from "#base/problems/diagnosis-schema";
 import { isOfType } from "#base/problems/fault";
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { PAUSES_MAX } from "#base/readings/rhythm";
@@ -199,6 +200,8 @@ const discoveredRecord = record({
   signal: optional(real(8)),
   /** Set if this automatic sensor's temperature doesn't count until someone confirms it. */
   isUnconfirmed: optional(uint(9, 1)),
+  /** The codes for translating `what`. */
+  diagnosis: diagnosisField(10),
 });
 export type DiscoveredRecord = Parameters<typeof discoveredRecord.encode>[0];
 

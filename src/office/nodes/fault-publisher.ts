@@ -7,10 +7,11 @@ import { rulesOf } from "#base/problems/problem-types";
 import type { Service } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
+import { VALUE_BYTES_MAX } from "#mesh/protocol/replica/entry";
 import { INCARNATION_KEY } from "#mesh/protocol/replica/incarnation-start";
 import { ONLY } from "#mesh/tables/keys";
 import { offlineNodes } from "./contact.ts";
-import { isNews, recordOfFault } from "./fault-record.ts";
+import { type FaultRecord, isNews, recordOfFault } from "./fault-record.ts";
 import { nodeName } from "./node-views.ts";
 import { FAULTS_MAX, faultsTable } from "./tables.ts";
 
@@ -52,7 +53,7 @@ export class FaultPublisher implements Service {
 
     this.writtenMs = nowMs;
     if (faults.length === 0) faultsTable.delete(context, ONLY);
-    else faultsTable.set(context, ONLY, { faults });
+    else faultsTable.set(context, ONLY, { faults: fitIntoEntry(faults) });
   }
 
   /**
@@ -75,4 +76,10 @@ function limitFaults(faults: readonly Fault[]): readonly Fault[] {
   if (faults.length <= FAULTS_MAX) return faults;
   const kept = faults.slice(0, FAULTS_MAX - 1);
   return [...kept, fault("too-many-problems", { count: faults.length - kept.length })];
+}
+
+/** Leaves out the codes of the diagnoses if an entry only has room for their English texts. */
+function fitIntoEntry(faults: readonly FaultRecord[]): readonly FaultRecord[] {
+  if (faultsTable.encode({ faults }).length <= VALUE_BYTES_MAX) return faults;
+  return faults.map((record) => ({ ...record, diagnosis: undefined }));
 }

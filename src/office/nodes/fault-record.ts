@@ -3,6 +3,7 @@
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { many, nested, optional, real, record, text } from "#base/bytes/tlv";
+import { diagnosisField } from "#base/problems/diagnosis-schema";
 import type { Fault } from "#base/problems/fault";
 import { isProblemType, PROBLEM_TYPES, type SubjectKind } from "#base/problems/problem-types";
 import { problemSentence } from "#base/problems/sentence";
@@ -30,6 +31,7 @@ export function declareFaultRecord(figuresMax: number) {
     figures: many(nested(2, figureRecord), figuresMax),
     /** The message in English, for Pis whose version doesn't know this type of fault yet. */
     text: text(3, TEXT_BYTES_MAX),
+    diagnosis: diagnosisField(4),
   });
 }
 
@@ -41,7 +43,8 @@ export function recordOfFault(fault: Fault): FaultRecord {
   const figures = Object.entries(fault.figures).map(([name, value]) =>
     typeof value === "number" ? { name, number: value } : { name, words: truncate(value) },
   );
-  return { type: fault.type, figures, text: truncate(problemSentence(fault, "en")) };
+  const { type, diagnosis } = fault;
+  return { type, figures, text: truncate(problemSentence(fault, "en")), diagnosis };
 }
 
 /**
@@ -49,7 +52,7 @@ export function recordOfFault(fault: Fault): FaultRecord {
  * these subjects. A fault of an unknown type is returned with its English text.
  */
 export function faultOfRecord(
-  { type, figures: figureRecords, text }: FaultRecord,
+  { type, figures: figureRecords, text, diagnosis }: FaultRecord,
   subjects: readonly SubjectKind[],
 ): Fault | undefined {
   const figures = Object.fromEntries(
@@ -60,7 +63,8 @@ export function faultOfRecord(
   );
 
   if (!isProblemType(type)) return TYPE.test(type) ? { type, figures, text } : undefined;
-  return subjects.includes(PROBLEM_TYPES[type].subject) ? { type, figures } : undefined;
+  if (!subjects.includes(PROBLEM_TYPES[type].subject)) return undefined;
+  return { type, figures, ...(diagnosis && { diagnosis }) };
 }
 
 /** Whether to replace the records written `ageMs` ago. A change of types is always written. */

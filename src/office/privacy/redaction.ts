@@ -2,6 +2,7 @@
 // `test/api/visitor-walk.slow.test.ts` checks the result for every operation and live list.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type CodedDiagnosis, diagnosisFields } from "#base/problems/diagnosis";
 import type { Problem } from "#base/problems/problem";
 import { problemSentence } from "#base/problems/sentence";
 import { explainInEnglish } from "../control/shared/actuator-reason.ts";
@@ -47,7 +48,9 @@ function hideDetails(fields: Fields): Fields {
   if ("phone_of" in fields) return omit(fields, "phone_of");
   if ("title" in fields && "from" in fields) return omit(fields, "title");
   if ("note" in fields && "device" in fields) return { ...fields, note: null };
-  if (typeof fields.problem === "string") return { ...fields, problem: diagnose("details-hidden") };
+  if (typeof fields.problem === "string") {
+    return { ...omit(fields, "fault"), problem: diagnose("details-hidden").text };
+  }
   return isAlert(fields) ? hideFigures(fields) : fields;
 }
 
@@ -56,14 +59,23 @@ function isAlert(fields: Fields): fields is Fields & Problem {
 }
 
 /** `detail` and `reason` can quote the errors of other software, which often contain addresses. */
-function hideFigures(alert: Problem): Fields {
+function hideFigures({ diagnosis: _, ...alert }: Problem): Fields {
   const figures = { ...alert.figures };
   for (const name of ADDRESS_FIGURES) if (name in figures) figures[name] = HIDDEN_ADDRESS;
-  if ("detail" in figures) figures.detail = diagnose("details-hidden");
-  if ("reason" in figures) figures.reason = diagnose("reason-hidden");
+
+  let hidden: CodedDiagnosis | undefined;
+  for (const name of ["detail", "reason"].filter((candidate) => candidate in figures)) {
+    hidden = diagnose(name === "detail" ? "details-hidden" : "reason-hidden");
+    figures[name] = hidden.text;
+  }
 
   // This text remains if the alert's type is only known to a newer Pi.
-  const shown = { ...alert, figures, text: diagnose("details-hidden") };
+  const shown = {
+    ...alert,
+    figures,
+    ...diagnosisFields(hidden),
+    text: diagnose("details-hidden").text,
+  };
   return { ...shown, text: problemSentence(shown, "en") };
 }
 

@@ -2,6 +2,8 @@
 // having bookings is enough for a room to exist.
 
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
+import { DIAGNOSIS_BYTES_MAX } from "#base/problems/diagnoses";
+import { diagnosisField } from "#base/problems/diagnosis-schema";
 import { WALL_MS_MAX } from "#base/time/time";
 import { nameKey } from "#mesh/tables/keys";
 import { singleWriterTable } from "#mesh/tables/single-writer-table";
@@ -22,7 +24,8 @@ const bookingsRecord = record({
   /** The time up to which the bookings are complete, or 0 before the first successful fetch. */
   untilMs: uint(4, WALL_MS_MAX),
   /** Why the last attempt failed. */
-  problem: optional(text(5, 200)),
+  problem: optional(text(5, DIAGNOSIS_BYTES_MAX)),
+  diagnosis: diagnosisField(6),
 });
 export type BookingsRecord = Parameters<typeof bookingsRecord.encode>[0];
 

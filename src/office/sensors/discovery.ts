@@ -7,6 +7,7 @@
 import { equalBytes } from "#base/bytes/bytes";
 import { diagnose } from "#base/problems/diagnoses";
 import { fault } from "#base/problems/fault";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import type { Service } from "#base/service";
 import { messageOf, withDeadline } from "#base/time/deadline";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -135,7 +136,7 @@ export class DeviceDiscovery implements Service {
     const inUse = this.devices.served().flatMap(({ config }) => ("i2cBus" in config ? config : []));
     const scanning = scanSensors(this.hardware, timers, inUse);
     const scan = await withDeadline(timers, SCAN_MS_MAX, scanning, scanTimedOut).catch(
-      (error): ScannedDevice[] => [{ where: "buses", what: messageOf(error), use: "not" }],
+      (error): ScannedDevice[] => [{ where: "buses", what: diagnosisOfError(error), use: "not" }],
     );
 
     const discoveredDevices: DiscoveredDevice[] = [];

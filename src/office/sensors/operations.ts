@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
+import { deviceFault } from "#base/problems/fault-error";
 import { SeededRandom } from "#base/random";
 import { isBooleanKind, isKind, isPlausible, unitOf } from "#base/readings/kind";
 import { newId } from "#base/text/readable-id";
@@ -30,6 +31,7 @@ import { toApiSettings } from "../devices/stored-settings.ts";
 import { nodeName } from "../nodes/node-views.ts";
 import type { DeviceDiscovery } from "./discovery.ts";
 import type { TopicPreviews } from "./wireless/topic-previews.ts";
+import { describeEmptyPreview } from "./wireless/topic-previews.ts";
 
 /** A broker disconnects a client that subscribes to a topic with control characters. */
 const TOPIC = /^[^+#\p{C}]{1,200}$/u;
@@ -95,7 +97,7 @@ export const discoveryOperations: readonly Operation<Finders>[] = [
     },
     run: async ({ query: { topic, ...options } }, { previews }) => {
       if (TOPIC.test(topic)) return previews.preview(topic, options);
-      return { message: null, retained: false, values: [], problem: diagnose("mqtt-bad-topic") };
+      return describeEmptyPreview(deviceFault(diagnose("mqtt-bad-topic")));
     },
   }),
 ];
@@ -118,7 +120,7 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
 
   return [...new Map(unused.map((discovered) => [discovered.id, discovered])).values()].map(
     (discovered) => {
-      const { pi, what, where, device, signal } = discovered;
+      const { pi, what, diagnosis, where, device, signal } = discovered;
       const former = existing.get(discovered.id);
       // A thermometer that was moved to another Pi keeps its id and its settings.
       const isMoved = former?.config.platform === "w1" && device?.config.platform === "w1";
@@ -129,6 +131,7 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
         node_name: nodeName(replica, pi),
         role: device?.role ?? "sensor",
         what,
+        ...(diagnosis && { diagnosis }),
         where,
         settings: settings ? toApiSettings(settings) : null,
         needs_password: discovered.needsPassword === 1,

@@ -11,6 +11,7 @@ import test, { type TestContext } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import type { BusMessage } from "@homebridge/dbus-native";
 import { diagnose } from "#base/problems/diagnoses";
+import { englishOf } from "#base/problems/diagnosis";
 import { BluezRadio } from "#firmware-bridge/bluetooth/bluez";
 import { MemoryFiles } from "../../support/fakes/sysfs.ts";
 import { ManualClock, ManualTimers } from "../../support/manual-time.ts";
@@ -120,7 +121,7 @@ function radioAt(t: TestContext, path: string) {
   const said: string[] = [];
   const stop = radio.listen({
     hear: ({ address, serviceData }) => said.push(`${address} ${serviceData.get(0xfcd2)?.[2]}`),
-    fail: (problem) => said.push(problem),
+    fail: (problem) => said.push(englishOf(problem)),
   });
   t.after(stop);
   return { radio, files, timers, said, stop };
@@ -178,9 +179,9 @@ test("without an adapter, the radio reports each problem once and loads no D-Bus
   await retry();
   await until(() => said.length === 3);
   assert.deepEqual(said, [
-    diagnose("bluetooth-missing"),
-    diagnose("bluetooth-blocked"),
-    diagnose("bluez-failed", { reason: "no connection to D-Bus" }),
+    diagnose("bluetooth-missing").text,
+    diagnose("bluetooth-blocked").text,
+    diagnose("bluez-failed", { reason: "no connection to D-Bus" }).text,
   ]);
 
   stop();
@@ -251,7 +252,7 @@ test("an adapter that stays off after a reset is reported, and tried again", asy
   await staySilent();
   timers.advance(300_000);
   await until(() => said.length > 0);
-  assert.deepEqual(said, [diagnose("bluetooth-hangs")]);
+  assert.deepEqual(said, [diagnose("bluetooth-hangs").text]);
 
   bluez.canPowerOn = true;
   timers.advance(5_000);

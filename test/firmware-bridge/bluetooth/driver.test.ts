@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { diagnose } from "#base/problems/diagnoses";
-import { diagnosis } from "#base/problems/fault-error";
+import { deviceFault } from "#base/problems/fault-error";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
 import type { Advertisement } from "#firmware-bridge/bluetooth/advertisement";
 import { bluetoothDriver } from "#firmware-bridge/bluetooth/driver";
@@ -70,7 +70,7 @@ test("if resetting the adapter didn't help, only overdue sensors suggest a resta
     return sensor.health();
   };
 
-  const fault = diagnosis(diagnose("bluetooth-silent"));
+  const fault = deviceFault(diagnose("bluetooth-silent"));
   assert.deepEqual(healthAfterSilence("regularly"), { state: "failing", fault });
   assert.deepEqual(healthAfterSilence("changes"), { state: "ok" });
 });

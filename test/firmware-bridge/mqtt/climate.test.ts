@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { englishOf } from "#base/problems/diagnosis";
 import { mqttClimate } from "#firmware-bridge/mqtt/climate";
 import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
 import { offersOf } from "#firmware-bridge/mqtt/offers";
@@ -31,7 +32,7 @@ async function fixture(announced: object = {}, settings: { readonly may_heat?: b
 test("an air conditioner is offered without its other entities, or refused with a reason", async () => {
   for (const [announced, expected] of [
     [{}, /^mqtt_climate$/],
-    [{ modes: ["cool", "heat"] }, /no "off" mode$/],
+    [{ modes: ["cool", "heat"] }, /no "off" mode\.$/],
     [{ mode_stat_t: undefined }, /its mode can't be set and read/],
     [{ temp_cmd_tpl: "{{ value * 10 }}" }, /its setpoint can't be set and read/],
   ] as const) {
@@ -41,7 +42,9 @@ test("an air conditioner is offered without its other entities, or refused with 
     broker.publish("homeassistant/sensor/outside/config", outside);
     broker.publish("homeassistant/switch/quiet/config", { ...other, cmd_t: "quiet" });
 
-    const offered = discoveredDevices().map(({ settings, what }) => settings?.platform ?? what);
+    const offered = discoveredDevices().map(
+      ({ settings, what }) => settings?.platform ?? englishOf(what),
+    );
     assert.equal(offered.length, 1);
     assert.match(offered.join(), expected);
   }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
+import { englishOf } from "#base/problems/diagnosis";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import { MqttDiscovery } from "#firmware-bridge/mqtt/discovery";
 import { parseDiscovery } from "#firmware-bridge/mqtt/discovery-message";
@@ -46,7 +47,9 @@ function fixture() {
     await settle();
   };
   const offers = () =>
-    [...discovery.devices.values()].flatMap((device): object[] => offersOf(device));
+    [...discovery.devices.values()]
+      .flatMap((device): DetectedDevice[] => offersOf(device))
+      .map((offer) => ({ ...offer, what: englishOf(offer.what) }));
 
   /** Opens a sensor. The returned function lists the sensor's reports since the previous call. */
   const listen = (id: string) => {
@@ -274,10 +277,13 @@ test("discovery reads abbreviated messages, but not complex templates or our own
       ],
     },
     {
-      what: "odd isn't supported: sensor temperature °F",
+      what: "odd isn't supported, because Watercooler can't use its \"odd\" entity.",
       where: "MQTT odd",
     },
-    { what: "broken isn't supported: {oops?[2J", where: "MQTT broken" },
+    {
+      what: "broken isn't supported, because Watercooler can't use its \"{oops?[2J\" entity.",
+      where: "MQTT broken",
+    },
   ]);
 });
 
@@ -296,7 +302,9 @@ async function discover(entities: Parameters<typeof announceZigbee>[3], state: o
     offersOf(device),
   );
   return discoveredDevices.map(({ what, settings, values = [] }) =>
-    [what, settings?.platform, ...values.map(({ value }) => value)].filter(Boolean).join(" | "),
+    [englishOf(what), settings?.platform, ...values.map(({ value }) => value)]
+      .filter(Boolean)
+      .join(" | "),
   );
 }
 
@@ -335,7 +343,7 @@ test("an unsupported entity is reported, and no other value is used in its place
   };
   assert.deepEqual(await discover(entities, { t: 225, dew_point: 8.2, humidity: 40 }), [
     "one (M1) | mqtt_sensor | 40",
-    "one (M1) is only partly supported (left out: sensor temperature °C)",
+    'one (M1) is only partly supported, because Watercooler can\'t use its "temperature" entity.',
   ]);
 });
 
@@ -365,7 +373,7 @@ test("a valve's template may have null checks, but any other logic makes it unsu
     guarded(`${path} > 5`),
   ]) {
     assert.deepEqual(await discover(valve(program), state), [
-      "one (M1) isn't supported: climate climate",
+      "one (M1) isn't supported, because Watercooler can't use its \"climate\" entity.",
     ]);
   }
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
+import { englishOf } from "#base/problems/diagnosis";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { hexOf } from "#firmware-bridge/buses/i2c/port";
 import { EmulatedBoard } from "#firmware-bridge/emulated/board";
@@ -128,13 +129,13 @@ test("a blocked fan is reported instead of clean air", async () => {
   timers.advance(3 * MINUTE_MS);
 
   assert.deepEqual(await measure(), { ...CLIMATE, voc: 180 });
-  assert.match(driver.missing()[0]?.reason ?? "", /fan/);
+  assert.match(englishOf(driver.missing()[0]?.reason ?? ""), /fan/);
 });
 
 test("related Sensirion chips aren't mistaken for a supported model", async () => {
   const { clock, bus, measure, scan } = connect("sen66");
   bus.plugIn(0x6b, new EmulatedSen("SEN65", () => AIR, clock));
-  assert.equal((await scan()).what, "Unknown chip");
+  assert.equal(englishOf((await scan()).what), "Unknown chip");
   await assert.rejects(measure(), /SEN65/);
 
   let response = "";
@@ -144,7 +145,7 @@ test("related Sensirion chips aren't mistaken for a supported model", async () =
     },
     read: (length) => encodeResponse(splitIntoWords(Buffer.from(response)), length),
   });
-  assert.match((await scan()).what, /dtoverlay=i2c-sensor,sps30/);
+  assert.match(englishOf((await scan()).what), /dtoverlay=i2c-sensor,sps30/);
 });
 
 test("the manual's table of chips has every I2C platform with its addresses", () => {

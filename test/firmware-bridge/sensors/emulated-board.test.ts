@@ -108,7 +108,10 @@ test("a board follows its file, and a mistake in the file is named", async (cont
   const hardware = follow();
   assert.ok(hardware.ok);
   const levels: number[] = [];
-  const events = { level: (level: number) => levels.push(level), closed: assert.fail };
+  const events = {
+    level: (level: number) => levels.push(level),
+    closed: () => assert.fail("The line was closed."),
+  };
   await hardware.value.openLine({ pin: 27, pull: "up" }, events);
 
   writeBoardFile(path, { pins: { 27: 0 } });

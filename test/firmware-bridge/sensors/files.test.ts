@@ -247,7 +247,7 @@ test("the 1-Wire driver refuses wrong checksums, the power-on value and a dead w
   files.put(`${W1}/10-000802b4ba0e`, { w1_slave: line(VALID_BYTES, "YES", 1) });
   await assert.rejects(
     new W1Driver(files, undefined).measure(),
-    /Set "Id" to one of these: 10-0008/,
+    /Set "Thermometer ID" to one of these: 10-0008/,
   );
 });
 

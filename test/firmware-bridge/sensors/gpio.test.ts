@@ -7,7 +7,9 @@ import { join } from "node:path";
 import test from "node:test";
 import fc from "fast-check";
 import { silentLog } from "#base/log";
-import { diagnosis } from "#base/problems/fault-error";
+import { diagnose } from "#base/problems/diagnoses";
+import { englishOf } from "#base/problems/diagnosis";
+import { deviceFault } from "#base/problems/fault-error";
 import { SeededRandom } from "#base/random";
 import type { PassageDirection, Passage as Passed } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
@@ -86,13 +88,16 @@ test("a line that a killed process left open in sysfs is released for libgpiod",
 test("each GPIO error explains how to fix it", () => {
   const device = "/dev/none";
   const messageFor = (pin: number, detail: string) => lineError({ pin }, detail, device);
-  assert.match(messageFor(17, "EACCES: permission denied"), /Add its user to the gpio group/);
   assert.match(
-    messageFor(17, "Operation not permitted"),
+    englishOf(messageFor(17, "EACCES: permission denied")),
+    /Add its user to the gpio group/,
+  );
+  assert.match(
+    englishOf(messageFor(17, "Operation not permitted")),
     /service isn't allowed to use \/dev\/none/,
   );
-  assert.match(messageFor(17, "Device or resource busy"), /in use/);
-  assert.match(messageFor(99, "EINVAL"), /Set "Pin" to a valid GPIO \(BCM\) number/);
+  assert.match(englishOf(messageFor(17, "Device or resource busy")), /in use/);
+  assert.match(englishOf(messageFor(99, "EINVAL")), /Set "Pin" to a valid GPIO \(BCM\) number/);
 });
 
 function depsOf({ clock, timers }: Fixture, { open: openLine }: MemoryHeader) {
@@ -200,7 +205,7 @@ test("a sensor whose line is lost reports the reason, and later recovers", async
   await fixture.pass(6_000);
   assert.deepEqual(sensor.health(), {
     state: "failing",
-    fault: diagnosis("GPIO17: gpiomon has ended"),
+    fault: deviceFault("GPIO17: gpiomon has ended"),
   });
 
   await fixture.pass(120_000);
@@ -362,7 +367,7 @@ for (const version of ["1.6.3", "2.2.1"] as const) {
       await until("the line to be watched", () => existsSync(`${line}.watched`));
       await rm(line);
       await until("the end of the watch", () => ends.length === 1);
-      assert.equal(ends[0], "GPIO17 isn't working (gone away). If this continues, restart the Pi.");
+      assert.deepEqual(ends[0], diagnose("gpio-failed", { pin: 17, reason: "gone away" }));
       await assert.rejects(
         openGpiodLine({ pin: 17, chip: "pinctrl-x" }, events, GPIOD_REASON),
         /pinctrl-x/,

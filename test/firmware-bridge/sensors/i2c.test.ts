@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
+import { englishOf } from "#base/problems/diagnosis";
 import { BLOCKING_COUNT_MAX, BlockingBudget } from "#firmware-bridge/buses/blocking-budget";
 import { crc8, wordsOf, wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
 import { i2cError } from "#firmware-bridge/buses/i2c/port";
@@ -238,7 +239,10 @@ test("the SCD4x driver sends its settings and the air pressure, and drops 0 ppm 
 
   const kinds = (await fixture.finish(driver.measure())).map(({ kind }) => kind);
   assert.deepEqual(kinds, ["temperature", "humidity"], "a weak supply is only too weak for CO2");
-  assert.match(driver.missing()[0]?.reason ?? "", /0 ppm of CO₂\. Check that its power supply/);
+  assert.match(
+    englishOf(driver.missing()[0]?.reason ?? ""),
+    /0 ppm of CO₂\. Check that its power supply/,
+  );
 });
 
 test("the SHT3x driver stops periodic measurements that another program started", async () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { NodeId } from "#base/id";
+import { englishOf } from "#base/problems/diagnosis";
 import { EXAMPLE_KEY } from "#feature/fields";
 import type { Hardware } from "#firmware-bridge/buses/hardware";
 import { wordWithCrc } from "#firmware-bridge/buses/i2c/driver";
@@ -25,7 +26,11 @@ function fakePi(...numbers: readonly number[]) {
     return found;
   };
   const hardware: Hardware = { i2c: bus, openLine: new MemoryHeader().open, files };
-  return { files, bus, scan: () => fixture.finish(scanSensors(hardware, fixture.timers)) };
+  const scan = async () => {
+    const found = await fixture.finish(scanSensors(hardware, fixture.timers));
+    return found.map((device) => ({ ...device, what: englishOf(device.what) }));
+  };
+  return { files, bus, scan };
 }
 
 function chipWith(registers: Readonly<Record<number, readonly number[]>>): RegisterChip {

@@ -3,6 +3,7 @@ import { stat } from "node:fs/promises";
 import test from "node:test";
 import { LimitedLog } from "#base/limited-log";
 import type { Log } from "#base/log";
+import { englishOf } from "#base/problems/diagnosis";
 import { SeededRandom } from "#base/random";
 import { convertUnit } from "#base/readings/convert-unit";
 import type { Reading } from "#base/readings/reading";
@@ -255,13 +256,19 @@ test("a bus whose module loads slowly does not hang", async () => {
 test("the advice for a denied device matches the real cause", () => {
   // The kernel returns EPERM if the device isn't in the service's list of allowed devices.
   const listed = deniedAdvice("/dev/ttyACM0", "EPERM", "dialout");
-  assert.match(listed, /service isn't allowed to use .*DeviceAllow=\/dev\/ttyACM0 rw/);
-  assert.doesNotMatch(listed, /group/);
+  assert.match(englishOf(listed), /service isn't allowed to use .*DeviceAllow=\/dev\/ttyACM0 rw/);
+  assert.doesNotMatch(englishOf(listed), /group/);
 
   // The group of this file is one of ours, so adding the user to it does not help.
   const ownGroupAdvice = deniedAdvice(process.execPath, "EACCES", "dialout");
-  assert.match(ownGroupAdvice, /^(?:Only root has|Watercooler doesn't have) permission to use /);
-  assert.match(deniedAdvice("/dev/none", "EACCES", "gpio"), /Add its user to the gpio group/);
+  assert.match(
+    englishOf(ownGroupAdvice),
+    /^(?:Only root has|Watercooler doesn't have) permission to use /,
+  );
+  assert.match(
+    englishOf(deniedAdvice("/dev/none", "EACCES", "gpio")),
+    /Add its user to the gpio group/,
+  );
 });
 
 test("an answer that arrived while the process was busy is not late", async () => {

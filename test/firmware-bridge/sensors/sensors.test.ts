@@ -76,7 +76,7 @@ test("a push sensor accepts plausible readings, and refuses others with a reason
   );
 
   for (const value of [Number.NaN, Infinity, 200, 69.5]) {
-    assert.match(push("temperature", value), /is not a possible temperature \(from -35 to 70 °C\)/);
+    assert.match(push("temperature", value), /outside the possible range \(-35 to 70 °C\)/);
   }
 
   await sensor.stop();
@@ -241,7 +241,7 @@ test("an offset neither makes a value impossible nor hides a dead chip", async (
   sensor.calibrate?.("box", "light", -5);
   sensor.calibrate?.("box", "co2", 400);
   assert.equal(push("light", 0), "");
-  assert.match(push("co2", 0), /not a possible co2/);
+  assert.match(push("co2", 0), /CO₂ reading of 0 ppm is outside/);
   assert.deepEqual(values(), [0]);
 });
 

@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
 import { silentLog } from "#base/log";
+import { englishOf } from "#base/problems/diagnosis";
 import { SeededRandom } from "#base/random";
 import type { Reading } from "#base/readings/reading";
 import { systemTimers } from "#base/time/timers";
@@ -108,7 +109,7 @@ test("a device that is unplugged between two reads is noticed", { skip }, async 
     // Block the event loop until the terminal has hung up.
     data: () => void spawnSync("sh", ["-c", `kill ${cable.process.pid}; sleep 0.3`]),
     closed: (why) => {
-      reason = why;
+      reason = englishOf(why);
     },
   });
   context.after(async () => {

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import fc from "fast-check";
 import { utf8 } from "#base/bytes/bytes";
-import { diagnosis } from "#base/problems/fault-error";
+import { englishOf } from "#base/problems/diagnosis";
+import { deviceFault } from "#base/problems/fault-error";
 import { SeededRandom } from "#base/random";
 import type { Passage } from "#base/readings/passage";
 import type { Reading } from "#base/readings/reading";
@@ -180,7 +181,7 @@ test("retries of a port back off to 30 s, and speed up again after a success", a
   };
 
   const early = await attemptsWithin(10_000);
-  assert.deepEqual(driver.health(), { state: "failing", fault: diagnosis("no device") });
+  assert.deepEqual(driver.health(), { state: "failing", fault: deviceFault("no device") });
   assert.ok(early >= 3 && early <= 4, `${early} in the first 10 s`);
   await attemptsWithin(50_000);
   const late = await attemptsWithin(150_000);
@@ -200,7 +201,7 @@ test("retries of a port back off to 30 s, and speed up again after a success", a
 
   device.unplug("gone");
   await attemptsWithin(5_100);
-  assert.deepEqual(driver.health(), { state: "failing", fault: diagnosis("gone") });
+  assert.deepEqual(driver.health(), { state: "failing", fault: deviceFault("gone") });
 
   await driver.stop();
   assert.equal(timers.count, 0);
@@ -209,10 +210,10 @@ test("retries of a port back off to 30 s, and speed up again after a success", a
 
 test("each serial port error explains how to fix it", () => {
   const path = "/dev/ttyACM0";
-  assert.match(openingError(path, "EACCES"), /to use \/dev\/ttyACM0\. Add its user to/);
-  assert.match(openingError(path, "ENOENT"), /Plug in the board/);
+  assert.match(englishOf(openingError(path, "EACCES")), /to use \/dev\/ttyACM0\. Add its user to/);
+  assert.match(englishOf(openingError(path, "ENOENT")), /Plug in the board/);
   assert.match(
-    openingError(path, "Error Resource temporarily unavailable Cannot lock port"),
+    englishOf(openingError(path, "Error Resource temporarily unavailable Cannot lock port")),
     /Another program is using/,
   );
 });

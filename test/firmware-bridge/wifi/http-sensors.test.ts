@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { englishOf } from "#base/problems/diagnosis";
 import { problemSentence } from "#base/problems/sentence";
 import { airGradient } from "#firmware-bridge/wifi/airgradient";
 import { probeShelly, shellySensor } from "#firmware-bridge/wifi/shelly-sensor";
@@ -100,7 +101,9 @@ test("a first-generation Shelly reports its meters and its add-on", async () => 
 test("probing a Shelly offers relays and sensors separately, and detects sleeping models", async () => {
   const { plug, deps } = setUp();
   const offers = async () =>
-    (await probeShelly("one", deps)).map(({ name, settings }) => settings?.platform ?? name);
+    (await probeShelly("one", deps)).map(
+      ({ name, settings }) => settings?.platform ?? englishOf(name),
+    );
   assert.deepEqual(await offers(), ["shelly"]);
 
   plug.more = LATER_SENSORS;

@@ -51,7 +51,7 @@ test("only one Pi reads the broker during a scan, and another takes over if it c
       `${what}: ${settings?.platform} ${values.map((reading) => reading.value)}`,
   );
   assert.deepEqual(shown.sort(), [
-    "lamp (M1) isn't supported: light light: undefined ",
+    "lamp (M1) isn't supported, because Watercooler can't use its \"light\" entity.: undefined ",
     "motion (M1): mqtt_sensor ",
     "plug (M1): mqtt_switch true,40",
     "thermometer (M1): mqtt_sensor ",

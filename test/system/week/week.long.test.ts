@@ -20,7 +20,7 @@ import { Reader } from "./reader.ts";
 import { MOTION, PASSWORD, setUp, THERMOMETER } from "./set-up.ts";
 import { MONDAY_MS } from "./time.ts";
 
-const LOOSE = diagnose("w1-none");
+const LOOSE = diagnose("w1-none").text;
 const STUCK = sentenceOf("sensor-stuck", { kind: "temperature", value: 18.5, stuck_s: 86_400 });
 const LOW = sentenceOf("battery-low", { percent: 10 });
 const SILENT = sentenceOf("sensor-silent", { silent_s: 900 });

@@ -4,6 +4,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { type DiagnosisCode, diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import { SECOND_MS } from "#base/time/time";
 import { runTool, ToolMissing } from "../../run-tool.ts";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
@@ -36,12 +38,13 @@ interface GpiodTools {
  */
 async function detectGpiod(whyGpiod: DiagnosisCode): Promise<GpiodTools> {
   const output = await runGpiod("gpioget", ["--version"]).catch((error: Error) => {
-    throw error instanceof ToolMissing ? new Error(diagnose(whyGpiod)) : error;
+    throw error instanceof ToolMissing ? new DiagnosisError(diagnose(whyGpiod)) : error;
   });
   const version = /v(\d+)\./.exec(output)?.[1];
 
-  const listing = await runGpiod("gpiodetect", []).catch(({ message }: Error) => {
-    throw new Error(isDenied(message) ? deniedAdvice(FIRST_CHIP, message, "gpio") : message);
+  const listing = await runGpiod("gpiodetect", []).catch((error: Error) => {
+    if (!isDenied(error.message)) throw error;
+    throw new DiagnosisError(deniedAdvice(FIRST_CHIP, error.message, "gpio"));
   });
   const chips = [...listing.matchAll(/^(\S+) \[(.*)\] \(\d+ lines?\)/gm)].map(
     ([, at = "", label = ""]) => ({ at, label }),
@@ -70,7 +73,7 @@ export async function openGpiodLine(
   const getArgs =
     tools.version === 1 ? [...bias, ...lineArgs] : ["--numeric", ...bias, ...lineArgs];
   const level = await runGpiod("gpioget", getArgs).catch((error: Error) => {
-    throw new Error(lineError(request, error.message, device));
+    throw new DiagnosisError(lineError(request, diagnosisOfError(error), device));
   });
 
   const flags = tools.version === 1 ? ["--line-buffered"] : ["--edges", "both"];
@@ -89,12 +92,12 @@ export async function openGpiodLine(
 function watch(
   child: ChildProcess,
   events: LineEvents,
-  explain: (detail: string) => string,
+  explain: (detail: Diagnosis) => Diagnosis,
 ): GpioLine {
   let state: "open" | "closed" = "open";
   let partialLine = "";
   let errorText = "";
-  const end = (detail: string) => {
+  const end = (detail: Diagnosis) => {
     if (state === "closed") return;
     state = "closed";
     child.kill();
@@ -177,7 +180,8 @@ export async function openGpiodOutput(
       const isLate = performance.now() > endMs;
       const detail =
         guard.error ?? (isLate ? diagnose("program-hangs", { command: "gpioset" }) : undefined);
-      if (detail !== undefined) throw new Error(lineError(request, detail, `/dev/${chip}`));
+      if (detail !== undefined)
+        throw new DiagnosisError(lineError(request, detail, `/dev/${chip}`));
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
   };

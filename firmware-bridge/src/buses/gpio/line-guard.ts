@@ -7,6 +7,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 
 /** Starts a guard. `script` must set the safe level as soon as its `read` command fails. */
 export function startGuard(script: string, args: readonly (string | number)[]): LineGuard {
@@ -53,7 +54,7 @@ export class LineGuard {
   }
 
   /** The errors that the script has printed since the last `ask`. */
-  get error(): string | undefined {
+  get error(): Diagnosis | undefined {
     if (this.message !== "") return this.message.trim();
     return this.child.exitCode === null
       ? undefined

@@ -1,7 +1,8 @@
 // Watches a GPIO input for a sensor, such as a motion detector, and tracks the input's health.
 
+import type { Diagnosis } from "#base/problems/diagnosis";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import { jittered } from "#base/random";
-import { messageOf } from "#base/time/deadline";
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 import { HealthWatch } from "../../sensors/health-watch.ts";
 import {
@@ -71,7 +72,7 @@ export class LineWatch {
   }
 
   private async tryOpen(): Promise<void> {
-    let lostReason: string | undefined;
+    let lostReason: Diagnosis | undefined;
     try {
       const line = await this.deps.hardware.openLine(this.request, {
         level: (level) => {
@@ -97,7 +98,7 @@ export class LineWatch {
         if (line.canMissChange) this.reopenLater(line);
       });
     } catch (error) {
-      this.fail(messageOf(error));
+      this.fail(diagnosisOfError(error));
     }
   }
 
@@ -109,7 +110,7 @@ export class LineWatch {
     });
   }
 
-  private fail(reason: string): void {
+  private fail(reason: Diagnosis): void {
     this.cancelTimer?.();
     if (this.state === "stopped") return;
 

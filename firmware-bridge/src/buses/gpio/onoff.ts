@@ -5,6 +5,7 @@ import { access, constants, readdir, readFile, writeFile } from "node:fs/promise
 import { join } from "node:path";
 import type { Gpio } from "onoff";
 import { type DiagnosisCode, diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { nativeModule } from "../native-module.ts";
 import { startGuard } from "./line-guard.ts";
 import {
@@ -105,7 +106,7 @@ export async function openOnoffLine(request: LineRequest, events: LineEvents): P
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined && message !== "EINVAL") throw error;
-    throw new Error(lineError(request, `${code ?? ""} ${message}`.trim(), EXPORT));
+    throw new DiagnosisError(lineError(request, `${code ?? ""} ${message}`.trim(), EXPORT));
   }
 }
 
@@ -125,7 +126,7 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
   const fail = (error: unknown) => {
     const { code = "", message } = error as NodeJS.ErrnoException;
     const detail = message.includes(code) ? message : `${code} ${message}`;
-    return new Error(lineError(request, detail, EXPORT));
+    return new DiagnosisError(lineError(request, detail, EXPORT));
   };
 
   const { Gpio } = await nativeModule("onoff", () => import("onoff"));
@@ -153,7 +154,7 @@ export async function openOnoffOutput(request: OutputLineRequest): Promise<Outpu
         throw fail(error);
       }
       if (line.readSync() === level) return;
-      throw new Error(diagnose("gpio-level-stuck", { pin }));
+      throw new DiagnosisError(diagnose("gpio-level-stuck", { pin }));
     },
     close: () => guard.finish(),
   };

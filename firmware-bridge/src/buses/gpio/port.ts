@@ -2,6 +2,13 @@
 // implementations share. `gpiod.ts` and `onoff.ts` implement them on Linux, and tests use fakes.
 
 import { diagnose } from "#base/problems/diagnoses";
+import {
+  codesOf,
+  type Diagnosis,
+  DiagnosisError,
+  englishOf,
+  withCodes,
+} from "#base/problems/diagnosis";
 import { messageOf } from "#base/time/deadline";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
 
@@ -23,7 +30,7 @@ export interface LineRequest {
 export interface LineEvents {
   level(level: LineLevel): void;
   /** Called when the line is lost, with a one-line explanation for the user. */
-  closed(reason: string): void;
+  closed(reason: Diagnosis): void;
 }
 
 export interface GpioLine {
@@ -59,15 +66,16 @@ export function chooseChip<C extends GpioChip>(
   if (chosen !== undefined) return chosen;
 
   const { pin } = request;
-  if (chips.length === 0) throw new Error(diagnose("gpio-no-chips", { pin, place }));
+  if (chips.length === 0) throw new DiagnosisError(diagnose("gpio-no-chips", { pin, place }));
   const found = chips.map(({ label, at }) => `${label} (${at})`).join(", ");
-  throw new Error(
+  throw new DiagnosisError(
     diagnose("gpio-chip-not-found", { pin, place, wanted: wanted.join(", "), found }),
   );
 }
 
 /** Explains why a line failed to open, and what to do. `device` is the path of its device file. */
-export function lineError({ pin }: LineRequest, detail: string, device: string): string {
+export function lineError({ pin }: LineRequest, cause: Diagnosis, device: string): Diagnosis {
+  const detail = englishOf(cause);
   if (isDenied(detail)) return deniedAdvice(device, detail, "gpio");
   if (/EBUSY|busy/i.test(detail)) {
     return diagnose("gpio-in-use", { pin });
@@ -75,7 +83,7 @@ export function lineError({ pin }: LineRequest, detail: string, device: string):
   if (/EINVAL|Invalid argument|out of range/i.test(detail)) {
     return diagnose("gpio-no-such-pin", { pin });
   }
-  return diagnose("gpio-failed", { pin, reason: messageOf(detail) });
+  return diagnose("gpio-failed", { pin, reason: withCodes(messageOf(detail), codesOf(cause)) });
 }
 
 export interface OutputLineRequest extends Pick<LineRequest, "pin" | "chip"> {

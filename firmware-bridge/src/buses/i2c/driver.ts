@@ -2,6 +2,7 @@
 // share. `sensors/drivers/bh1750.ts` is a short example of such a driver.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { pause } from "#base/time/deadline";
 import type { Clock, Millis } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
@@ -35,8 +36,8 @@ export interface Air {
  *   `dtoverlay=i2c-sensor,...` line in config.txt.
  */
 export type IdentifiedChip =
-  | { readonly chip: string; readonly match: "certain" | "likely" }
-  | { readonly chip: string; readonly match: "kernel"; readonly overlay: string };
+  | { readonly chip: Diagnosis; readonly match: "certain" | "likely" }
+  | { readonly chip: Diagnosis; readonly match: "kernel"; readonly overlay: string };
 
 export interface I2cDriverClass<S> {
   new (config: S & I2cPlace, access: I2cAccess & { readonly clock: Clock }): PolledDriver;
@@ -71,7 +72,7 @@ export function wordWithCrc(word: number): readonly [number, number, number] {
 export function checkedBytes(answer: Uint8Array): Uint8Array {
   const bytes = answer.subarray(0, -1);
   if (crc8(bytes) === answer.at(-1)) return bytes;
-  throw new Error(diagnose("i2c-checksum"));
+  throw new DiagnosisError(diagnose("i2c-checksum"));
 }
 
 /**

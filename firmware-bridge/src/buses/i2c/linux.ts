@@ -3,6 +3,7 @@
 
 import type { PromisifiedBus } from "i2c-bus";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { nativeModule } from "../native-module.ts";
 import { type I2cBus, i2cError } from "./port.ts";
 
@@ -95,6 +96,7 @@ export class LinuxI2cBus implements I2cBus {
       const { code, message } = error as NodeJS.ErrnoException;
       // Close the bus, because the package keeps a failed address half open and never retries it.
       await this.close();
+      if (error instanceof DiagnosisError) throw i2cError(this.number, address, error.diagnosis);
       throw i2cError(this.number, address, `${code ?? ""} ${message}`.trim());
     }
   }
@@ -112,6 +114,8 @@ export class LinuxI2cBus implements I2cBus {
 
 function requireCompleteRead(buffer: Uint8Array, bytesRead: number): Uint8Array {
   if (bytesRead < buffer.length)
-    throw new Error(diagnose("i2c-short-read", { received: bytesRead, expected: buffer.length }));
+    throw new DiagnosisError(
+      diagnose("i2c-short-read", { received: bytesRead, expected: buffer.length }),
+    );
   return new Uint8Array(buffer);
 }

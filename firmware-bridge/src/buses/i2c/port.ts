@@ -2,6 +2,13 @@
 // implements it, `queue.ts` runs the calls one at a time, and `emulated/i2c-bus.ts` emulates it.
 
 import { diagnose } from "#base/problems/diagnoses";
+import {
+  codesOf,
+  type Diagnosis,
+  DiagnosisError,
+  englishOf,
+  withCodes,
+} from "#base/problems/diagnosis";
 import { messageOf } from "#base/time/deadline";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
 
@@ -30,17 +37,18 @@ export function hexOf(value: number): string {
 }
 
 /** A failed I2C call. Code should check `reason`, and the message tells the user what to do. */
-export class I2cError extends Error {
+export class I2cError extends DiagnosisError {
   constructor(
     readonly reason: "permission" | "no bus" | "no answer" | "in use" | "timeout" | "other",
-    message: string,
+    diagnosis: Diagnosis,
   ) {
-    super(message);
+    super(diagnosis);
   }
 }
 
 /** Converts the kernel's error message, `detail`, into an `I2cError` with advice. */
-export function i2cError(bus: number, address: number, detail: string): I2cError {
+export function i2cError(bus: number, address: number, cause: Diagnosis): I2cError {
+  const detail = englishOf(cause);
   const where = { address: hexOf(address), bus };
   if (isDenied(detail)) {
     return new I2cError("permission", deniedAdvice(`/dev/i2c-${bus}`, detail, "i2c"));
@@ -58,5 +66,7 @@ export function i2cError(bus: number, address: number, detail: string): I2cError
   if (/ETIMEDOUT|EAGAIN/.test(detail)) {
     return new I2cError("timeout", diagnose("i2c-timeout", where));
   }
-  return new I2cError("other", diagnose("i2c-failed", { ...where, reason: messageOf(detail) }));
+
+  const reason = withCodes(messageOf(detail), codesOf(cause));
+  return new I2cError("other", diagnose("i2c-failed", { ...where, reason }));
 }

@@ -1,6 +1,7 @@
 // Lets several drivers share an I2C bus, and protects them from calls that hang in the kernel.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { withDeadline } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import { SECOND_MS } from "#base/time/time";
@@ -70,7 +71,7 @@ export class I2cQueue implements I2cBus {
   private transact<T>(address: number, operation: (wire: I2cBus) => Promise<T>): Promise<T> {
     const { number, wire, timers, budget } = this.options;
     if (this.waiting >= WAITING_COUNT_MAX) {
-      return Promise.reject(new Error(diagnose("i2c-busy", { bus: number })));
+      return Promise.reject(new DiagnosisError(diagnose("i2c-busy", { bus: number })));
     }
 
     this.waiting++;
@@ -104,7 +105,7 @@ export class I2cQueue implements I2cBus {
   }
 }
 
-function describeHangingChip(number: number, address: number, afterMs: Millis): string {
+function describeHangingChip(number: number, address: number, afterMs: Millis): Diagnosis {
   const seconds = afterMs / SECOND_MS;
   return diagnose("i2c-chip-hangs", { address: hexOf(address), bus: number, seconds });
 }

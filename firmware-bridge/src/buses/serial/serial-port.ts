@@ -5,6 +5,7 @@ import { readSync } from "node:fs";
 import { access, constants } from "node:fs/promises";
 import type { SerialPort } from "serialport";
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { messageOf } from "#base/time/deadline";
 import { deniedAdvice, isDenied } from "../access-denied.ts";
 
@@ -17,7 +18,7 @@ const READ_BYTES_MAX = 4_096;
 export interface ByteStreamEvents {
   data(bytes: Uint8Array): void;
   /** Called when the device is lost, with a one-line explanation for the user. */
-  closed(reason: string): void;
+  closed(reason: Diagnosis): void;
 }
 
 export interface ByteStream {
@@ -41,7 +42,7 @@ export function serialPort(options: SerialPortOptions): OpenByteStream {
     const port = await SerialPort.binding
       .open({ path: options.path, baudRate: options.baud })
       .catch((error: unknown) => {
-        throw new Error(openingError(options.path, messageOf(error)));
+        throw new DiagnosisError(openingError(options.path, messageOf(error)));
       });
 
     const close = async () => {
@@ -86,12 +87,12 @@ async function checkAccess(path: string): Promise<void> {
     await access(path, constants.R_OK | constants.W_OK);
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : String(error);
-    throw new Error(openingError(path, code));
+    throw new DiagnosisError(openingError(path, code));
   }
 }
 
 /** Explains why a port failed to open, and what to do. */
-export function openingError(path: string, detail: string): string {
+export function openingError(path: string, detail: string): Diagnosis {
   if (/ENOENT|No such file|ENXIO|ENODEV/i.test(detail)) {
     return diagnose("serial-missing", { path });
   }

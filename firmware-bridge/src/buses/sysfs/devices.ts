@@ -5,6 +5,7 @@
 
 import { dirname } from "node:path/posix";
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { isPlausible, KIND_NAMES, KINDS, type Kind } from "#base/readings/kind";
 import type { SensorFiles } from "./port.ts";
 
@@ -112,7 +113,7 @@ export function describeChip(
   name: string,
   channels: readonly KernelChannel[],
   use: ChipUse,
-): string {
+): Diagnosis {
   const kinds = [...new Set(channels.map(({ kind }) => kind))];
   const summary = `${name}: ${kinds.join(", ")}`;
   if (GAS_CHIPS.test(name)) return diagnose("found-estimated", { chip: summary });
@@ -207,20 +208,23 @@ export function chooseDevice(
   if (wanted !== undefined) {
     const [found, second] = devices.filter(({ names }) => names.includes(wanted));
     if (found === undefined) {
-      if (devices.length === 0) throw new Error(diagnose("kernel-not-found", { name: wanted }));
-      throw new Error(diagnose("kernel-only-others", { name: wanted, found: list(devices) }));
+      if (devices.length === 0)
+        throw new DiagnosisError(diagnose("kernel-not-found", { name: wanted }));
+      throw new DiagnosisError(
+        diagnose("kernel-only-others", { name: wanted, found: list(devices) }),
+      );
     }
     if (second === undefined) return found;
     const matches = list(devices.filter(({ names }) => names.includes(wanted)));
-    throw new Error(diagnose("kernel-same-name", { name: wanted, found: matches }));
+    throw new DiagnosisError(diagnose("kernel-same-name", { name: wanted, found: matches }));
   }
 
   const [first, second] = forRooms.length > 0 ? forRooms : offered;
   if (first === undefined) {
-    throw new Error(diagnose("kernel-no-sensors"));
+    throw new DiagnosisError(diagnose("kernel-no-sensors"));
   }
   if (second === undefined) return first;
-  throw new Error(diagnose("kernel-several", { found: list(offered) }));
+  throw new DiagnosisError(diagnose("kernel-several", { found: list(offered) }));
 }
 
 /**

@@ -2,6 +2,7 @@
 // inputs. It connects analogue sensors, such as microphones, to a Pi's I2C bus.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Kind } from "#base/readings/kind";
 import { pause } from "#base/time/deadline";
 import type { Clock, Millis } from "#base/time/time";
@@ -75,7 +76,7 @@ export class Ads1115Driver implements PolledDriver {
       await pause(this.access.timers, CONVERSION_MS);
       if (((await this.readWord(CONFIG)) & IDLE) !== 0) return this.readVolts();
     }
-    throw new Error(diagnose("chip-unfinished", { chip: "ADS1115" }));
+    throw new DiagnosisError(diagnose("chip-unfinished", { chip: "ADS1115" }));
   }
 
   /** Returns the signal's root mean square (RMS) in volts, without the microphone's DC bias. */

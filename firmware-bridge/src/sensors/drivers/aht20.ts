@@ -2,6 +2,7 @@
 // DHT20.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import {
@@ -58,14 +59,14 @@ export class Aht20Driver implements PolledDriver {
       if (((answer[0] ?? 0) & BUSY) === 0)
         return decodeMeasurement(Buffer.from(checkedBytes(answer)));
     }
-    throw new Error(diagnose("chip-unfinished", { chip: "AHT20" }));
+    throw new DiagnosisError(diagnose("chip-unfinished", { chip: "AHT20" }));
   }
 }
 
 /** Converts a response to °C and percent (datasheet, 6.1 and 6.2). */
 function decodeMeasurement(answer: Buffer): readonly Measurement[] {
   if ((answer.readUInt8() & CALIBRATED) === 0) {
-    throw new Error(diagnose("aht20-uncalibrated"));
+    throw new DiagnosisError(diagnose("aht20-uncalibrated"));
   }
 
   const humidity = answer.readUIntBE(1, 3) >> 4;

@@ -8,6 +8,7 @@
 import type BME280 from "bme280-sensor";
 import type { PackageBus } from "bme280-sensor";
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import { pause } from "#base/time/deadline";
 import type { Millis } from "#base/time/time";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
@@ -104,7 +105,7 @@ export class Bme280Driver implements PolledDriver {
     const { bus } = this.access;
     const [id = 0] = await bus.readRegister(address, CHIP_ID, 1);
     if (id !== ID_BME280 && !IDS_BMP280.includes(id))
-      throw new Error(describeWrongChip(address, id));
+      throw new DiagnosisError(describeWrongChip(address, id));
 
     const main = await bus.readRegister(address, CALIBRATION.register, CALIBRATION.length);
     const hasHumidity = id === ID_BME280;
@@ -115,7 +116,7 @@ export class Bme280Driver implements PolledDriver {
       humidity.set(await bus.readRegister(address, register, length), 1);
     }
     if (main.every((byte) => byte === main[0])) {
-      throw new Error(diagnose("bme280-uncalibrated", { address: hexOf(address) }));
+      throw new DiagnosisError(diagnose("bme280-uncalibrated", { address: hexOf(address) }));
     }
 
     const sensor = await createPackageSensor(address, packageBus(bus, main, humidity));
@@ -136,11 +137,11 @@ export class Bme280Driver implements PolledDriver {
       const [status = 0] = await bus.readRegister(address, STATUS, 1);
       if ((status & MEASURING) === 0) return;
     }
-    throw new Error(diagnose("bme280-unfinished", { address: hexOf(address) }));
+    throw new DiagnosisError(diagnose("bme280-unfinished", { address: hexOf(address) }));
   }
 }
 
-function describeWrongChip(address: number, id: number): string {
+function describeWrongChip(address: number, id: number): Diagnosis {
   if (id === 0x61) return diagnose("bme280-is-bme680", { address: hexOf(address) });
   return diagnose("bme280-other-chip", { address: hexOf(address), id: hexOf(id) });
 }
@@ -176,7 +177,7 @@ function packageBus(bus: I2cBus, main: Uint8Array, humidity: Uint8Array): Packag
       bus.readRegister(address, register, DATA.length).then(
         (bytes) => {
           if (NEVER_MEASURED.every((value, index) => bytes[3 + index] === value)) {
-            return done(new Error(diagnose("bme280-empty")), 0, buffer);
+            return done(new DiagnosisError(diagnose("bme280-empty")), 0, buffer);
           }
           done(null, bytes.length, bytes);
         },

@@ -4,6 +4,7 @@
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import { KIND_NAMES } from "#base/readings/kind";
 import { suchAs } from "#base/settings/mistake";
 import {
@@ -320,7 +321,7 @@ export const SENSOR_PLATFORMS = {
     },
     discoverable: discoverableSensor,
     create: async (config, { openBroker, clock, timers }) => {
-      if (openBroker === undefined) throw new Error(diagnose("mqtt-needs-office"));
+      if (openBroker === undefined) throw new DiagnosisError(diagnose("mqtt-needs-office"));
 
       const deps = { openBroker, clock, timers };
       if (config.topic !== undefined) {

@@ -2,6 +2,8 @@
 // IIO or hwmon subsystem. `buses/sysfs/devices.ts` finds the chips and converts their units.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import type { Air } from "../../buses/i2c/driver.ts";
 import {
   chooseDevice,
@@ -46,7 +48,7 @@ export class IioDriver implements PolledDriver {
       const part = sameKind.length > 1 ? { part: channel.id } : {};
       try {
         const value = await this.readChannel(this.device, channel);
-        if (typeof value === "string") faults.push({ kind, reason: value });
+        if (typeof value !== "number") faults.push({ kind, reason: value });
         else values.push({ kind, value, ...part });
       } catch (error) {
         faults.push({ kind, reason: explain(name, error) });
@@ -62,7 +64,7 @@ export class IioDriver implements PolledDriver {
     const [fault] = faults;
     if (values.length === 0 && fault !== undefined) {
       this.device = undefined;
-      throw new Error(fault.reason);
+      throw new DiagnosisError(fault.reason);
     }
     return values;
   }
@@ -71,7 +73,7 @@ export class IioDriver implements PolledDriver {
   private async readChannel(
     device: KernelDevice,
     channel: KernelChannel,
-  ): Promise<number | string> {
+  ): Promise<number | Diagnosis> {
     const { kind, file, offsetFile, scaleFile, faultFiles } = channel;
     const { name } = device;
     const read = (fileName: string) => this.files.read(`${device.folder}/${fileName}`);
@@ -93,9 +95,9 @@ export class IioDriver implements PolledDriver {
   }
 }
 
-function explain(name: string, error: unknown): string {
-  const { code, message } = error as NodeJS.ErrnoException;
+function explain(name: string, error: unknown): Diagnosis {
+  const { code } = error as NodeJS.ErrnoException;
   if (code === "ENOENT" || code === "ENODEV") return diagnose("chip-gone", { name });
-  if (code === undefined) return message;
+  if (code === undefined) return diagnosisOfError(error);
   return diagnose("chip-silent", { name, error: code });
 }

@@ -1,7 +1,8 @@
 // Section numbers refer to Sensirion's "Interface Description SCD30 Sensor Module", version 1.0.
 
 import { diagnose } from "#base/problems/diagnoses";
-import { messageOf } from "#base/time/deadline";
+import { codesOf, DiagnosisError } from "#base/problems/diagnosis";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import type { Millis } from "#base/time/time";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import { I2cError } from "../../buses/i2c/port.ts";
@@ -82,7 +83,7 @@ export class Scd30Driver implements PolledDriver {
     try {
       return await this.measureChip();
     } catch (error) {
-      throw isClockStretching(error) ? new Error(diagnose("scd30-bus-too-fast")) : error;
+      throw isClockStretching(error) ? new DiagnosisError(diagnose("scd30-bus-too-fast")) : error;
     }
   }
 
@@ -127,7 +128,7 @@ export class Scd30Driver implements PolledDriver {
   /** A sample consists of three 32-bit floats (1.5). A chip without data sends NaN. */
   private async readSample(): Promise<readonly Measurement[]> {
     if (!(await this.chip.waitForData(IS_READY))) {
-      throw new Error(diagnose("air-sensor-no-data", { name: "SCD30" }));
+      throw new DiagnosisError(diagnose("air-sensor-no-data", { name: "SCD30" }));
     }
 
     const bytes = await this.chip.readBytes(READ, 6);
@@ -146,5 +147,5 @@ export class Scd30Driver implements PolledDriver {
 function isClockStretching(error: unknown): boolean {
   if (error instanceof I2cError) return error.reason === "timeout";
 
-  return messageOf(error) === diagnose("i2c-checksum");
+  return codesOf(diagnosisOfError(error))?.code === "i2c-checksum";
 }

@@ -2,6 +2,7 @@
 // and humidity at the chip. Section and table numbers refer to the datasheet.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { DiagnosisError } from "#base/problems/diagnosis";
 import type { Millis } from "#base/time/time";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import { findPressure, SensirionChip } from "../../buses/i2c/sensirion.ts";
@@ -111,7 +112,8 @@ export class Scd4xDriver implements PolledDriver {
   }
 
   private async sample(): Promise<number[]> {
-    if (!(await this.chip.waitForData(IS_READY))) throw new Error(diagnose("scd4x-no-data"));
+    if (!(await this.chip.waitForData(IS_READY)))
+      throw new DiagnosisError(diagnose("scd4x-no-data"));
 
     return this.chip.readWords(READ, 3);
   }

@@ -2,6 +2,7 @@
 // those of Sensirion's own drivers, sensirion-i2c-sen5x 0.1.1 and sensirion-i2c-sen66 1.3.1.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
 import type { Clock, Millis } from "#base/time/time";
 import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver.ts";
 import {
@@ -129,7 +130,8 @@ abstract class SenDriver implements PolledDriver {
     // A module without a product name is trusted to be what it was added as.
     const model = (await readText(chip, READ_PRODUCT_NAME)) || family.name;
     this.kinds = family.models.get(model) ?? [];
-    if (this.kinds.length === 0) throw new Error(diagnose("air-sensor-other-model", { model }));
+    if (this.kinds.length === 0)
+      throw new DiagnosisError(diagnose("air-sensor-other-model", { model }));
 
     // After a crash, the module is still measuring, and would refuse the settings and the start.
     await chip.send(STOP, family.stopMs).catch(ignoreRefusal);
@@ -149,7 +151,7 @@ abstract class SenDriver implements PolledDriver {
 
     await this.updatePressure();
     if (!(await chip.waitForData(IS_READY))) {
-      throw new Error(diagnose("air-sensor-no-data", { name }));
+      throw new DiagnosisError(diagnose("air-sensor-no-data", { name }));
     }
     const bytes = await chip.readBytes(readCommand, words);
     const [, status = 0] = await chip.readWords(READ_STATUS, 2);
@@ -217,7 +219,7 @@ function decodeField(bytes: Buffer, kind: Field): Measurement | undefined {
   return raw === UNKNOWN || raw < min ? undefined : { kind, value: raw / scale };
 }
 
-function explainMissing(name: string, kind: Field): string {
+function explainMissing(name: string, kind: Field): Diagnosis {
   if (kind === "pm25") return diagnose("air-sensor-no-dust", { name });
 
   return diagnose("air-sensor-incomplete", { name });

@@ -2,6 +2,8 @@
 // the kernel's files.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import type { SensorFiles } from "../../buses/sysfs/port.ts";
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 
@@ -26,12 +28,12 @@ export class W1Driver implements PolledDriver {
   async measure(): Promise<readonly Measurement[]> {
     const id = this.wanted ?? (await this.findOnlyThermometer());
     const text = await this.files.read(`${ROOT}/${id}/w1_slave`).catch((error: unknown) => {
-      throw new Error(explain(id, error));
+      throw new DiagnosisError(explain(id, error));
     });
 
     const milli = parse(id, text);
     if (milli === POWER_ON_MILLI) {
-      throw new Error(diagnose("w1-lost-power", { id }));
+      throw new DiagnosisError(diagnose("w1-lost-power", { id }));
     }
     return [{ kind: "temperature", value: milli / 1_000 }];
   }
@@ -40,10 +42,10 @@ export class W1Driver implements PolledDriver {
     const found = await w1Thermometers(this.files);
     const [first, second] = found;
     if (first === undefined) {
-      throw new Error(diagnose("w1-none"));
+      throw new DiagnosisError(diagnose("w1-none"));
     }
     if (second !== undefined) {
-      throw new Error(diagnose("w1-several", { found: found.join(", ") }));
+      throw new DiagnosisError(diagnose("w1-several", { found: found.join(", ") }));
     }
     return first;
   }
@@ -56,13 +58,15 @@ function parse(id: string, text: string): number {
   // A response of all zeros has a valid checksum, but means a short to ground rather than 0 °C.
   const isBlank = /^(00 ){9}/.test(text);
   if (check !== "YES" || milli === undefined || isBlank) {
-    throw new Error(diagnose("w1-checksum", { id }));
+    throw new DiagnosisError(diagnose("w1-checksum", { id }));
   }
   return Number(milli);
 }
 
-function explain(id: string, error: unknown): string {
-  const { code, message } = error as NodeJS.ErrnoException;
+function explain(id: string, error: unknown): Diagnosis {
+  const { code } = error as NodeJS.ErrnoException;
   if (code === "ENOENT" || code === "ENODEV") return diagnose("chip-gone", { name: id });
-  return code === undefined ? message : diagnose("chip-silent", { name: id, error: code });
+  return code === undefined
+    ? diagnosisOfError(error)
+    : diagnose("chip-silent", { name: id, error: code });
 }

@@ -1,16 +1,28 @@
 // Detects readings that can't be trusted: impossible values, sudden spikes, and values that never
 // change. `FilteredSensor` runs these checks before the filters.
 
+import { diagnose } from "#base/problems/diagnoses";
+import type { CodedDiagnosis } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
 import { isPlausible, KINDS, type Kind, UNITS } from "#base/readings/kind";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** Returns an explanation if the value is outside its kind's range, or undefined if it's inside. */
-export function whyImpossible(kind: Kind, value: number): string | undefined {
+export function whyImpossible(kind: Kind, value: number): CodedDiagnosis | undefined {
   if (isPlausible(kind, value)) return undefined;
+  return diagnoseImpossible("value-sent-impossible", kind, value);
+}
+
+/** Explains that a value, which a sensor measured or someone sent, is outside its kind's range. */
+export function diagnoseImpossible(
+  code: "value-impossible" | "value-sent-impossible",
+  kind: Kind,
+  value: number,
+): CodedDiagnosis {
   const { min, max, unit } = KINDS[kind];
-  const range = `from ${min} to ${max} ${UNITS[unit].symbol}`.trim();
-  return `${Number(value.toPrecision(6))} is not a possible ${kind} (${range})`;
+  const withUnit = (amount: number) =>
+    `${Number(amount.toPrecision(6))} ${UNITS[unit].symbol}`.trim();
+  return diagnose(code, { kind, value: withUnit(value), min, max: withUnit(max) });
 }
 
 /**

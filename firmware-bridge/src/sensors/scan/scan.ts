@@ -3,8 +3,10 @@
 // wrong chip could switch a relay. See "Drivers" in docs/internals/devices.md.
 
 import { diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, DiagnosisError } from "#base/problems/diagnosis";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import { DEVICE_NAME_LENGTH_MAX } from "#base/readings/reading";
-import { messageOf, pause } from "#base/time/deadline";
+import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
 import type { Hardware } from "../../buses/hardware.ts";
@@ -35,7 +37,7 @@ export interface ScannedDevice {
   /** For example `i2c-1 0x76` or `spi0.1`. */
   readonly where: string;
   /** A description for the user. If there are no `settings`, it also says what to do. */
-  readonly what: string;
+  readonly what: Diagnosis;
   /** The settings for adding it as a device, except `pi`. Omitted if there is no driver for it. */
   readonly settings?: Readonly<Record<string, string | number>>;
   /** All values of the `device` or `path` setting that refer to this hardware. */
@@ -133,7 +135,7 @@ async function scanBuses({ files, i2c }: Hardware, timers: Timers, inUse: readon
       const addresses = new Set(used.map(({ address }) => address));
       chips.set(number, await scanI2c(number, { bus: i2c(number), timers }, addresses));
     } catch (error) {
-      found.push({ where: `i2c-${number}`, what: messageOf(error), use: "not" });
+      found.push({ where: `i2c-${number}`, what: diagnosisOfError(error), use: "not" });
     }
   }
 
@@ -180,7 +182,7 @@ function toScannedDevice(
 /** A chip that answers at an address. */
 interface ScannedI2cChip {
   readonly address: number;
-  readonly chip: string;
+  readonly chip: Diagnosis;
   /** The platform that recognised it. */
   readonly known?: { readonly platform: PlatformName; readonly match: "certain" | "likely" };
   /** For a chip that needs a kernel driver, its part of the `dtoverlay=i2c-sensor,...` line. */
@@ -197,7 +199,7 @@ const RESERVED = [0x07, 0x06, 0x05] as const;
 const HUMIDITY_ADDRESS = 0x40;
 
 /** Sensors that we can only guess from their fixed address, because no id can be read safely. */
-const BY_ADDRESS = new Map<number, { readonly chip: string; readonly overlay: string }>([
+const BY_ADDRESS = new Map<number, { readonly chip: Diagnosis; readonly overlay: string }>([
   [0x18, { chip: "MCP9808", overlay: "jc42" }],
   [0x38, { chip: diagnose("found-aht"), overlay: "aht10" }],
   [0x58, { chip: "SGP30", overlay: "sgp30" }],
@@ -219,7 +221,7 @@ async function scanI2c(
     ? (address: number) => bus.probe(address)
     : (address: number) => bus.read(address, 1);
   if (!canProbe && (await answersAtReserved(ask))) {
-    throw new Error(diagnose("i2c-answers-everywhere", { bus: i2cBus }));
+    throw new DiagnosisError(diagnose("i2c-answers-everywhere", { bus: i2cBus }));
   }
 
   for (let address = I2C_ADDRESS_MIN; address <= I2C_ADDRESS_MAX; address++) {

@@ -1,13 +1,16 @@
 // The errors that explain why a line of text couldn't be parsed into readings.
 
-import { type DiagnosisCode, diagnose, kindName } from "../../problems/diagnoses.ts";
+import { type DiagnosisCode, diagnose } from "../../problems/diagnoses.ts";
+import type { CodedDiagnosis, Diagnosis } from "../../problems/diagnosis.ts";
 import { err, type Result } from "../../result.ts";
 import { type Kind, UNITS, unitOf } from "../kind.ts";
 
 export interface LineError {
   readonly code: DiagnosisCode;
-  /** Complete sentences that say what to do. `diagnosisIn` can translate them. */
+  /** Complete sentences that say what to do, in English. */
   readonly message: string;
+  /** The same explanation in a form that can be translated. */
+  readonly diagnosis: Diagnosis;
   /** The kind of reading that is affected, if it is known. */
   readonly kind: Kind | undefined;
 }
@@ -15,16 +18,17 @@ export interface LineError {
 const QUOTE_LENGTH_MAX = 48;
 
 /** Writes an explanation that quotes `text`, shortened and without control characters. */
-export function explainLine(code: DiagnosisCode, text: string, kind?: Kind): string {
+export function explainLine(code: DiagnosisCode, text: string, kind?: Kind): CodedDiagnosis {
   return diagnose(code, {
     text: text.slice(0, QUOTE_LENGTH_MAX).replace(/\p{C}/gu, " "),
-    ...(kind && { kind: kindName(kind, "en"), unit: UNITS[unitOf(kind)].symbol || "index" }),
+    ...(kind && { kind, unit: UNITS[unitOf(kind)].symbol || "index" }),
   });
 }
 
 /** Returns a failed result whose message quotes the offending `text`. */
 export function refuse(code: DiagnosisCode, text = "", kind?: Kind): Result<never, LineError> {
-  return err({ code, message: explainLine(code, text, kind), kind });
+  const diagnosis = explainLine(code, text, kind);
+  return err({ code, message: diagnosis.text, diagnosis, kind });
 }
 
 /**

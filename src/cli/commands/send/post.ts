@@ -56,7 +56,9 @@ async function addMissingSensor(cli: Cli, reading: SentReading, roomName: string
 
   // Validate the reading first, so that a typo doesn't leave an unused sensor and room behind.
   const measured = valueAndAge(reading, Date.now());
-  const mistake = measured.ok ? whyImpossible(kind, Number(measured.value.value)) : measured.error;
+  const mistake = measured.ok
+    ? whyImpossible(kind, Number(measured.value.value))?.text
+    : measured.error;
   if (mistake !== undefined) throw new ApiError(422, mistake);
 
   const rooms = await roomsInUse(cli);

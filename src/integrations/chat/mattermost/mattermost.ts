@@ -12,6 +12,7 @@ import { type HttpReply, reasonOf, request } from "#base/http-request";
 import { systemAuthorities } from "#base/network/authorities";
 import { proxyUrlFor } from "#base/network/proxy";
 import { diagnose } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { parseJson } from "#base/text/json";
 import { SECOND_MS } from "#base/time/time";
 import type { MattermostSettings } from "#config/integrations/mattermost";
@@ -125,7 +126,7 @@ class Mattermost extends ChatBot {
     }, PING_MS);
 
     const cancelTimeout = this.context.timers.set(OPEN_MS_MAX, () => socket.terminate());
-    let reason = diagnose("server-closed");
+    let reason: Diagnosis = diagnose("server-closed");
     socket.on("error", (error) => {
       reason = reasonOf(error);
     });
@@ -133,7 +134,7 @@ class Mattermost extends ChatBot {
       isAlive = true;
     });
 
-    const lost = new Promise<string>((resolve) => {
+    const lost = new Promise<Diagnosis>((resolve) => {
       socket.on("close", () => {
         tunnel.abort();
         clearInterval(ping);

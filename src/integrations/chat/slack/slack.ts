@@ -11,6 +11,7 @@ import * as v from "valibot";
 import { reasonOf } from "#base/http-request";
 import { createDispatcher } from "#base/network/dispatcher";
 import { type DiagnosisCode, diagnose } from "#base/problems/diagnoses";
+import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
 import { parseJson } from "#base/text/json";
 import { pause } from "#base/time/deadline";
 import { SECOND_MS } from "#base/time/time";
@@ -139,8 +140,8 @@ class Slack extends ChatBot {
     this.guardAgainstInvalidFrames(socket);
     socket.on("slack_event", (event: SlackEvent) => this.receive(event));
 
-    const lost = new Promise<string>((resolve) => {
-      socket.on("disconnected", () => resolve("Slack closed the connection"));
+    const lost = new Promise<Diagnosis>((resolve) => {
+      socket.on("disconnected", () => resolve(diagnose("server-closed")));
     });
     const close = async () => {
       await Promise.race([socket.disconnect(), lost, pause(timers, SECOND_MS)]);
@@ -167,7 +168,7 @@ class Slack extends ChatBot {
       if (!isEnvelope(data)) return counters.warn("invalid frame from Slack", "");
       for (const handler of handlers) {
         Promise.resolve(handler(data, isBinary)).catch((error: unknown) =>
-          counters.warn("invalid frame from Slack", reasonOf(error)),
+          counters.warn("invalid frame from Slack", englishOf(reasonOf(error))),
         );
       }
     });

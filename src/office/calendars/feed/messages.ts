@@ -2,6 +2,7 @@
 // times in milliseconds.
 
 import type { DiagnosisCode } from "#base/problems/diagnoses";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import type { Result } from "#base/result";
 import type { Millis } from "#base/time/time";
 
@@ -42,7 +43,7 @@ export interface FeedContent {
  * The content is null if the ETag shows that the feed hasn't changed. An error says what is wrong
  * and what to do, and never contains the feed's secret address.
  */
-export type FeedAnswer = Result<FeedContent | null>;
+export type FeedAnswer = Result<FeedContent | null, Diagnosis>;
 
 /**
  * The child process's output. It describes a failure with a code and values rather than a sentence,
@@ -52,5 +53,5 @@ export type ReaderAnswer = Result<FeedContent | null, ReaderFailure>;
 
 interface ReaderFailure {
   readonly code: DiagnosisCode;
-  readonly [figure: string]: string | number;
+  readonly [figure: string]: Diagnosis | number;
 }

@@ -94,8 +94,12 @@ const answer: ReaderAnswer = !URL.canParse(address)
   ? err({ code: "calendar-invalid-address" })
   : await read(new URL(address)).catch((error): ReaderAnswer => {
       // Only a proxy failure's message is safe to show. Others can contain the secret address.
-      const { code = error instanceof ProxyFailure ? error.message : "an invalid answer" } = error;
-      const reason = signal.aborted ? "no answer in time" : reasonOf({ code });
+      if (signal.aborted) return err({ code: "calendar-timeout" });
+
+      const isFromProxy = error instanceof ProxyFailure;
+      if (!isFromProxy && error.code === undefined) return err({ code: "calendar-bad-response" });
+
+      const reason = isFromProxy ? error.diagnosis : reasonOf({ code: error.code });
       return err({ code: "calendar-unreachable", reason });
     });
 process.stdout.write(JSON.stringify(answer), () => process.exit());

@@ -4,7 +4,9 @@
 // table (the ARP cache), and has the results published to the other Pis.
 
 import { groupBy } from "#base/group-by";
+import type { Diagnosis } from "#base/problems/diagnosis";
 import { type Fault, fault } from "#base/problems/fault";
+import { diagnosisOfError } from "#base/problems/fault-error";
 import type { Service } from "#base/service";
 import { messageOf } from "#base/time/deadline";
 import { HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -50,7 +52,7 @@ export class HostScan implements Service {
   private reading: Promise<void> | undefined;
   /** The neighbour table as it was last read. */
   private table: readonly Neighbour[] = [];
-  private error: string | undefined;
+  private error: Diagnosis | undefined;
   private startedMs: Millis = 0;
   private readMs: Millis = -Infinity;
   private chosenMs: Millis = -Infinity;
@@ -238,8 +240,8 @@ export class HostScan implements Service {
       this.table = table;
       this.error = undefined;
     } catch (error) {
-      this.error = messageOf(error);
-      log.write("warn", "couldn't read the neighbour table", { error: this.error });
+      this.error = diagnosisOfError(error);
+      log.write("warn", "couldn't read the neighbour table", { error: messageOf(error) });
     }
 
     const routers = await networks.routers();

@@ -2,10 +2,12 @@
 // message and the values in it. Nothing is stored.
 
 import type { BrokerText, DeviceBroker } from "#base/device-broker";
+import type { Fault } from "#base/problems/fault";
+import { deviceFault, faultOfError } from "#base/problems/fault-error";
+import { problemSentence } from "#base/problems/sentence";
 import { isBooleanKind, unitOf } from "#base/readings/kind";
 import { readCurrentLine } from "#base/readings/lines/current";
 import type { LineOptions } from "#base/readings/lines/read-line";
-import { messageOf } from "#base/time/deadline";
 import { MINUTE_MS } from "#base/time/time";
 import type { DiscoveryDeps } from "#firmware-bridge/mqtt/discovery";
 import { whyImpossible } from "#firmware-bridge/sensors/filters/plausibility";
@@ -30,25 +32,26 @@ export class TopicPreviews {
 
   async preview(topic: string, options: LineOptions): Promise<TopicPreviewDocument> {
     const watch = this.watch(topic);
-    const failure = await watch.broker.connect().then(() => null, messageOf);
-    if (failure !== null || watch.last === undefined) {
-      return { message: null, retained: false, values: [], problem: failure };
+    const failure = await watch.broker.connect().then(() => undefined, faultOfError);
+    if (failure !== undefined || watch.last === undefined) {
+      return describeEmptyPreview(failure);
     }
 
     const { text, isRetained } = watch.last;
     const last = { message: text.slice(0, SHOWN_LENGTH_MAX), retained: isRetained };
     const read = readCurrentLine(text, options, this.deps.clock.wallMs());
-    if (!read.ok) return { ...last, values: [], problem: read.error.message };
+    if (!read.ok)
+      return { ...last, values: [], ...describeFault(deviceFault(read.error.diagnosis)) };
 
     const values = read.value.map(({ written: { kind }, value }) => ({
       kind,
       value: isBooleanKind(kind) ? value === 1 : value,
       unit: unitOf(kind),
     }));
-    const [problem = null] = values.flatMap(
+    const [impossible] = values.flatMap(
       (reading) => whyImpossible(reading.kind, Number(reading.value)) ?? [],
     );
-    return { ...last, values, problem };
+    return { ...last, values, ...describeFault(impossible && deviceFault(impossible)) };
   }
 
   stop(): void {
@@ -85,4 +88,13 @@ export class TopicPreviews {
     watch?.broker.close();
     this.watches.delete(topic);
   }
+}
+
+/** Returns the preview of a topic without a message, with the fault that explains it, if any. */
+export function describeEmptyPreview(fault: Fault | undefined): TopicPreviewDocument {
+  return { message: null, retained: false, values: [], ...describeFault(fault) };
+}
+
+function describeFault(fault: Fault | undefined) {
+  return fault === undefined ? { problem: null } : { problem: problemSentence(fault, "en"), fault };
 }

@@ -4,6 +4,7 @@
 
 import { type NodeId, splitAddress } from "#base/id";
 import { parseMac } from "#base/mac";
+import { englishOf } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { sample } from "#base/random";
 import { isPlausible } from "#base/readings/kind";
@@ -203,7 +204,7 @@ export class WifiDiscovery {
     });
 
     return results.flatMap(({ name: what, settings, values = [], needsPassword = false }) => {
-      const name = what.slice(0, DEVICE_NAME_LENGTH_MAX);
+      const name = englishOf(what).slice(0, DEVICE_NAME_LENGTH_MAX);
       const found = {
         what,
         where: address,
