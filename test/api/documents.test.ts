@@ -26,6 +26,7 @@ test("a reading has the documented fields, and marks simulated values", () => {
   const document = readingDocument(reading({ kind: "co2", value: 700, simulated: true }));
   assert.deepEqual(document, {
     node: idOf(1),
+    node_name: "kitchen-pi",
     sensor: "kitchen-pi/climate",
     device: "climate",
     channel: "co2",

@@ -29,6 +29,7 @@ const reading = (value: number | boolean, unit: string) => ({
   device: "box",
   channel: unit === "degC" ? "temperature" : "motion",
   node: ME,
+  node_name: "lab-pi",
   at: "2026-11-21T08:00:00.000Z",
   age_s: 3,
   stale: false,
