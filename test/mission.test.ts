@@ -43,7 +43,7 @@ test("three Pis find each other, agree on the office, and survive a crash", asyn
   await untilAllSay(all, true, (pi) => readLab(pi, "motion"));
 
   step("Ana registers her phone, and the router reports it. All Pis agree that Ana is in.");
-  await kitchen.send("PUT", `/v1/people/Ana/devices/${PHONE}`);
+  await kitchen.send("PUT", `/v1/people/Ana/hosts/${PHONE}`);
   await reportHosts(hall, [`${PHONE} 192.0.2.10`, `${PRINTER} 192.0.2.20`]);
   await untilAllSay(all, "Ana", listWhoIsIn);
 

@@ -42,7 +42,7 @@ export async function measure(): Promise<void> {
 }
 
 async function exportWeek(pi: Pi): Promise<void> {
-  const url = `${pi.api}/v1/history?kind=temperature&from=-7d&step=${STEP_MINUTES}m`;
+  const url = `${pi.api}/v1/history/rooms?kind=temperature&from=-7d&step=${STEP_MINUTES}m`;
   const text = await (await fetch(url, { headers: { accept: "text/csv" } })).text();
   if (text.split("\n").length < (ROOMS * WEEK_MS) / (STEP_MINUTES * MINUTE_MS))
     throw new Error(`Rows are missing in the export: ${text.slice(0, 200)}`);

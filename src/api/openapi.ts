@@ -226,7 +226,8 @@ function describeResponses(operation: Operation, convert: Convert): Record<strin
       return [status, { description: answer.says, content: contentOf(answer.returns) }];
     }
     if (Number(status) < 400) {
-      const content = contentOf(operation.returns);
+      const usual = contentOf(operation.returns);
+      const content = operation.offersCsv ? { ...usual, ...contentOf("text/csv") } : usual;
       return [status, { description: answer, headers: successHeaders(operation), content }];
     }
 

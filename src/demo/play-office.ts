@@ -125,7 +125,7 @@ export async function configureOffice(
 
   // Send one request at a time. On a slow computer, the last ones of a burst would time out.
   for (const { mac, person } of phonesOf(office)) {
-    await put(`/v1/people/${encodeURIComponent(person)}/devices/${mac}`);
+    await put(`/v1/people/${encodeURIComponent(person)}/hosts/${mac}`);
   }
   await put(`/v1/network/${PRINTER.mac}`, { name: "Printer", watched: true });
   await put(`/v1/network/${SCREEN.mac}`, { name: "Meeting room screen" });

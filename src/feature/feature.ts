@@ -78,6 +78,8 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
    * @throws `Refused` if a name is ambiguous.
    */
   resolveChanges?(changes: readonly Change[], feature: T, requester: Requester): readonly Change[];
+  /** Returns the keys of the rooms in a place. Only `rooms` defines this. See `place-filter.ts`. */
+  findRooms?(place: PlaceQuery, feature: T): readonly string[];
   /**
    * Removes what a reader may not see from the responses and live lists of all features. It must
    * not modify `document`. A response that is already `Encoded` doesn't pass through here.
@@ -113,6 +115,13 @@ export interface Feature<T = unknown, Context extends FeatureContext = FeatureCo
    * started. Return undefined if the feature isn't available on this node.
    */
   create(context: Context): T | undefined | Promise<T>;
+}
+
+/** A place as a request names it. A room must match all of the parts that are given. */
+export interface PlaceQuery {
+  readonly room?: string | undefined;
+  readonly floor?: string | undefined;
+  readonly building?: string | undefined;
 }
 
 /** The code that creates the first administrator. Only the first Pi has it, until it is used. */

@@ -97,7 +97,7 @@ export const roomKindParameter = v.pipe(
   v.examples(["temperature"]),
 );
 
-export const TIME_PATTERN =
+const TIME_PATTERN =
   "\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?([Zz]|[+-]\\d\\d:\\d\\d)";
 const RFC_3339 = new RegExp(`^${TIME_PATTERN}$`);
 
@@ -117,6 +117,26 @@ export const timeOfRequest = v.pipe(
     "Enter a time such as 2027-01-31T17:00:00Z.",
   ),
   v.transform((text) => parseInstant(text) ?? 0),
+);
+
+/** The fields `from` and `to` of a request. `defaultStart` is a sentence for the documentation. */
+export const periodFields = (defaultStart: string) => ({
+  from: optionalField(
+    textParameter("-6h"),
+    "The start of the period. Use an RFC 3339 time, a date or time in the office's time zone " +
+      `such as 2026-11-21 or 2026-11-21 08:00, or a duration before now such as -6h. ${defaultStart}`,
+  ),
+  to: optionalField(
+    textParameter("-1h"),
+    "The end of the period, in the same formats as `from`. A date includes that whole day. " +
+      "Defaults to now.",
+  ),
+});
+
+export const temperatureUnitParameter = optionalField(
+  v.pipe(v.picklist(["C", "F"], "Use C or F."), v.examples(["C"])),
+  "The temperature unit for sentences and CSV files. Defaults to the setting " +
+    "`office.temperature_unit`. Numbers in JSON are always in °C.",
 );
 
 /** A query parameter that turns something on or off. */

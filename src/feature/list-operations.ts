@@ -3,7 +3,7 @@
 
 import * as v from "valibot";
 import { described, list, textParameter } from "./fields.ts";
-import { type Call, type Operation, operation, Refused } from "./operation.ts";
+import { type Call, type ListFilter, type Operation, operation, Refused } from "./operation.ts";
 
 /** Describes a list that anyone with the "view" role can fetch. */
 interface ListDeclaration<T, S extends v.GenericSchema> {
@@ -11,6 +11,7 @@ interface ListDeclaration<T, S extends v.GenericSchema> {
   readonly summary: string;
   /** The schema of one item. */
   readonly schema: S;
+  readonly filters?: NoInfer<readonly ListFilter<v.InferOutput<S>>[]>;
   readonly item: {
     readonly summary: string;
     /** The field that identifies an item. It also names the parameter in the path. */
@@ -34,11 +35,12 @@ export function listOperations<T, S extends v.GenericSchema>(
   const { path, summary, item } = declared;
   const { field, example, versionOf } = item;
   const schema: v.GenericSchema = declared.schema;
+  const filters = (declared.filters ?? []) as readonly ListFilter<unknown>[];
   const parameter = described(textParameter(example), `The \`${field}\` of an item in the list.`);
   const notFoundMessage = `Nothing was found for this ${field === "id" ? "ID" : field}.`;
 
   return [
-    operation({ at: `GET ${path}`, summary, returns: list(schema), run: declared.read }),
+    operation({ at: `GET ${path}`, summary, returns: list(schema), filters, run: declared.read }),
     operation({
       at: `GET ${path}/{${field}}`,
       summary: item.summary,

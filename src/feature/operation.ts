@@ -2,7 +2,7 @@
 // and `src/api` derives the routing, the permission checks, the input validation and
 // `/openapi.json` from those declarations.
 
-import type * as v from "valibot";
+import * as v from "valibot";
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import type { Caller, Need } from "./caller.ts";
@@ -63,8 +63,21 @@ export function encodedJson(text: string, status = 200): Encoded {
   return new Encoded("application/json", `${text}\n`, { status });
 }
 
+/** Query parameters that narrow down a list. Many lists share one filter, such as `placeFilter`. */
+export interface ListFilter<Item> {
+  readonly parameters: v.ObjectEntries;
+  /** Describes the statuses with which `apply` can refuse a request. */
+  readonly answers?: Readonly<Record<number, string>>;
+  readonly apply: <Listed extends Item>(
+    items: readonly Listed[],
+    query: Readonly<Record<string, string>>,
+    context: FeatureContext,
+  ) => readonly Listed[];
+}
+
 type Schema = v.GenericSchema;
 type Parsed<S> = S extends Schema ? v.InferOutput<S> : undefined;
+type ItemOf<R> = Parsed<R> extends readonly (infer Item)[] ? Item : never;
 type Returned<R> = R extends Schema
   ? v.InferOutput<R> | Encoded
   : R extends string
@@ -101,6 +114,8 @@ interface Description<P, Q, B, R> {
    * response has no body.
    */
   readonly returns?: R;
+  /** Set this if `run` responds with CSV to a request that has the header `Accept: text/csv`. */
+  readonly offersCsv?: true;
   /**
    * Describes each HTTP status for `/openapi.json`. The lowest status below 400 is sent on success.
    * If none is listed, that status is 200, or 204 for a response without a body. Statuses from 400
@@ -149,6 +164,8 @@ export function operation<
 >(
   declared: Place &
     Description<P, Q, B, R> & {
+      /** Filters for the array that `run` returns. Their parameters are added to `query`. */
+      readonly filters?: NoInfer<readonly ListFilter<ItemOf<R>>[]>;
       /** Handles the request. Returns the response, or throws `Refused`. */
       run(
         call: Call<Parsed<P>, Parsed<Q>, Parsed<B>>,
@@ -165,11 +182,25 @@ export function operation<
       versionOf?(call: NoInfer<Call<Parsed<P>>>, feature: T): unknown;
     },
 ): Operation<T> {
-  const { at, needs = "view", answers = {}, returns } = declared;
+  const { at, needs = "view", answers = {}, returns, filters = [] } = declared;
   const [method = "", path = ""] = at.split(" ");
 
   const [lowest = 400] = Object.keys(answers).map(Number);
   const defaultStatus = returns === undefined ? 204 : 200;
   const status = lowest < 400 ? lowest : defaultStatus;
-  return { ...declared, method, path, needs, status } as Operation<T>;
+  const unfiltered = { ...declared, method, path, needs, status } as Operation<T>;
+  return filters.reduce<Operation<T>>(addFilter, unfiltered);
+}
+
+/** The filter only sees what `run` returns, so it can't reveal an item that `run` withholds. */
+function addFilter<T, Item>(listing: Operation<T>, filter: ListFilter<Item>): Operation<T> {
+  return {
+    ...listing,
+    query: v.strictObject({ ...listing.query?.entries, ...filter.parameters }),
+    answers: { ...filter.answers, ...listing.answers },
+    async run(call, feature) {
+      const items = (await listing.run(call, feature)) as readonly Item[];
+      return filter.apply(items, call.query as Record<string, string>, call.context);
+    },
+  };
 }

@@ -115,10 +115,13 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       kind: deviceKind,
       from: optional(
         v.string(),
-        "The start, as an RFC 3339 time or as a duration before `to`, such as -7d. Defaults " +
-          "to -24h.",
+        "The start, as an RFC 3339 time, a date or a duration before now such as -7d. Defaults " +
+          "to 24 hours before `to`.",
       ),
-      to: optional(v.string(), "The end, as an RFC 3339 time. Defaults to now."),
+      to: optional(
+        v.string(),
+        "The end, as an RFC 3339 time or an inclusive date. Defaults to now.",
+      ),
     }),
     async run({ room = "", device = "", kind, from = "", to = "" }, api) {
       if (room === "" && device === "") throw new Error("Specify a room or a device.");
@@ -135,7 +138,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
     input: v.strictObject({ offset }),
     async run(input, api) {
       const people = await api.get("/v1/people", list(personSchema));
-      const rows = people.map(({ devices: _, ...person }) => person);
+      const rows = people.map(({ hosts: _, ...person }) => person);
       const inside = rows.filter((row) => row.in === true);
       const unknown = rows.filter((row) => row.in === null);
       const away = rows.filter((row) => row.in === false);

@@ -24,11 +24,11 @@ const ROUTINE: Readonly<Record<string, string>> = {
   "POST /v1/network/sightings": "Routers report their hosts all day.",
   "POST /v1/me/request": "It only concerns the caller's own phone, which is personal data.",
   "DELETE /v1/me": "It only concerns the caller's own phone, which is personal data.",
-  "POST /v1/import-preview": "It stores nothing.",
+  "POST /v1/imports/preview": "It stores nothing.",
   "POST /v1/import-uploads": "An import only takes effect when it is finished.",
   "POST /v1/import-uploads/{id}/readings": "An import only takes effect when it is finished.",
-  "POST /v1/rules/try": "It only replays the history.",
-  "POST /v1/thermostats/{room}/try": "It only replays the history.",
+  "POST /v1/rules/preview": "It only replays the history.",
+  "POST /v1/thermostats/{room}/preview": "It only replays the history.",
 };
 /** Its tools only read, which `test/mcp/tools.slow.test.ts` checks. */
 const MCP = "POST /mcp";
@@ -140,10 +140,10 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   for (const body of [{ mode: "heat" }, { comfort: 22 }, { preset: "eco" }]) {
     await step("PATCH /v1/thermostats/{room}", ["lab"], body);
   }
-  await step("POST /v1/thermostats/{room}/try", ["lab"], {
+  await step("POST /v1/thermostats/{room}/preview", ["lab"], {
     kind: "heating",
     comfort: 20,
-    for: "1d",
+    from: "-1d",
   });
   await step("PUT /v1/actuators/{room}/{actuator}", ["lab", "heater"], {
     state: "on",
@@ -159,14 +159,14 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("PUT /v1/plan/places/{room}", ["lab"], { x: 0.2, y: 0.5 });
   await step("DELETE /v1/plan/places/{room}", ["lab"]);
   const calendar = { address: "https://127.0.0.1:1/lab.ics" };
-  await step("POST /v1/calendars/check", [], calendar);
+  await step("POST /v1/calendars/preview", [], calendar);
   await step("PUT /v1/calendars/{room}", ["lab"], calendar);
   await step("DELETE /v1/calendars/{room}", ["lab"]);
 
-  await step("PUT /v1/people/{person}/devices/{mac}", ["Ana", MAC]);
-  await step("DELETE /v1/people/{person}/devices/{mac}", ["Ana", MAC]);
-  await step("PUT /v1/people/{person}/devices/{mac}", ["Ana", MAC]);
-  await step("PUT /v1/people/{person}", ["Ana"], { name: "Anabela" });
+  await step("PUT /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);
+  await step("DELETE /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);
+  await step("PUT /v1/people/{person}/hosts/{mac}", ["Ana", MAC]);
+  await step("PATCH /v1/people/{person}", ["Ana"], { name: "Anabela" });
   await step("DELETE /v1/people/{person}", ["Anabela"]);
   await step("PUT /v1/network/{mac}", [MAC], { name: "Printer" });
   await step("PATCH /v1/network/{mac}", [MAC], { watched: true });
@@ -182,7 +182,7 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("PUT /v1/devices/{id}", [device.id], { platform: "push", name: "Sill", room: "lab" });
   await step("PATCH /v1/devices/{id}", [device.id], { offsets: { temperature: -0.5 } });
   await step("DELETE /v1/devices/{id}", [device.id]);
-  await step("POST /v1/import-preview", [], { rooms: ["lab"] });
+  await step("POST /v1/imports/preview", [], { rooms: ["lab"] });
   const upload = await step("POST /v1/import-uploads", [], { name: "lab.csv" });
   const start = new Date(lab.context.clock.wallMs() - MINUTE_MS).toISOString();
   const past = { room: "lab", kind: "co2", interval_s: 60, start, offsets_s: [0], values: [500] };
@@ -198,11 +198,11 @@ test("every change is audited or routine, and no limited token reaches elsewhere
   await step("PUT /v1/rules/{id}", [rule.id], { ...RULE, above: 1_300 });
   await step("PATCH /v1/rules/{id}", [rule.id], { above: 1_100 });
   await step("DELETE /v1/rules/{id}", [rule.id]);
-  await step("POST /v1/device-scan", []);
-  await step("POST /v1/rules/try", [], {
+  await step("POST /v1/discovered-devices/scan", []);
+  await step("POST /v1/rules/preview", [], {
     room: "lab",
     rule: { kind: "co2", above: 900, switch: "ventilation" },
-    for: "1d",
+    from: "-1d",
   });
   await step("GET /v1/office-file");
   await step("PUT /v1/office-file", [], { presence: { away_after: "20min" } });

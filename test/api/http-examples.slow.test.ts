@@ -59,8 +59,8 @@ test("the HTTP API reference has a working example for every operation", async (
   for (const path of Object.keys(paths)) {
     const { headers } = await fetch(url + path.replaceAll(/\{\w+\}/g, "x"), { method: "OPTIONS" });
     const allowed = (headers.get("allow") ?? "").split(", ").filter((method) => method !== "HEAD");
-    // A path can match several routes. For example, /v1/calendars/check is also the calendar of a
-    // room that is called "check".
+    // A path can match several routes. For example, /v1/calendars/preview is also the calendar of a
+    // room that is called "preview".
     const known = Object.entries(paths)
       .filter(([other]) => new RegExp(`^${other.replaceAll(/\{\w+\}/g, "[^/]+")}$`).test(path))
       .flatMap(([, methods]) => Object.keys(methods).map((method) => method.toUpperCase()));
@@ -82,7 +82,7 @@ test("the HTTP API reference has a working example for every operation", async (
 function isExpected(request: string, { status, body }: Reply): boolean {
   if (/This path doesn't exist/.test(body)) return false;
   if (Object.hasOwn(REFUSALS, request)) return status === REFUSALS[request];
-  if (request === "POST /v1/calendars/check") return /can't read the calendar/.test(body);
+  if (request === "POST /v1/calendars/preview") return /can't read the calendar/.test(body);
   // These requests only succeed when they come from the person's own phone.
   if (request.includes("{person}")) {
     return /^$|phone or laptop|on your network|own personal|No one is registered/.test(body);

@@ -74,7 +74,7 @@ test("a report is delivered even if it takes longer than the idle timeout", asyn
   const report = await pi.office.wait(reports.complete({}));
   context.mock.method(reports, "complete", () => idle.then(() => report));
 
-  assert.equal((await ask(port, "/v1/report.csv")).status, 200);
+  assert.equal((await ask(port, "/v1/report", { headers: { accept: "text/csv" } })).status, 200);
 });
 
 /** Returns a Pi, and a set that tracks the listeners that subscribe to its changes from now on. */

@@ -106,7 +106,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/thermostats": "read",
   "GET /v1/thermostats/{room}": "read",
   "PATCH /v1/thermostats/{room}": "use",
-  "POST /v1/thermostats/{room}/try": "adminWrite",
+  "POST /v1/thermostats/{room}/preview": "adminWrite",
   "GET /v1/actuators": "read",
   "GET /v1/actuators/{room}/{actuator}": "read",
   "PUT /v1/actuators/{room}/{actuator}": "switch",
@@ -121,15 +121,15 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/bookings": "read",
   "GET /v1/bookings/{room}": "read",
   "DELETE /v1/calendars/{room}": "adminWrite",
-  "POST /v1/calendars/check": "adminWrite",
+  "POST /v1/calendars/preview": "adminWrite",
 
   // People and hosts
   "GET /v1/people": "read",
   "GET /v1/people/{person}": "read",
-  "GET /v1/people/{person}/devices": "person",
-  "PUT /v1/people/{person}/devices/{mac}": "person",
-  "PUT /v1/people/{person}": "person",
-  "DELETE /v1/people/{person}/devices/{mac}": "person",
+  "GET /v1/people/{person}/hosts": "person",
+  "PUT /v1/people/{person}/hosts/{mac}": "person",
+  "PATCH /v1/people/{person}": "person",
+  "DELETE /v1/people/{person}/hosts/{mac}": "person",
   "DELETE /v1/people/{person}": "person",
   "GET /v1/me": "read",
   "DELETE /v1/me": "ownSite",
@@ -162,7 +162,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/imports/{id}": "adminRead",
   "GET /v1/imports/{id}/copies": "adminRead",
   "DELETE /v1/imports/{id}": "adminWrite",
-  "POST /v1/import-preview": "adminWrite",
+  "POST /v1/imports/preview": "adminWrite",
   "POST /v1/import-uploads": "adminWrite",
   "POST /v1/import-uploads/{id}/readings": "adminWrite",
   "POST /v1/import-uploads/{id}/finish": "adminWrite",
@@ -171,7 +171,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "POST /v1/exclusions": "adminWrite",
   "DELETE /v1/exclusions/{id}": "adminWrite",
   "GET /v1/report": "read",
-  "GET /v1/report.csv": "read",
+  "GET /v1/history/rooms": "read",
   "GET /v1/alerts": "read",
   "GET /v1/alerts/{id}": "read",
   "GET /v1/ask": "read",
@@ -187,8 +187,8 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/device-settings": "adminRead",
   "GET /v1/discovered-devices": "adminRead",
   "GET /v1/discovered-devices/{id}": "adminRead",
-  "GET /v1/mqtt-preview": "adminRead",
-  "POST /v1/device-scan": "adminWrite",
+  "GET /v1/mqtt/last-message": "adminRead",
+  "POST /v1/discovered-devices/scan": "adminWrite",
   "GET /v1/platforms": "read",
   "GET /v1/platforms/{name}": "read",
   "GET /v1/nodes/{node}/pins": "read",
@@ -203,7 +203,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "PUT /v1/rules/{id}": "adminWrite",
   "PATCH /v1/rules/{id}": "adminWrite",
   "DELETE /v1/rules/{id}": "adminWrite",
-  "POST /v1/rules/try": "adminWrite",
+  "POST /v1/rules/preview": "adminWrite",
   "GET /v1/office-file": "adminRead",
   "PUT /v1/office-file": "adminWrite",
 
@@ -226,7 +226,7 @@ const WEBSOCKET = {
 
 /** The account in the example of `POST /v1/sessions`. */
 const NORA = { name: "Nora", password: OLIVIA.password };
-const ANAS_PHONE = "/v1/people/Ana/devices/3c:22:fb:01:02:03";
+const ANAS_PHONE = "/v1/people/Ana/hosts/3c:22:fb:01:02:03";
 
 type Caller = Pick<RequestOptions, "socketPath"> & { readonly headers?: Record<string, string> };
 

@@ -12,7 +12,7 @@ const WITHOUT_ITEMS: Readonly<Record<string, string>> = {
   "/v1/history/segments": "This is a report on the stored history.",
   "/v1/nodes/{node}/doctor": "These are the lines of one report.",
   "/v1/nodes/{node}/pins": "This is one drawing of the 40 pins.",
-  "/v1/people/{person}/devices": "Each of these is a host in /v1/network.",
+  "/v1/people/{person}/hosts": "Each of these is a host in /v1/network.",
   "/v1/full-access": "Each of these has an address in the list of its own kind.",
   "/v1/integrations": "This is a summary of /v1/settings.",
   "/v1/prometheus/targets": "Prometheus defines this format.",
@@ -28,7 +28,7 @@ test("every item of a list and every new resource can be fetched individually", 
     "each new resource can be fetched from the URL in its Location header",
     async () => {
       await node.addAdministrator({ name: "Nora", password: OLIVIA.password });
-      await node.send("PUT", "/v1/people/Ana/devices/3c:22:fb:01:02:03");
+      await node.send("PUT", "/v1/people/Ana/hosts/3c:22:fb:01:02:03");
       const lists = [
         "sessions",
         "administrators",

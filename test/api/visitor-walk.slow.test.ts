@@ -154,7 +154,7 @@ test("responses don't reveal whether a hidden person or host exists", async (con
   };
 
   const whileUnknown = await probe();
-  await pi.call(`PUT /v1/people/${PHONE.owner}/devices/${PHONE.mac}`);
+  await pi.call(`PUT /v1/people/${PHONE.owner}/hosts/${PHONE.mac}`);
   pi.see(PHONE.mac, PHONE.ip);
   assert.deepEqual(await probe(), whileUnknown);
   assert.equal((await ask(port, "/v1/people")).status, 401);
@@ -167,11 +167,11 @@ test("a colleague manages their own phone while people are hidden", async (conte
   const people = pi.use(peopleFeature);
   context.mock.method(people, "hostOf", async () => people.caller(PHONE.ip));
 
-  await pi.call(`PUT /v1/people/Ana/devices/${PHONE.mac}`, undefined, {});
-  await pi.call("PUT /v1/people/Ana", { name: "Maria" }, {});
+  await pi.call(`PUT /v1/people/Ana/hosts/${PHONE.mac}`, undefined, {});
+  await pi.call("PATCH /v1/people/Ana", { name: "Maria" }, {});
   assert.equal(people.list()[0]?.person, "Maria");
 
-  await pi.call(`DELETE /v1/people/Maria/devices/${PHONE.mac}`, undefined, {});
+  await pi.call(`DELETE /v1/people/Maria/hosts/${PHONE.mac}`, undefined, {});
   assert.deepEqual(people.list(), []);
 });
 

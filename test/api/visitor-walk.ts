@@ -56,7 +56,7 @@ export async function plantOffice(context: TestContext): Promise<MemoryPi> {
   const week = Object.fromEntries(days.map((day) => [day, "closed"]));
   await pi.setOffice({ week, presence: { away_after: "2min" } });
   await pi.call("POST /v1/rooms", { name: "Store" });
-  await pi.call(`PUT /v1/people/${PHONE.owner}/devices/${PHONE.mac}`);
+  await pi.call(`PUT /v1/people/${PHONE.owner}/hosts/${PHONE.mac}`);
   await pi.call(`PUT /v1/network/${PRINTER.mac}`, { name: PRINTER.name, watched: true });
 
   // The plug and the printer fail twice, which leaves both resolved and current alerts.
@@ -161,7 +161,7 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   "GET /v1/packages/{sha256}": PLAIN,
   "GET /v1/people": PLAIN,
   "GET /v1/people/{person}": PLAIN,
-  "GET /v1/people/{person}/devices": PLAIN,
+  "GET /v1/people/{person}/hosts": PLAIN,
   "GET /v1/nodes/{node}/pins": PLAIN,
   "GET /v1/plan": PLAIN,
   "GET /v1/plan/pictures/{id}": PLAIN,
@@ -170,7 +170,6 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   "GET /v1/prometheus/targets": PLAIN,
   "GET /v1/readings": PLAIN,
   "GET /v1/report": PLAIN,
-  "GET /v1/report.csv": PLAIN,
   "GET /v1/reporters": PLAIN,
   "GET /v1/reporters/{reporter}": PLAIN,
   "GET /v1/resolved-alerts": PLAIN,
@@ -188,6 +187,7 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   "GET /v1/thermostats/{room}": PLAIN,
   "GET /v1/updates": PLAIN,
   "GET /v1/history": [{ query: { room: "lab", kind: "temperature" } }],
+  "GET /v1/history/rooms": [{ query: { kind: "temperature" } }],
   "GET /v1/history/activity": [{ query: { room: "lab" } }],
   "GET /v1/history/segments": [{ query: { room: "lab", kind: "temperature" } }],
   "GET /v1/ask": QUESTIONS,
@@ -205,9 +205,9 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   "POST /v1/sessions": withBodies({ name: "Eve", password: "plum tractor seven oboe" }),
   "POST /v1/me/request": withBodies({ person: PHONE.owner }),
   "DELETE /v1/me": PLAIN,
-  "PUT /v1/people/{person}": withBodies({ name: "Eve" }),
-  "PUT /v1/people/{person}/devices/{mac}": PLAIN,
-  "DELETE /v1/people/{person}/devices/{mac}": PLAIN,
+  "PATCH /v1/people/{person}": withBodies({ name: "Eve" }),
+  "PUT /v1/people/{person}/hosts/{mac}": PLAIN,
+  "DELETE /v1/people/{person}/hosts/{mac}": PLAIN,
   "DELETE /v1/people/{person}": PLAIN,
   "PUT /v1/actuators/{room}/{actuator}": withBodies({ state: "off" }, { state: "on" }),
   "PATCH /v1/thermostats/{room}": withBodies(

@@ -152,7 +152,10 @@ test("the demo starts with people, history, hosts and a discovered device to add
   let found: DiscoveredDeviceDocument | undefined;
   await until("the air monitor is heard", async () => {
     const headers = { ...administrator.headers };
-    await fetch(new URL("/v1/device-scan", office.dashboard), { method: "POST", headers });
+    await fetch(new URL("/v1/discovered-devices/scan", office.dashboard), {
+      method: "POST",
+      headers,
+    });
     const reply = await fetch(new URL("/v1/discovered-devices", office.dashboard), { headers });
     const discovered = (await reply.json()) as DiscoveredDeviceDocument[];
     found = discovered.find(({ values }) => values.some(({ kind }) => kind === "co2"));

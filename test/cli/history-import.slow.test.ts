@@ -51,7 +51,7 @@ test("history import previews a file, stores it once, and can be undone", async 
 test("history import uses the office's time zone, and stops cleanly at Ctrl-C", async (context) => {
   const period = { oldest: "2025-01-01T00:00:00.000Z", now: "2027-01-01T00:00:00.000Z" };
   const { url, asked } = await fakeNode(context, {
-    "/v1/import-preview": { ...period, time_zone: "Asia/Tokyo", rooms: [] },
+    "/v1/imports/preview": { ...period, time_zone: "Asia/Tokyo", rooms: [] },
     "/v1/import-uploads": () => {},
   });
   const file = join(folder(context), "lab.csv");

@@ -164,9 +164,9 @@ const ANSWERS: Answers = {
     { ...SUBNET, subnet: "10.0.0.0/24", state: "off", scanned_by: null, scanned_by_name: null },
   ],
   "/v1/people": [
-    { person: "Ana", in: null, reason: "no-pi", since: null, devices: [] },
-    { person: "Bob", in: false, since: null, devices: [] },
-    { person: "Eve", in: true, since: null, devices: [] },
+    { person: "Ana", in: null, reason: "no-pi", since: null, hosts: [] },
+    { person: "Bob", in: false, since: null, hosts: [] },
+    { person: "Eve", in: true, since: null, hosts: [] },
   ],
 };
 
@@ -350,7 +350,6 @@ const usageErrors: readonly (readonly [args: string, expected: RegExp])[] = [
   ["help xyzzyq", /no command called "xyzzyq"\. For help, run "watercooler --help"/],
   ["help stauts", /Did you mean "watercooler status"\?/],
   ["actuators try-rule lab hot", /Can't read the rule\. .* for example "kind: /],
-  ["actuators try-rule lab kind: co2 --from -7days", /"-7days" for --from.* from 1h/],
   [
     "settings edit presence",
     /expect the argument "presence".* run "watercooler settings edit --help"/,
@@ -404,7 +403,7 @@ async function liveNode(context: TestContext) {
 }
 
 const NODES = ANSWERS["/v1/nodes"] as readonly { readonly state: string }[];
-const BOB = { person: "Bob", in: true, since: null, devices: [] };
+const BOB = { person: "Bob", in: true, since: null, hosts: [] };
 const SNAPSHOT = {
   type: "snapshot",
   rooms: [LAB],
@@ -429,7 +428,7 @@ test("watch prints a line for each change, reconnects, and exits on Ctrl-C", asy
   send({ type: "change" });
   send(temperatureChange(22));
 
-  const ana = { person: "Ana", in: false, since: null, devices: [] };
+  const ana = { person: "Ana", in: false, since: null, hosts: [] };
   const zoe = { ...ana, person: "Zoe" };
   // Nothing is printed for a new person who is away.
   send({ type: "change", people: [zoe] });

@@ -93,10 +93,10 @@ test("hostile rows in any table don't make a read throw, or stop people from wri
       .change([roomChange({ room: "lab" }, { floor: "3" })])
       .catch((error) => failures.add(String(error)));
 
-    await lab.call(`PUT /v1/people/Bea/devices/${MAC}`);
+    await lab.call(`PUT /v1/people/Bea/hosts/${MAC}`);
     if (!/"Bea"/.test(JSON.stringify(await lab.call("GET /v1/people"))))
       failures.add("Bea is lost");
-    await lab.call(`DELETE /v1/people/Bea/devices/${MAC}`);
+    await lab.call(`DELETE /v1/people/Bea/hosts/${MAC}`);
   }
 
   assert.ok((lab.context.replica.state(evil.id)?.held.size ?? 0) > 50, "the entries arrived");

@@ -319,6 +319,8 @@ const QUESTIONS = [
 /** Requests for a GET operation's path, with the names that the hostile entries use. */
 export function readsOf(path: string): readonly string[] {
   if (path.startsWith("/v1/ask")) return QUESTIONS.map((q) => `${path}?q=${encodeURIComponent(q)}`);
+  if (path === "/v1/history/rooms") return [`${path}?kind=temperature`];
+
   const isOfRoom = path === "/v1/history" || path === "/v1/history/segments";
   const query = isOfRoom ? "?room={room}&kind={kind}" : "";
   const ofDevice = path === "/v1/history" ? [`${path}?device=plug&kind=temperature`] : [];

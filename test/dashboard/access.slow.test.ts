@@ -127,7 +127,7 @@ test("the first steps are ticked off as they are done, and then disappear", { sk
   }
   await done("Add a sensor");
 
-  await first?.send("PUT", "/v1/people/Nora/devices/3c:22:fb:00:00:01");
+  await first?.send("PUT", "/v1/people/Nora/hosts/3c:22:fb:00:00:01");
   await done("Register your phone");
 
   await steps.getByText("Check your working hours").click();

@@ -27,7 +27,7 @@ test("the history only colours values that are outside the room's own comfort ra
   );
   const rooms = [room("Attic", 25), room("Cellar", 17), room("Gym", 26, 28), ...offices];
   const axis = { kind: "temperature", unit: "degC", from: hour(0), to: hour(168), step_s: 3_600 };
-  await page.route("**/v1/history?kind=*", (route) =>
+  await page.route("**/v1/history/rooms?kind=*", (route) =>
     route.fulfill({ json: { ...axis, complete: true, rooms } }),
   );
   await openView(page, "History");

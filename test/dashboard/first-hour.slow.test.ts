@@ -202,7 +202,7 @@ test("in the first hour, a second Pi joins, a phone is registered and a target i
   const attempts = [
     [piUrl + TARGET, { method: "PUT", headers: json, body: '{"value":25}' }],
     [piUrl + TARGET, { method: "PUT", mode: "no-cors", body: '{"value":25}' }],
-    [`${piUrl}/v1/people/Eve/devices/3c:22:fb:01:02:04`, { method: "PUT" }],
+    [`${piUrl}/v1/people/Eve/hosts/3c:22:fb:01:02:04`, { method: "PUT" }],
   ] as const;
   assert.deepEqual(await tryFrom(desk, attempts), [false, false, false]);
 

@@ -167,7 +167,7 @@ test("an administrator names and watches a host, and assigns other hosts to peop
     await press("Assign to this person");
     await row(number).getByRole("rowheader", { name, exact: true }).waitFor();
   }
-  const [phone] = await pi.call<RegistrationDocument[]>("GET /v1/people/Rui/devices");
+  const [phone] = await pi.call<RegistrationDocument[]>("GET /v1/people/Rui/hosts");
   assert.match(phone?.code ?? "", /^\d{8}$/);
 
   await chooseInRow(row(4), "Name this host");

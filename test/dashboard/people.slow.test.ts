@@ -240,7 +240,7 @@ test("a person whom no Pi is able to see is shown as unknown, never as away", {
   skip,
 }, async (context) => {
   const { port, pi, refresh } = await serveKitchen(context);
-  const rui: PersonDocument = { person: "Rui", in: false, since: null, devices: [] };
+  const rui: PersonDocument = { person: "Rui", in: false, since: null, hosts: [] };
   let ana: PersonDocument = { ...rui, person: "Ana", in: null, reason: "no-pi" };
   context.mock.method(pi.use(peopleFeature), "list", () => [ana, rui]);
   const { page } = await openPage(browser, context, port);
@@ -267,7 +267,7 @@ test("people are listed by building, and can be filtered by status and building"
   skip,
 }, async (context) => {
   const { port, pi } = await serveKitchen(context);
-  const away = { in: false, since: null, devices: [] };
+  const away = { in: false, since: null, hosts: [] };
   context.mock.method(pi.use(peopleFeature), "list", () => [
     { ...away, person: "Ana" },
     { ...away, person: "Bruno", in: true, building: "Porto" },

@@ -99,7 +99,7 @@ test("calendars and integrations use the proxy and the system's certificate auth
   const check = async (host: string) => {
     const body = JSON.stringify({ address: `https://${host}/feed` });
     const headers = { "content-type": "application/json" };
-    const reply = await pi.ask("/v1/calendars/check", { method: "POST", headers, body });
+    const reply = await pi.ask("/v1/calendars/preview", { method: "POST", headers, body });
     return (await reply?.text()) ?? "";
   };
   assert.match(await check("web.lab.example"), /"bookings": ?0/);

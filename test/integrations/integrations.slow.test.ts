@@ -94,7 +94,7 @@ async function checkAnnouncements(office: IntegrationsOffice): Promise<void> {
 async function checkAnswers(office: IntegrationsOffice): Promise<void> {
   const { slack, mattermost, nodes } = office;
   const [first] = nodes;
-  assert.equal(await first?.write("PUT", `/v1/people/Ana/devices/${MAC}`), 204);
+  assert.equal(await first?.write("PUT", `/v1/people/Ana/hosts/${MAC}`), 204);
   await until("all nodes know Ana", async () => {
     const people = await Promise.all(nodes.map((node) => node.text("/v1/people")));
     return people.every((text) => text.includes("Ana"));

@@ -80,10 +80,7 @@ async function requestChange({ key, value }: Change, all: readonly Change[], sen
     case "phone": {
       const { person } = value ? fields : Object(await send("GET", `/v1/network/${id}`));
       const query = fields.code ? `?code=${fields.code}` : "";
-      return putOrDelete(
-        `/v1/people/${encodeURIComponent(person)}/devices/${id}${query}`,
-        undefined,
-      );
+      return putOrDelete(`/v1/people/${encodeURIComponent(person)}/hosts/${id}${query}`, undefined);
     }
     case "pi":
       return send("PATCH", `/v1/nodes/${id}`, value);

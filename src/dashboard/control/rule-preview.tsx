@@ -56,8 +56,8 @@ export function RulePreview({ room, actuators }: Props) {
     const degC = (text: string) => (text === "" ? undefined : format.toCelsius(Number(text)));
     const proposed = { kind: chosenKind, comfort: degC(numbers.comfort), eco: degC(numbers.eco) };
     const result = await (isRule
-      ? send("POST", "/v1/rules/try", { room: room.room, rule })
-      : send("POST", `/v1/thermostats/${room.room}/try`, proposed));
+      ? send("POST", "/v1/rules/preview", { room: room.room, rule })
+      : send("POST", `/v1/thermostats/${room.room}/preview`, proposed));
     setPreview(result.ok ? (result.document as RulePreviewDocument) : undefined);
     if (!result.ok) setMessage(errorText(result, t));
   };

@@ -52,7 +52,7 @@ export function DiscoveredDevices(props: ListProps) {
 /** Keeps the Pis scanning for as long as the component is shown. */
 function useScan(): void {
   useEffect(() => {
-    const scan = () => void sendIfAllowed("POST", "/v1/device-scan");
+    const scan = () => void sendIfAllowed("POST", "/v1/discovered-devices/scan");
     scan();
     const timer = setInterval(scan, REFRESH_MS);
     return () => clearInterval(timer);

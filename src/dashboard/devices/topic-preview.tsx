@@ -52,7 +52,7 @@ function usePreview(settings: Values): TopicPreviewDocument | undefined {
   useEffect(() => {
     let isCurrent = true;
     const load = async () => {
-      const found = await fetchDocument<TopicPreviewDocument>(`/v1/mqtt-preview?${query}`);
+      const found = await fetchDocument<TopicPreviewDocument>(`/v1/mqtt/last-message?${query}`);
       if (!isCurrent) return;
 
       setPreview(found);

@@ -50,7 +50,7 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
   const [isImporting, setImporting] = useState(false);
 
   const span = spanParameters(PERIODS[period.length].spanS, period.endS);
-  const path = `/v1/history?${new URLSearchParams({ kind, ...span })}`;
+  const path = `/v1/history/rooms?${new URLSearchParams({ kind, ...span })}`;
   const answer = useOfficeHistory(path);
   return (
     <section class="compare" aria-labelledby="compare-title">

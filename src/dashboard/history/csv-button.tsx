@@ -19,7 +19,10 @@ export function useCsvDownload() {
   const save = async (path: string, name: string) => {
     setError("");
     setBusy(true);
-    const request = apiFetch(`${path}&degrees=${degrees}`, { method: "GET", accept: "text/csv" });
+    const request = apiFetch(`${path}&temperature_unit=${degrees}`, {
+      method: "GET",
+      accept: "text/csv",
+    });
     const file = await request
       .then((reply) => (reply.ok ? reply.blob() : undefined))
       .catch(() => undefined);

@@ -67,8 +67,10 @@ let running = 0;
 
 /** Returns the `from` and `to` parameters of a history request. */
 export function spanParameters(spanS: number, endS?: number): Record<string, string> {
-  const from = `-${spanS}s`;
-  return endS === undefined ? { from } : { from, to: new Date(endS * 1_000).toISOString() };
+  if (endS === undefined) return { from: `-${spanS}s` };
+
+  const format = (atS: number) => new Date(atS * 1_000).toISOString();
+  return { from: format(endS - spanS), to: format(endS) };
 }
 
 /** Returns the API path of a series, which is the same for JSON and CSV. */

@@ -28,8 +28,8 @@ export function PeopleView({ office, part }: { office: LiveOffice; part: string 
   const isHidden = useHidesPeople();
   const found = useShared(ownDevice);
   const device = found?.ok ? found.document : undefined;
-  const owner = [...office.people.values()].find(({ devices }) =>
-    devices.some(({ mac }) => mac === device?.mac),
+  const owner = [...office.people.values()].find(({ hosts }) =>
+    hosts.some(({ mac }) => mac === device?.mac),
   );
   // Look this device up again when its owner changes, because an administrator can assign, rename
   // or remove the owner at any time.

@@ -94,7 +94,7 @@ export function usePersonFilters(people: readonly PersonDocument[]) {
 function PersonStatus({ person }: { readonly person: PersonDocument }) {
   const tCommon = useTexts("common");
   const t = useTexts("people");
-  const { reason, devices } = person;
+  const { reason, hosts } = person;
   const texts = {
     in: t("isIn"),
     away: t("isAway"),
@@ -103,7 +103,7 @@ function PersonStatus({ person }: { readonly person: PersonDocument }) {
   return (
     <>
       <Status tone={person.in ? "good" : "neutral"}>{texts[presenceOfPerson(person)]}</Status>
-      {devices
+      {hosts
         .filter(({ shared }) => shared)
         .map(({ mac }) => (
           <div key={mac} class="note poor">

@@ -58,10 +58,10 @@ export function RenamePerson({ person, report, close }: RenameProps) {
 
   const save = async ({ name: typed = "" }) => {
     const name = typed.trim();
-    const result = await send("PUT", personPath(person), { name });
+    const result = await send("PATCH", personPath(person), { name });
     if (!result.ok) return result;
 
-    const undo = () => send("PUT", personPath(name), { name: person });
+    const undo = () => send("PATCH", personPath(name), { name: person });
     if (name !== person) report({ text: t("renamed", { from: person, to: name }), undo });
     close();
     return result;

@@ -40,7 +40,7 @@ export function personPath(person: string): string {
 
 /** Returns the API path for registering or removing one of a person's devices. */
 export function phonePath(person: string, mac: string, code?: string): string {
-  return `${personPath(person)}/devices/${mac}${code === undefined ? "" : `?code=${code}`}`;
+  return `${personPath(person)}/hosts/${mac}${code === undefined ? "" : `?code=${code}`}`;
 }
 
 /** Returns the registered spelling of a typed name, or undefined if no one has that name. */

@@ -136,7 +136,7 @@ export function ReportView({ office, period, floor }: Props) {
         {report?.progress === null && (
           <div class="toolbar-end">
             <CsvButton
-              path={`/v1/report.csv?${query}`}
+              path={`/v1/report?${query}`}
               name={`report-${report.period}`}
               text={tReport("csv")}
             />

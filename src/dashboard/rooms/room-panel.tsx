@@ -108,7 +108,7 @@ export function RoomPanel({ office, room, close }: Props) {
     const feed = address.trim();
     setStatus(feed && t("reading"));
     const feedCheck = feed
-      ? await send("POST", "/v1/calendars/check", { address: feed })
+      ? await send("POST", "/v1/calendars/preview", { address: feed })
       : undefined;
     if (feedCheck?.ok === false) return fail(feedCheck);
 

@@ -80,7 +80,12 @@ export function useQuestions(locale: Locale) {
 
 function queryOf(question: string, { settings: { language, degrees }, format }: Locale) {
   const { locale, wordsLocale } = format.formats;
-  return new URLSearchParams({ q: question, language, degrees, locale: locale ?? wordsLocale });
+  return new URLSearchParams({
+    q: question,
+    language,
+    temperature_unit: degrees,
+    locale: locale ?? wordsLocale,
+  });
 }
 
 async function fetchAnswer(question: string, locale: Locale, user?: User): Promise<Reply> {

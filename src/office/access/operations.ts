@@ -5,6 +5,7 @@ import { seesPeople } from "#base/problems/audience";
 import { audienceOf, meets } from "#feature/caller";
 import { instant, list } from "#feature/fields";
 import { type Call, type Operation, operation } from "#feature/operation";
+import { filterByPeriod } from "../settings/period.ts";
 import type { Access } from "./access.ts";
 import { administratorOperations, currentAdministrators } from "./administrators.ts";
 import { readAuditLog } from "./audit/read.ts";
@@ -51,6 +52,7 @@ export const accessOperations: readonly Operation<Access>[] = [
     summary: "List audit events, newest first",
     needs: "admin",
     returns: list(auditEventSchema),
+    filters: [filterByPeriod("time")],
     run: ({ context }) => readAuditLog(context),
   }),
 ];

@@ -8,7 +8,9 @@ import type { FeatureContext } from "#feature/feature";
 import { described, instant, list, textParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
 import { type Operation, operation, Refused } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
 import { nodesFeature } from "../nodes/feature.ts";
+import { filterByPeriod } from "../settings/period.ts";
 import { resolvedEpisodes } from "./history/episodes.ts";
 import type { Alerts } from "./office-alerts.ts";
 import {
@@ -37,6 +39,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     path: "/v1/alerts",
     summary: "List the current alerts, most severe first",
     schema: alertSchema,
+    filters: [placeFilter],
     item: { summary: "Get an alert", field: "id", example: EXAMPLE_ALERT },
     read: ({ caller }, alerts: Alerts) =>
       alerts.listNow().filter((alert) => isShownTo(audienceOf(caller), alert)),
@@ -45,6 +48,7 @@ export const alertOperations: readonly Operation<Alerts>[] = [
     path: "/v1/resolved-alerts",
     summary: "List past warnings and critical alerts, newest first",
     schema: resolvedAlertSchema,
+    filters: [placeFilter, filterByPeriod("started_at", "resolved_at")],
     item: {
       summary: "Get a past alert",
       field: "episode",

@@ -6,7 +6,7 @@ import { LOCALE_PATTERN } from "#base/language/formats";
 import { seesPeople } from "#base/problems/audience";
 import { audienceOf, meets } from "#feature/caller";
 import { redactFor } from "#feature/feature";
-import { optionalField } from "#feature/fields";
+import { optionalField, temperatureUnitParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
 import { operation } from "#feature/operation";
 import { settingsFeature } from "../settings/feature.ts";
@@ -31,10 +31,7 @@ const question = v.strictObject({
     v.pipe(v.picklist(ASK_LANGUAGES, `Use ${ASK_LANGUAGES.join(" or ")}.`), v.examples(["en"])),
     "The language to use if a question such as `temp lab` could be in more than one language.",
   ),
-  degrees: optionalField(
-    v.pipe(v.picklist(["C", "F"], "Use C or F."), v.examples(["C"])),
-    "The temperature unit for the answer. Defaults to the setting `office.temperature_unit`.",
-  ),
+  temperature_unit: temperatureUnitParameter,
   locale: optionalField(
     v.pipe(
       v.string(),
@@ -76,7 +73,7 @@ function prepareQuestion(
   const {
     q,
     language = office.language,
-    degrees = office.temperature_unit,
+    temperature_unit: degrees = office.temperature_unit,
     locale = office.locale,
   } = query;
 

@@ -157,7 +157,7 @@ export function hostAgeMs(
 }
 
 function toAskedPerson(
-  { devices: personalDevices, in: isIn, since, ...person }: PersonDocument,
+  { hosts: personalDevices, in: isIn, since, ...person }: PersonDocument,
   devices: readonly HostDocument[],
   wallMs: Millis,
 ): AskedPerson {

@@ -18,6 +18,7 @@ import { instant, roomParameter } from "#feature/fields";
 import { listOperations } from "#feature/list-operations";
 import { liveList } from "#feature/live-list";
 import { operation, Refused } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
 import { nodesFeature } from "../nodes/feature.ts";
 import { bookingsTable } from "../rooms/bookings.ts";
 import { roomsFeature } from "../rooms/feature.ts";
@@ -50,6 +51,7 @@ export const calendarsFeature: Feature<Calendars> = {
       path: "/v1/bookings",
       summary: "List the bookings of all rooms that have a calendar",
       schema: schemas.bookingsSchema,
+      filters: [placeFilter],
       item: {
         summary: "Get a room's bookings",
         field: "room",
@@ -85,7 +87,7 @@ export const calendarsFeature: Feature<Calendars> = {
       },
     }),
     operation({
-      at: "POST /v1/calendars/check",
+      at: "POST /v1/calendars/preview",
       summary: "Test an iCalendar feed and count its bookings, without saving it",
       needs: "admin",
       body: schemas.feedBody,

@@ -7,10 +7,12 @@ import type { FeatureContext } from "#feature/feature";
 import { described, list, roomParameter, textParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
 import { operation, orRefuse } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { checkTargetRange } from "../rooms/shared/target-value.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { filterByPeriod } from "../settings/period.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import type { ActuatorView } from "./actuator-views.ts";
 import { actuatorDocument, withCurrentValue } from "./actuator-views.ts";
@@ -48,6 +50,7 @@ export const controlOperations: readonly Operation<Control>[] = [
     at: "GET /v1/actuators",
     summary: "List actuators, with their current state and the reason for it",
     returns: list(actuatorSchema),
+    filters: [placeFilter],
     run: ({ context }, { actuators }) => actuators.all().map(documentsIn(context)),
   }),
   operation({
@@ -100,11 +103,12 @@ export const controlOperations: readonly Operation<Control>[] = [
     summary: "List an actuator's recent state changes and their reasons, newest first",
     params: actuatorParams,
     returns: list(switchEventSchema),
+    filters: [filterByPeriod("at")],
     answers: { 404: UNKNOWN },
     run: (call, { actuators }) => orRefuse(actuators.switchEvents(...resolveParams(call))),
   }),
   operation({
-    at: "POST /v1/rules/try",
+    at: "POST /v1/rules/preview",
     summary: "Simulate a rule on a room's past readings, without changing anything",
     needs: "admin",
     body: rulePreviewBody,
@@ -117,11 +121,11 @@ export const controlOperations: readonly Operation<Control>[] = [
     run: ({ body, context }) => {
       const room = knownRoom(body.room, context.use(roomsFeature));
       const rule = orRefuse(context.use(settingsFeature).checkRule(body.rule));
-      return replay(context, room, parseDuration(body.for) ?? 0, { rules: [conditionOf(rule)] });
+      return replay(context, room, body, { rules: [conditionOf(rule)] });
     },
   }),
   operation({
-    at: "POST /v1/thermostats/{room}/try",
+    at: "POST /v1/thermostats/{room}/preview",
     summary: "Simulate a thermostat on its room's past readings, without changing anything",
     needs: "admin",
     params: v.object({ room: roomParameter }),
@@ -134,7 +138,7 @@ export const controlOperations: readonly Operation<Control>[] = [
       404: "The room doesn't exist, or it has no thermostat.",
       422: "The room has no device of this kind, or a temperature is out of range.",
     },
-    run: ({ params, body: { kind, comfort, eco, for: span }, context }) => {
+    run: ({ params, body: { kind, comfort, eco, ...period }, context }) => {
       const room = knownRoom(params.room, context.use(roomsFeature));
       const thermostats = context.use(thermostatsFeature);
       const mode = kind === "heating" ? "heat" : "cool";
@@ -153,7 +157,7 @@ export const controlOperations: readonly Operation<Control>[] = [
           eco: eco ?? current.eco,
           ecoCooling: eco ?? current.ecoCooling,
         } as const);
-      return replay(context, room, parseDuration(span) ?? 0, { rules: [], kind, thermostat });
+      return replay(context, room, period, { rules: [], kind, thermostat });
     },
   }),
 ];

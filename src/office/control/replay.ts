@@ -6,12 +6,14 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { localTime, workingPeriod } from "#base/time/week";
 import type { FeatureContext } from "#feature/feature";
 import { instant, seconds } from "#feature/fields";
+import { Refused } from "#feature/operation";
 import { channelOf, deviceOfSensor } from "../devices/shared/device-id.ts";
 import type { Subject } from "../history/charts.ts";
 import { historyFeature } from "../history/feature.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { pastOccupancy } from "../rooms/occupancy.ts";
 import { settingsFeature } from "../settings/feature.ts";
+import { type PeriodQuery, parseSpan } from "../settings/period.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { decide } from "./decide.ts";
 import type { ActuatorPolicy } from "./inputs.ts";
@@ -21,6 +23,8 @@ import type { Reason } from "./shared/actuator-reason.ts";
 
 /** The maximum number of points in a preview's chart. */
 const POINTS_MAX = 1_100;
+const SPAN_MS_MAX = 365 * DAY_MS;
+const DEFAULT_SPAN_MS = 30 * DAY_MS;
 
 /** A preview ignores safety limits, because a room can have several devices with different ones. */
 const UNBOUNDED = {
@@ -33,16 +37,24 @@ const UNBOUNDED = {
 const MISSING_DATA_REASONS: readonly Reason["type"][] = ["no-reading", "no-occupancy"];
 
 /**
- * Applies a rule or a thermostat to the last `forMs` of a room's readings, at the finest stored
+ * Applies a rule or a thermostat to a period of a room's readings, at the finest stored
  * resolution. It uses the same code that switches actuators. Past targets and working hours aren't
  * stored, so the current ones are used. Bookings are ignored.
  */
 export async function replay(
-  { use, clock }: FeatureContext,
+  context: FeatureContext,
   room: string,
-  forMs: Millis,
+  query: PeriodQuery,
   tried: Pick<ActuatorPolicy, "rules" | "kind" | "thermostat">,
 ): Promise<RulePreviewDocument> {
+  const { use, clock } = context;
+  const requested = parseSpan(query, context, DEFAULT_SPAN_MS);
+  const endMs = Math.min(requested.toMs, clock.wallMs());
+  const forMs = endMs - requested.fromMs;
+  if (forMs < HOUR_MS || forMs > SPAN_MS_MAX) {
+    throw new Refused(400, "Choose a past period that lasts between 1 hour and 365 days.");
+  }
+
   const policy: ActuatorPolicy = { ...UNBOUNDED, ...tried };
   const kind = tried.thermostat ? "temperature" : tried.rules[0]?.kind;
   const rooms = use(roomsFeature);
@@ -53,7 +65,7 @@ export async function replay(
 
   const unitMs = forMs > 30 * DAY_MS ? HOUR_MS : MINUTE_MS;
   const pointMs = Math.ceil(forMs / POINTS_MAX / unitMs) * unitMs;
-  const toMs = Math.floor(clock.wallMs() / MINUTE_MS) * MINUTE_MS;
+  const toMs = Math.floor(endMs / MINUTE_MS) * MINUTE_MS;
   const fromMs = Math.floor((toMs - forMs) / unitMs) * unitMs;
 
   const chart: RulePreviewDocument["points"][number][] = [];

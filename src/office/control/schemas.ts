@@ -4,14 +4,14 @@
 import * as v from "valibot";
 import type { Switched } from "#base/readings/actuator";
 import { ACTUATOR_KINDS, UNIT_MODES } from "#base/readings/actuator";
-import { DURATION_PATTERN, parseDuration } from "#base/time/duration";
-import { DAY_MS, HOUR_MS } from "#base/time/time";
+import { DURATION_PATTERN } from "#base/time/duration";
 import {
   described,
   kind,
   list,
   nodeId,
   optionalField,
+  periodFields,
   roomOfRequest,
   time,
   word,
@@ -111,20 +111,7 @@ export const switchEventSchema = v.object({
 });
 export type SwitchEventDocument = v.InferOutput<typeof switchEventSchema>;
 
-export const SPAN_ALLOWED = "a duration from 1h to 365d";
-const SPAN_RULE = `Use ${SPAN_ALLOWED}.`;
-const SPAN_DAYS_MAX = 365;
-
-/** Whether the text is a duration from 1h to 365d, which is how far back a preview can go. */
-export function isPreviewSpan(text: string): boolean {
-  const spanMs = parseDuration(text) ?? 0;
-  return spanMs >= HOUR_MS && spanMs <= SPAN_DAYS_MAX * DAY_MS;
-}
-
-const previewSpan = described(
-  v.optional(v.pipe(v.string(SPAN_RULE), v.check(isPreviewSpan, SPAN_RULE)), "30d"),
-  "How much history to use for the simulation.",
-);
+const previewPeriod = periodFields("Defaults to 30 days before `to`.");
 const proposed = v.exactOptional(
   v.pipe(
     v.number("Use a number."),
@@ -138,9 +125,9 @@ export const thermostatPreviewBody = v.pipe(
     kind: v.picklist(["heating", "cooling"], 'Use "heating" or "cooling".'),
     comfort: proposed,
     eco: proposed,
-    for: previewSpan,
+    ...previewPeriod,
   }),
-  v.examples([{ kind: "heating", comfort: 20, for: "7d" }]),
+  v.examples([{ kind: "heating", comfort: 20, from: "-7d" }]),
 );
 
 export const rulePreviewBody = v.pipe(
@@ -150,13 +137,13 @@ export const rulePreviewBody = v.pipe(
       v.record(v.string(), v.unknown(), "The rule must be a JSON object."),
       "The rule, in the same format as an item of `rules` in the office settings.",
     ),
-    for: previewSpan,
+    ...previewPeriod,
   }),
   v.examples([
     {
       room: "meeting-room",
       rule: { kind: "co2", above: 900, switch: "ventilation" },
-      for: "7d",
+      from: "-7d",
     },
   ]),
 );

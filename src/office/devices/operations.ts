@@ -6,6 +6,7 @@ import { readBuiltFile } from "#base/built-file";
 import { type Caller, meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { nodesFeature } from "../nodes/feature.ts";
 import { knownNode, NO_SUCH_NODE, nodeParams } from "../nodes/operations.ts";
@@ -31,6 +32,7 @@ export const deviceOperations: readonly Operation<Devices>[] = [
     at: "GET /v1/devices",
     summary: "List sensors and actuators, with their state and their Pi",
     returns: list(deviceSchema),
+    filters: [placeFilter],
     run: (_, devices) => deviceDocuments(devices),
   }),
   operation({

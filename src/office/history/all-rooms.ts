@@ -56,8 +56,7 @@ export async function allRoomsCsv(
   };
 
   const namesByKey = groupBy(names.values(), roomKey);
-  // Excel needs the byte order mark to read UTF-8.
-  const parts = ["\uFEFFtime,room,kind,value,unit\r\n"];
+  const parts = ["time,room,kind,value,unit\r\n"];
   const isComplete = await history.drawRooms(query, [...names.keys()], (room, points) => {
     const name = names.get(room) ?? room;
     // Use the room's key if its name isn't unique, because the demo would merge such rooms.

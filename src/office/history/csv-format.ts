@@ -1,12 +1,12 @@
 // Formats times and values for CSV downloads, in the office's time zone and temperature unit.
 
-import * as v from "valibot";
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { type Kind, unitOf } from "#base/readings/kind";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import { localDate } from "#base/time/week";
+import type { Caller } from "#feature/caller";
 import type { FeatureContext } from "#feature/feature";
-import { instant, optionalField } from "#feature/fields";
+import { instant } from "#feature/fields";
 import { settingsFeature } from "../settings/feature.ts";
 import { officeWeek } from "../settings/week.ts";
 
@@ -15,10 +15,10 @@ export interface CsvFormat {
   readonly degrees: Degrees;
 }
 
-export const degreesParameter = optionalField(
-  v.pipe(v.picklist(["C", "F"], "Use C or F."), v.examples(["C"])),
-  "The temperature unit for CSV output. Defaults to the office's unit.",
-);
+/** Whether a request asks for CSV instead of JSON. */
+export function wantsCsv({ accepts }: Caller): boolean {
+  return /(^|,)\s*text\/csv\b/.test(accepts);
+}
 
 /** Returns the office's format. Pass `requestedDegrees` to override its temperature unit. */
 export function csvFormat({ replica, use }: FeatureContext, requestedDegrees?: Degrees): CsvFormat {

@@ -32,5 +32,6 @@ export function pointDocument({
 export function csvFile(name: string, text: string): Encoded {
   const file = name.replace(/[^\w.-]/g, "_");
   const headers = { "Content-Disposition": `attachment; filename="${file}.csv"` };
-  return new Encoded("text/csv; charset=utf-8; header=present", text, { headers });
+  // Excel needs the byte order mark to read UTF-8.
+  return new Encoded("text/csv; charset=utf-8; header=present", `\uFEFF${text}`, { headers });
 }

@@ -7,33 +7,29 @@ import { nameOfRoomKey } from "#base/text/room-name";
 import { parseDuration } from "#base/time/duration";
 import type { Millis } from "#base/time/time";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
 import {
   described,
   kindParameter,
   list,
   optionalField,
-  parseInstant,
-  TIME_PATTERN,
+  periodFields,
+  temperatureUnitParameter,
   textParameter,
 } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { type Encoded, operation, Refused } from "#feature/operation";
+import { PLACE_ANSWERS, placeParameters, selectRooms } from "#feature/place-filter";
 import { officeDevices } from "../devices/devices.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
 import { knownRoom, presentOrFormerRoom } from "../rooms/room-of-request.ts";
+import { parseSpan } from "../settings/period.ts";
 import { limitsIn } from "../thermostats/comfort.ts";
 import { thermostatsFeature } from "../thermostats/feature.ts";
 import { allRoomsCsv, allRoomsJson } from "./all-rooms.ts";
 import type { HistoryQuery } from "./charts.ts";
-import {
-  type CsvFormat,
-  csvFormat,
-  csvTime,
-  csvUnit,
-  csvValue,
-  degreesParameter,
-} from "./csv-format.ts";
+import { type CsvFormat, csvFormat, csvTime, csvUnit, csvValue, wantsCsv } from "./csv-format.ts";
 import { axisDocument, csvFile, pointDocument } from "./documents.ts";
 import type { History, HistoryView } from "./history.ts";
 import type { HistoryDocument } from "./schemas.ts";
@@ -45,7 +41,7 @@ import {
 } from "./schemas.ts";
 
 /** How far back a chart goes by default. */
-const DEFAULT_SPAN_MS = DAY_MS;
+export const DEFAULT_SPAN_MS = DAY_MS;
 /** The maximum number of points in one chart. A typical screen is fewer pixels wide. */
 const POINTS_MAX = 2_000;
 /** The limit for all rooms together. It allows a week of hourly points for 300 rooms (3 MB). */
@@ -65,10 +61,11 @@ const seriesQuery = v.strictObject({
   room: described(textParameter("meeting-room"), "The key or name of a room."),
   kind: described(kindParameter, "The kind of reading."),
 });
-export const chartQuery = v.strictObject({
+export const chartPeriodFields = periodFields("Defaults to 24 hours before `to`.");
+const chartQuery = v.strictObject({
   room: optionalField(
     textParameter("meeting-room"),
-    "The key or name of a room. Defaults to all rooms.",
+    "The key or name of a room. Send either this or `device`.",
   ),
   kind: seriesQuery.entries.kind,
   device: optionalField(textParameter("desk"), "The ID of a device, to use instead of a room."),
@@ -76,55 +73,33 @@ export const chartQuery = v.strictObject({
     textParameter("left.temperature"),
     "Only include this channel of the device.",
   ),
-  from: optionalField(
-    textParameter("-6h", `^(-${SPAN_PATTERN}|${TIME_PATTERN})$`),
-    "The start of the period, as a time or as a duration before `to`, such as -6h. Defaults " +
-      "to -24h.",
-  ),
-  to: optionalField(
-    textParameter("2026-11-21T08:00:00Z", `^${TIME_PATTERN}$`),
-    "The end of the period. Defaults to now.",
-  ),
+  ...chartPeriodFields,
   step: optionalField(
     textParameter("5m", `^${SPAN_PATTERN}$`),
     "The interval between points, as a number of seconds or as a duration such as 30s, 5min or 1h.",
   ),
-  degrees: degreesParameter,
+  temperature_unit: temperatureUnitParameter,
 });
 
 export const historyOperations: readonly Operation<History>[] = [
   operation({
     at: "GET /v1/history",
     isCostly: true,
-    summary:
-      "Get the history of a room, a device or all rooms, as JSON or as CSV (with `Accept: " +
-      "text/csv`)",
+    summary: "Get the history of a room or a device, as JSON or as CSV (with `Accept: text/csv`)",
     query: chartQuery,
-    returns: v.union([historySchema, officeHistorySchema]),
-    answers: {
-      404: "The room or device doesn't exist.",
-      503: "The CSV for all rooms would be incomplete, because this Pi is still fetching readings.",
-    },
+    returns: historySchema,
+    offersCsv: true,
+    answers: { 404: "The room or device doesn't exist." },
     run: async ({ query, caller, context }, history) => {
-      const rooms = context.use(roomsFeature);
-      const isCsv = /(^|,)\s*text\/csv\b/.test(caller.accepts);
-      const format = csvFormat(context, query.degrees);
-
+      const historyQuery = parseChartQuery(query, context);
       if (query.room === undefined && query.device === undefined) {
-        const currentNames = new Map(rooms.known().map((known) => [known.room, labelOf(known)]));
-        const names = new Map(
-          history
-            .roomsWith(query.kind)
-            .map((key) => [key, currentNames.get(key) ?? nameOfRoomKey(key)]),
+        throw new Refused(
+          400,
+          'Send "room" or "device". For all rooms, use GET /v1/history/rooms.',
         );
-        const officeQuery = parseChartQuery(query, context.clock.wallMs(), names.size);
-        if (isCsv) return allRoomsCsv(history, officeQuery, names, format);
-
-        const thermostats = context.use(thermostatsFeature);
-        return allRoomsJson(history, officeQuery, names, (room) => limitsIn(thermostats, room));
       }
 
-      const historyQuery = parseChartQuery(query, context.clock.wallMs());
+      const rooms = context.use(roomsFeature);
       // A room without sensors may still have a history, and so may a removed device.
       const room = query.room && presentOrFormerRoom(query.room, rooms);
       const view = await history.chart({ ...historyQuery, room });
@@ -139,7 +114,43 @@ export const historyOperations: readonly Operation<History>[] = [
           );
         }
       }
-      return isCsv ? formatCsv(view, format) : historyDocument(view);
+
+      if (!wantsCsv(caller)) return historyDocument(view);
+      return formatCsv(view, csvFormat(context, query.temperature_unit));
+    },
+  }),
+  operation({
+    at: "GET /v1/history/rooms",
+    isCostly: true,
+    summary: "Get the history of all rooms, as JSON or as CSV (with `Accept: text/csv`)",
+    query: v.strictObject({
+      ...v.omit(chartQuery, ["room", "device", "channel"]).entries,
+      ...placeParameters,
+    }),
+    returns: officeHistorySchema,
+    offersCsv: true,
+    answers: {
+      ...PLACE_ANSWERS,
+      503: "The CSV file would be incomplete, because this Pi is still fetching readings.",
+    },
+    run: ({ query, caller, context }, history) => {
+      const selected = selectRooms(query, context);
+      const rooms = context.use(roomsFeature).known();
+      const currentNames = new Map(rooms.map((known) => [known.room, labelOf(known)]));
+      const names = new Map(
+        history
+          .roomsWith(query.kind)
+          .filter((key) => selected === undefined || selected.has(key))
+          .map((key) => [key, currentNames.get(key) ?? nameOfRoomKey(key)]),
+      );
+
+      const officeQuery = parseChartQuery(query, context, names.size);
+      if (wantsCsv(caller)) {
+        return allRoomsCsv(history, officeQuery, names, csvFormat(context, query.temperature_unit));
+      }
+
+      const thermostats = context.use(thermostatsFeature);
+      return allRoomsJson(history, officeQuery, names, (room) => limitsIn(thermostats, room));
     },
   }),
   operation({
@@ -163,7 +174,7 @@ export const historyOperations: readonly Operation<History>[] = [
 /** Validates the request's parameters, and chooses the period and step. Throws `Refused`. */
 function parseChartQuery(
   query: v.InferOutput<typeof chartQuery>,
-  nowMs: Millis,
+  context: FeatureContext,
   roomCount = 1,
 ): HistoryQuery {
   const { room, device, channel, kind, step } = query;
@@ -181,11 +192,11 @@ function parseChartQuery(
     );
   }
 
-  const { fromMs, toMs } = spanOfQuery(query, nowMs);
+  const { fromMs, toMs } = parseSpan(query, context, DEFAULT_SPAN_MS);
   const spanMs = toMs - fromMs;
   const stepsMax = Math.min(POINTS_MAX, Math.ceil(OFFICE_POINTS_MAX / roomCount));
   const stepMs =
-    step === undefined ? chooseStep(spanMs, Math.min(POINTS_WANTED, stepsMax)) : parseSpanMs(step);
+    step === undefined ? chooseStep(spanMs, Math.min(POINTS_WANTED, stepsMax)) : parseStepMs(step);
   if (stepMs === undefined) {
     throw new Refused(
       400,
@@ -206,32 +217,8 @@ function parseChartQuery(
   return { device, channel, kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
 }
 
-/** Returns how far back a relative `from` such as `-24h` reaches, or undefined for other text. */
-function lookBackMs(from: string | undefined): Millis | undefined {
-  if (from === undefined) return DEFAULT_SPAN_MS;
-  return from.startsWith("-") ? parseSpanMs(from.slice(1)) : undefined;
-}
-
-/** Returns the period that `from` and `to` describe. Throws `Refused` if they are invalid. */
-export function spanOfQuery(
-  { from, to }: Pick<v.InferOutput<typeof chartQuery>, "from" | "to">,
-  nowMs: Millis,
-) {
-  const toMs = to === undefined ? nowMs : parseInstant(to);
-  const backMs = lookBackMs(from);
-  const fromMs = backMs === undefined ? parseInstant(from ?? "") : (toMs ?? 0) - backMs;
-  if (fromMs === undefined || toMs === undefined) {
-    const detail =
-      'Use a time such as 2026-11-21T08:00:00Z for "from" and "to". For "from", you can also ' +
-      "use a duration such as -24h.";
-    throw new Refused(400, detail);
-  }
-  if (toMs <= fromMs) throw new Refused(400, 'The time in "from" must be before the time in "to".');
-  return { fromMs, toMs };
-}
-
 /** Parses a duration or a number of seconds. Returns undefined if invalid or under a second. */
-function parseSpanMs(text: string): Millis | undefined {
+function parseStepMs(text: string): Millis | undefined {
   const spanMs = parseDuration(/\d$/.test(text) ? `${text}s` : text) ?? 0;
   return spanMs >= SECOND_MS ? spanMs : undefined;
 }

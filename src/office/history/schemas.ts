@@ -128,8 +128,8 @@ export const exclusionBody = v.pipe(
     kind: optionalField(kindParameter, "The kind of reading to exclude. Defaults to all kinds."),
     from: described(
       shortText,
-      "The start of the period. Use an RFC 3339 time, a time in the office's time zone such " +
-        "as `2026-11-21 08:00` or `08:00`, or a relative time such as `-2h` (2 hours ago).",
+      "The start of the period. Use an RFC 3339 time, a date or time in the office's time zone " +
+        "such as `2026-11-21 08:00` or `08:00`, or a relative time such as `-2h` (2 hours ago).",
     ),
     to: optionalField(
       shortText,

@@ -6,6 +6,7 @@ import { mergePatch } from "#base/settings/values";
 import { ROOM_NAME_PATTERN } from "#base/text/room-name";
 import { described, list, optionalField, roomParameter, textParameter } from "#feature/fields";
 import { type Operation, operation } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
 import { type RoomFields, roomChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findRoom } from "../rooms/find-room.ts";
@@ -27,6 +28,7 @@ export const roomDocumentOperations: readonly Operation<{ rooms: RoomOverview }>
     at: "GET /v1/rooms",
     summary: "List rooms with their latest readings",
     returns: list(roomSchema),
+    filters: [placeFilter],
     run: (_, { rooms }) => rooms.list().map(roomDocument),
   }),
   operation({

@@ -6,19 +6,20 @@ import { isPrivateMac } from "#base/mac";
 import { seesPeople } from "#base/problems/audience";
 import { visibleJson } from "#base/text/visible-text";
 import { audienceOf, type Caller, type CallingHost } from "#feature/caller";
-import { list, optionalField, textParameter } from "#feature/fields";
+import { list, textParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { Encoded, operation, Refused } from "#feature/operation";
+import { PLACE_ANSWERS, placeFilter, placeParameters } from "#feature/place-filter";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { macParameter } from "../network/mac-parameter.ts";
 import { checkSeesPeople } from "../network/privacy.ts";
 import { PERSON_PATTERN, phoneCode } from "../network/schemas.ts";
 import { phoneTable } from "../network/tables.ts";
+import { findBuilding } from "../rooms/place-of-request.ts";
 import { phoneChange, removalChanges, renameChanges } from "./changes.ts";
 import { cookieFor, findOtherAddresses, formerRegistration } from "./cookie.ts";
 import type { People } from "./people.ts";
 import { SHARED_MAC } from "./people.ts";
-import { findBuilding } from "./person-building.ts";
 import { isSamePerson, phonesOf } from "./phones.ts";
 import { personFor } from "./privacy.ts";
 import {
@@ -55,17 +56,18 @@ export const peopleOperations: readonly Operation<People>[] = [
   operation({
     at: "GET /v1/people",
     summary: "List registered people and whether they are in",
-    query: v.strictObject({
-      building: optionalField(textParameter("Boston"), "Only include the people in this building."),
-    }),
+    query: v.strictObject(placeParameters),
     returns: list(personSchema),
-    answers: { 404: "There are no rooms in this building." },
-    run: ({ query, caller }, people) => {
+    answers: PLACE_ANSWERS,
+    run: ({ query, caller, context }, people) => {
       checkSeesPeople(caller);
 
       const everyone = people.list().map((listed) => personFor(audienceOf(caller), listed));
-      if (query.building === undefined) return everyone;
+      if (query.building === undefined || (query.room ?? query.floor) !== undefined) {
+        return placeFilter.apply(everyone, query, context);
+      }
 
+      // A person's building is often known even though their room isn't.
       const rooms = people.rooms.known();
       const wanted = findBuilding(query.building, rooms);
       // If the office has only one building, people's documents don't name it.
@@ -94,7 +96,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     },
   }),
   operation({
-    at: "PUT /v1/people/{person}/devices/{mac}",
+    at: "PUT /v1/people/{person}/hosts/{mac}",
     summary: "Register your phone or laptop",
     needs: "use",
     params: personHostParams,
@@ -112,7 +114,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     },
   }),
   operation({
-    at: "DELETE /v1/people/{person}/devices/{mac}",
+    at: "DELETE /v1/people/{person}/hosts/{mac}",
     summary: "Remove one of your personal devices, and erase the link to your name on all Pis",
     needs: "view",
     params: personHostParams,
@@ -125,7 +127,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     },
   }),
   operation({
-    at: "PUT /v1/people/{person}",
+    at: "PATCH /v1/people/{person}",
     summary: "Change your name (send this request from one of your personal devices)",
     needs: "use",
     params: v.object({ person }),
@@ -154,7 +156,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     },
   }),
   operation({
-    at: "GET /v1/people/{person}/devices",
+    at: "GET /v1/people/{person}/hosts",
     summary: "List someone's personal devices and their codes",
     params: v.object({ person }),
     returns: list(registrationSchema),

@@ -4,12 +4,11 @@
 // person's building stays unknown. A router that reports hosts can also name their building itself.
 
 import type { NodeId } from "#base/id";
-import { roomKey } from "#base/text/room-name";
-import { Refused } from "#feature/operation";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { membersBySubnet } from "../network/coverage.ts";
 import type { HostView } from "../network/mac-to-ip-map.ts";
 import { nodeRoom } from "../nodes/node-views.ts";
+import { buildingCalled } from "../rooms/place-of-request.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import type { PersonDocument } from "./schemas.ts";
 
@@ -36,32 +35,11 @@ export function withBuildings(
     if (person.in === false) return person;
 
     const state = person.in ? "here" : "unknown";
-    const ownedHosts = person.devices.flatMap(({ mac }) => hostsByMac.get(mac) ?? []);
+    const ownedHosts = person.hosts.flatMap(({ mac }) => hostsByMac.get(mac) ?? []);
     const relevantHosts = ownedHosts.filter((host) => host.state === state && !host.isShared);
     const [building, ...others] = new Set(relevantHosts.flatMap(buildingsOf));
     return building === undefined || others.length > 0 ? person : { ...person, building };
   });
-}
-
-/** Finds a building by name, ignoring case and accents. Throws `Refused` if there is none. */
-export function findBuilding(name: string, rooms: readonly KnownRoom[]): string {
-  const found = buildingCalled(name, rooms);
-  if (found !== undefined) return found;
-
-  const buildings = buildingsIn(rooms);
-  const advice =
-    buildings.length === 0
-      ? "Assign your rooms to a building first."
-      : `The office has these buildings: ${buildings.join(", ")}.`;
-  throw new Refused(404, `There are no rooms in a building called "${name}". ${advice}`);
-}
-
-function buildingCalled(name: string, rooms: readonly KnownRoom[]): string | undefined {
-  return buildingsIn(rooms).find((building) => roomKey(building) === roomKey(name));
-}
-
-function buildingsIn(rooms: readonly KnownRoom[]): readonly string[] {
-  return [...new Set(rooms.flatMap(({ building }) => building ?? []))].sort();
 }
 
 /** Returns the Pis in a host's network. The router tells apart sites that use the same range. */

@@ -41,7 +41,7 @@ export function withRooms(
   );
 
   return people.map((view) => {
-    const presentHosts = view.devices.flatMap(({ mac }) => here.get(mac) ?? []);
+    const presentHosts = view.hosts.flatMap(({ mac }) => here.get(mac) ?? []);
     // Add the subnet's own address, because an IPv6 address doesn't reveal the IPv4 subnet.
     const seen = presentHosts.flatMap(({ seenBy, ips, subnet = "" }) =>
       seenBy.map((observer) => ({ observer, ips: [...ips, subnet.split("/")[0] ?? ""] })),

@@ -19,7 +19,7 @@ export function personDocuments(
     .map(([person, personHosts]) => ({
       person,
       ...decidePresence(personHosts, awayAfterMs),
-      devices: personHosts.map(({ mac, ips, state, stay, isShared, reportedBy }) => ({
+      hosts: personHosts.map(({ mac, ips, state, stay, isShared, reportedBy }) => ({
         mac,
         ip: ips[0] ?? null,
         state,

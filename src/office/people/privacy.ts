@@ -7,8 +7,8 @@ import type { PersonDocument } from "./schemas.ts";
 export function personFor(reader: Audience, person: PersonDocument): PersonDocument {
   if (reader === "administrators") return person;
 
-  const devices = person.devices.map((device) =>
+  const hosts = person.hosts.map((device) =>
     device.state === "here" ? device : { ...device, last_seen: null },
   );
-  return { ...person, since: person.in ? person.since : null, devices };
+  return { ...person, since: person.in ? person.since : null, hosts };
 }

@@ -30,7 +30,7 @@ export const personSchema = v.object({
       "last seen. It is only included if the office has several buildings and the person's " +
       "network belongs to one of them.",
   ),
-  devices: list(
+  hosts: list(
     v.object({
       mac: v.string(),
       ip: v.nullable(v.string()),

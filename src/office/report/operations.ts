@@ -4,15 +4,24 @@ import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { textCell } from "#base/text/csv-cell";
-import { MINUTE_MS, type Millis } from "#base/time/time";
-import { described, list, optionalField, textParameter } from "#feature/fields";
+import { MINUTE_MS } from "#base/time/time";
+import type { FeatureContext } from "#feature/feature";
+import {
+  described,
+  list,
+  optionalField,
+  temperatureUnitParameter,
+  textParameter,
+} from "#feature/fields";
 import { type Encoded, type Operation, operation } from "#feature/operation";
+import { PLACE_ANSWERS, placeFilter, placeParameters } from "#feature/place-filter";
 import type { Span } from "../history/charts.ts";
-import { csvFormat, degreesParameter } from "../history/csv-format.ts";
+import { csvFormat, wantsCsv } from "../history/csv-format.ts";
 import { csvFile } from "../history/documents.ts";
-import { chartQuery, spanOfQuery } from "../history/operations.ts";
+import { chartPeriodFields, DEFAULT_SPAN_MS } from "../history/operations.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
+import { type PeriodQuery, parseSpan } from "../settings/period.ts";
 import type { Reports } from "./reports.ts";
 import { activitySchema, outOfRangeSchema, type ReportDocument, reportSchema } from "./schemas.ts";
 import { ACTIVITY_DAYS_MAX, PERIOD_PATTERN } from "./shared/period.ts";
@@ -23,18 +32,10 @@ const query = v.strictObject({
     "A week such as 2026-W51, a month such as 2026-12, or one of this-week, last-week, " +
       "this-month and last-month. Defaults to last-week.",
   ),
-  floor: optionalField(
-    textParameter("2"),
-    "Only include the rooms on this floor. If several buildings have a floor with this name, " +
-      "use BUILDING/FLOOR.",
-  ),
+  ...placeParameters,
+  temperature_unit: temperatureUnitParameter,
 });
-const spanQuery = v.pick(chartQuery, ["from", "to"]);
-const answers = {
-  200: "The report.",
-  404: "The floor doesn't exist.",
-  409: "Several buildings have a floor with this name.",
-};
+const spanQuery = v.strictObject(chartPeriodFields);
 
 export const reportOperations: readonly Operation<Reports>[] = [
   operation({
@@ -55,7 +56,7 @@ export const reportOperations: readonly Operation<Reports>[] = [
     },
     run: ({ query, context }, reports) => {
       const room = knownRoom(query.room, context.use(roomsFeature));
-      return reports.activity(room, parseMinuteSpan(query, context.clock.wallMs()));
+      return reports.activity(room, parseMinuteSpan(query, context));
     },
   }),
   operation({
@@ -64,11 +65,11 @@ export const reportOperations: readonly Operation<Reports>[] = [
     summary: "Get the hours that each room spent outside its comfort range, as in the report",
     query: spanQuery,
     returns: list(outOfRangeSchema),
+    filters: [placeFilter],
     answers: {
       200: `The rooms. The list is empty for periods longer than ${ACTIVITY_DAYS_MAX} days.`,
     },
-    run: ({ query, context }, reports) =>
-      reports.outOfRange(parseMinuteSpan(query, context.clock.wallMs())),
+    run: ({ query, context }, reports) => reports.outOfRange(parseMinuteSpan(query, context)),
   }),
   operation({
     at: "GET /v1/report",
@@ -76,24 +77,23 @@ export const reportOperations: readonly Operation<Reports>[] = [
     summary: "Get a weekly or monthly report on room use, air quality, heating and energy",
     query,
     returns: reportSchema,
-    answers,
-    run: ({ query }, reports) => reports.soFar(query),
-  }),
-  operation({
-    at: "GET /v1/report.csv",
-    isCostly: true,
-    summary: "Download a report as CSV, waiting for it to be generated if necessary",
-    query: v.strictObject({ ...query.entries, degrees: degreesParameter }),
-    returns: "text/csv",
-    answers,
-    run: async ({ query: { degrees, ...reportQuery }, context }, reports) =>
-      formatCsv(await reports.complete(reportQuery), csvFormat(context, degrees).degrees),
+    offersCsv: true,
+    answers: {
+      200: "The report. With `Accept: text/csv`, the response waits until the report is complete.",
+      ...PLACE_ANSWERS,
+    },
+    run: async ({ query: { temperature_unit, ...reportQuery }, caller, context }, reports) => {
+      if (!wantsCsv(caller)) return reports.soFar(reportQuery);
+
+      const { degrees } = csvFormat(context, temperature_unit);
+      return formatCsv(await reports.complete(reportQuery), degrees);
+    },
   }),
 ];
 
 /** Returns the period of a request, extended to whole minutes. */
-function parseMinuteSpan(period: v.InferOutput<typeof spanQuery>, nowMs: Millis): Span {
-  const { fromMs, toMs } = spanOfQuery(period, nowMs);
+function parseMinuteSpan(period: PeriodQuery, context: FeatureContext): Span {
+  const { fromMs, toMs } = parseSpan(period, context, DEFAULT_SPAN_MS);
   return [Math.floor(fromMs / MINUTE_MS) * MINUTE_MS, Math.ceil(toMs / MINUTE_MS) * MINUTE_MS];
 }
 
@@ -111,14 +111,16 @@ function formatCsv({ period, office, floors, rooms }: ReportDocument, degrees: D
 
   const number = (value: number, { column }: { readonly column?: number | string }) =>
     String(`${column}`.endsWith("_degc") ? +fromCelsius(value, degrees).toFixed(2) : value);
-  const unit = `_deg${degrees.toLowerCase()}`;
+  const headingOf = (key: string) =>
+    key
+      .replace(/_degc$/, ` (deg${degrees})`)
+      .replace(/_kwh$/, " (kWh)")
+      .replace(/_h$/, " (h)");
 
   const text = stringify(rows, {
-    columns: columns.map((key) => ({ key, header: key.replace("_degc", unit) })),
+    columns: columns.map((key) => ({ key, header: headingOf(key) })),
     header: true,
     record_delimiter: "windows",
-    // Excel needs the byte order mark to read UTF-8.
-    bom: true,
     cast: {
       number,
       boolean: String,

@@ -6,16 +6,16 @@ import { groupBy } from "#base/group-by";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { endOfDay, type Week } from "#base/time/week";
-import type { FeatureContext } from "#feature/feature";
+import type { FeatureContext, PlaceQuery } from "#feature/feature";
 import { instant } from "#feature/fields";
 import { Refused } from "#feature/operation";
+import { selectRooms } from "#feature/place-filter";
 import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import type { Span } from "../history/charts.ts";
 import { REPORT_DAYS } from "../history/storage/tiers.ts";
 import { officeWallMs } from "../nodes/office-clock.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { labelOf } from "../rooms/identity/namesakes.ts";
-import { floorKey, floorsCalled } from "../rooms/shared/floor-key.ts";
 import { roomTable } from "../rooms/tables.ts";
 import type { KnownRoom } from "../rooms/views.ts";
 import { officeWeek } from "../settings/week.ts";
@@ -27,12 +27,10 @@ import { OFFICE, type Terms } from "./setting-history.ts";
 import { parsePeriod } from "./shared/period.ts";
 import { type DaySlice, shareOf, sliceDay, Tally } from "./tally.ts";
 
-export interface ReportQuery {
+export interface ReportQuery extends PlaceQuery {
   /** An exact span of whole minutes to report on, instead of the whole `period`. */
   readonly span?: Span;
   readonly period?: string;
-  /** A floor such as `2`, or `Boston/2` if several buildings have that floor. */
-  readonly floor?: string;
 }
 
 /** Limits how often today is recomputed: every minute with 5 rooms, and hourly with 300. */
@@ -63,26 +61,6 @@ interface LocalDay {
   readonly endMs: Millis;
 }
 
-/** Returns the key of the floor with this name. Throws `Refused` unless there is exactly one. */
-function resolveFloor(text: string, rooms: readonly KnownRoom[]): string {
-  const keys = floorsCalled(text, rooms);
-  const [key] = keys;
-  if (key === undefined) {
-    throw new Refused(
-      404,
-      "There are no rooms on this floor. Choose a floor from the list of rooms.",
-    );
-  }
-  if (keys.length > 1) {
-    const listed = keys.map((candidate) => `"${candidate}"`).join(", ");
-    throw new Refused(
-      409,
-      `Several buildings have a floor with this name. Use one of these: ${listed}.`,
-    );
-  }
-  return key;
-}
-
 /** The computation of one report. It starts as soon as the job is created. */
 export class ReportJob {
   /** The report. Until `done` resolves, it only has the period and the progress. */
@@ -93,12 +71,12 @@ export class ReportJob {
   private waitingCallers = 0;
   private isCancelled = false;
 
-  /** Throws `Refused` for an unknown period, and for an unknown or ambiguous floor. */
+  /** Throws `Refused` for an unknown period, and for an unknown or ambiguous place. */
   constructor(
     private readonly context: FeatureContext,
     private readonly cache: DayCache,
     private readonly terms: Terms,
-    { period: text = "last-week", floor, span }: ReportQuery,
+    { period: text = "last-week", span, ...place }: ReportQuery,
   ) {
     const nowMs = Math.floor(officeWallMs(context));
     const requested = parsePeriod(text, officeWeek(context.replica).zone, nowMs);
@@ -115,7 +93,7 @@ export class ReportJob {
     }
 
     const knownRooms = context.use(roomsFeature).known();
-    const key = floor === undefined ? undefined : resolveFloor(floor, knownRooms);
+    const selected = selectRooms(place, context);
     const { name, previous, next } = period;
     const [fromMs, toMs] = span ?? [period.fromMs, period.toMs];
     const stepMs = Math.max(1, Math.ceil(knownRooms.length / ROOMS_PER_MINUTE)) * MINUTE_MS;
@@ -139,7 +117,7 @@ export class ReportJob {
       rooms: [],
     };
 
-    this.done = this.compute(knownRooms, key, { fromMs, untilMs, knownMs }).finally(() => {
+    this.done = this.compute(knownRooms, selected, { fromMs, untilMs, knownMs }).finally(() => {
       this.endedMs = context.clock.monotonicMs();
     });
   }
@@ -161,7 +139,7 @@ export class ReportJob {
   /** Adds up all days of the report. `knownMs` is the time up to which today is summarised. */
   private async compute(
     present: readonly KnownRoom[],
-    floor: string | undefined,
+    selected: ReadonlySet<string> | undefined,
     { fromMs, untilMs, knownMs }: Record<"fromMs" | "untilMs" | "knownMs", Millis>,
   ): Promise<void> {
     const views = new Map(present.map((view) => [view.room, view]));
@@ -189,7 +167,7 @@ export class ReportJob {
         if (index % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
         const summary = day.get(room) ?? EMPTY_DAY;
         const place = views.get(room) ?? roomTable.get(this.context.replica, room);
-        if (floor !== undefined && floorKey(place ?? {}) !== floor) continue;
+        if (selected !== undefined && !selected.has(room)) continue;
         const view = known.get(room) ?? { ...place, room, expected: 0 };
         known.set(room, view);
 

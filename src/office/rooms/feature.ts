@@ -14,6 +14,7 @@ import { resolveWaitingRules, withRoomKeys } from "./identity/stored-names.ts";
 import { Rooms } from "./office-rooms.ts";
 import { checkRoomChanges, roomOperations } from "./operations.ts";
 import { roomPermissions } from "./permissions.ts";
+import { findRooms } from "./place-of-request.ts";
 import { planOperations } from "./plan/operations.ts";
 import { leftRoomChanges } from "./room-lifecycle.ts";
 import * as schemas from "./schemas.ts";
@@ -28,6 +29,7 @@ export const roomsFeature: Feature<Rooms> = {
   schemas,
   operations: [...roomOperations, ...planOperations],
   permissions: roomPermissions,
+  findRooms,
   checkChanges: checkRoomChanges,
   resolveChanges(changes, rooms, { kind }) {
     const resolved = withRoomKeys([...changes, ...resolveWaitingRules(changes, rooms)], rooms);

@@ -7,25 +7,23 @@ import { kindParameter, list, optionalField, textParameter } from "#feature/fiel
 import type { Operation } from "#feature/operation";
 import { encodedJson, operation, orRefuse } from "#feature/operation";
 import type { Requester } from "#feature/permission";
+import { PLACE_ANSWERS, placeParameters, selectRooms } from "#feature/place-filter";
 import { deviceOfSensor } from "../devices/shared/device-id.ts";
 import { nodesFeature } from "../nodes/feature.ts";
 import { PLACE_FIELDS, plainName } from "./identity/namesakes.ts";
 import { roomsAfter } from "./identity/stored-names.ts";
 import type { Rooms } from "./office-rooms.ts";
 import { checkEmpty, checkNameIsFree } from "./room-lifecycle.ts";
-import { knownRoom } from "./room-of-request.ts";
 import { readingSchema, readingsJson } from "./schemas.ts";
 import { roomTable, targetTable } from "./tables.ts";
 import { checkVisitorTarget } from "./targets/targets.ts";
-
-const NO_ROOM = "The room doesn't exist.";
 
 export const roomOperations: readonly Operation<Rooms>[] = [
   operation({
     at: "GET /v1/readings",
     summary: "List the latest readings of all sensors",
     query: v.strictObject({
-      room: optionalField(textParameter("meeting-room"), "Only include readings from this room."),
+      ...placeParameters,
       kind: optionalField(kindParameter, "Only include readings of this kind."),
       node: optionalField(
         textParameter("meeting-room-pi"),
@@ -37,16 +35,18 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       ),
     }),
     returns: list(readingSchema),
-    answers: { 200: "The matching readings.", 404: NO_ROOM },
-    run: ({ query: { room: text, kind, node, device }, context }, rooms) => {
-      const room = text === undefined ? undefined : knownRoom(text, rooms);
+    answers: { 200: "The matching readings.", ...PLACE_ANSWERS },
+    run: ({ query: { kind, node, device, ...place }, context }, rooms) => {
+      const selected = selectRooms(place, context);
+      const [onlyRoom] = selected?.size === 1 ? selected : [];
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
       const ids = new Set([
         node === "self" ? context.self : node,
         ...nodes.filter(({ name }) => name === node).map(({ id }) => id),
       ]);
 
-      const matching = (room === undefined ? rooms.readings() : rooms.readingsIn(room))
+      const matching = (onlyRoom === undefined ? rooms.readings() : rooms.readingsIn(onlyRoom))
+        .filter((reading) => selected === undefined || selected.has(reading.room))
         .filter((reading) => kind === undefined || reading.kind === kind)
         .filter((reading) => device === undefined || deviceOfSensor(reading.sensorKey) === device)
         .filter((reading) => node === undefined || ids.has(reading.node));

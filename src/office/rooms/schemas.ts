@@ -279,7 +279,7 @@ export const roomSchema = v.object({
   cleared: described(v.record(v.string(), clearedSchema), "The targets that have been cleared."),
   occupancy: described(
     occupancySchema,
-    "The room's occupancy, or null if no sensor can detect it. `likelihood` ranges from 0 to 1.",
+    "The room's occupancy. Each field is null if it is unknown. `likelihood` ranges from 0 to 1.",
   ),
   window_open: described(v.boolean(), "Whether any window is open. Doors are ignored."),
 });

@@ -50,7 +50,7 @@ export const discoveryOperations: readonly Operation<Finders>[] = [
     run: ({ context }) => discoveredDocuments(context.use(devicesFeature)),
   }),
   operation({
-    at: "POST /v1/device-scan",
+    at: "POST /v1/discovered-devices/scan",
     summary: "Start a scan for new devices on all Pis",
     needs: "admin",
     answers: {
@@ -82,7 +82,7 @@ export const discoveryOperations: readonly Operation<Finders>[] = [
     },
   }),
   operation({
-    at: "GET /v1/mqtt-preview",
+    at: "GET /v1/mqtt/last-message",
     summary: "Get the last message of an MQTT topic, and the values that a sensor would read",
     needs: "admin",
     query: v.strictObject({

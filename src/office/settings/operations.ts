@@ -7,6 +7,7 @@ import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
+import { filterByRooms } from "#feature/place-filter";
 import { ruleChange, settingChanges } from "./changes.ts";
 import {
   type RuleDocument,
@@ -67,6 +68,7 @@ export const settingsOperations: readonly Operation[] = [
     at: "GET /v1/rules",
     summary: "List rules, which also appear under `rules` in the office settings",
     returns: list(ruleSchema),
+    filters: [filterByRooms(({ rule }: RuleDocument) => [rule.room])],
     run: rulesFor,
   }),
   operation({

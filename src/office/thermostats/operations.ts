@@ -7,6 +7,7 @@ import type { WrittenHours } from "#base/time/week";
 import { list, roomParameter } from "#feature/fields";
 import { type Call, type Operation, operation, orRefuse, Refused } from "#feature/operation";
 import type { Requester } from "#feature/permission";
+import { placeFilter } from "#feature/place-filter";
 import { roomsFeature } from "../rooms/feature.ts";
 import { knownRoom } from "../rooms/room-of-request.ts";
 import { targetTable } from "../rooms/tables.ts";
@@ -24,6 +25,7 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
     at: "GET /v1/thermostats",
     summary: "List thermostats",
     returns: list(thermostatSchema),
+    filters: [placeFilter],
     run: (_, thermostats) => thermostats.all(),
   }),
   operation({

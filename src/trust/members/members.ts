@@ -7,6 +7,7 @@ import type { NodeId } from "#base/id";
 import type { FeatureContext } from "#feature/feature";
 import { EXAMPLE_KEY, list, optionalField, textParameter, yesOrNo } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
 import type { Attribution } from "#mesh/protocol/crdt/remove-wins-map";
 import type { Replica } from "#mesh/protocol/replica/replica";
 import { ONLY } from "#mesh/tables/keys";
@@ -56,6 +57,7 @@ export const memberOperations: readonly Operation[] = [
       ),
     }),
     returns: list(nodeSchema),
+    filters: [placeFilter],
     run: ({ query, context }) => {
       const nodes = query.all === "yes" ? listJoinedNodes(context) : context.use(nodesFeature);
       return nodes.list().map(nodeDocument);

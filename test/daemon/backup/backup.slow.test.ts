@@ -122,8 +122,8 @@ async function checkBackupsUnderLoad(node: NodeProcess, folder: string): Promise
       const room = `load-${name}-${count}`;
       await setTarget(node, room, 20);
       acknowledged.push(room);
-      if (count % 20 === 0) await node.write("PUT", `/v1/people/eve/devices/${MAC}`);
-      if (count % 20 === 10) await node.write("DELETE", `/v1/people/eve/devices/${MAC}`);
+      if (count % 20 === 0) await node.write("PUT", `/v1/people/eve/hosts/${MAC}`);
+      if (count % 20 === 10) await node.write("DELETE", `/v1/people/eve/hosts/${MAC}`);
     }
   };
   const writers = Array.from({ length: WRITERS }, (_, name) => writer(name));

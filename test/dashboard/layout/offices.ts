@@ -95,7 +95,11 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
     await page.clock.setSystemTime(wallMs());
     await serveReports(page, [reportOf(names)]);
     // The real file waits for a report, which can't advance while time stands still.
-    await page.route("**/v1/report.csv?*", (route) => route.fulfill({ body: "room\n" }));
+    await page.route("**/v1/report?*", (route) =>
+      route.request().headers().accept === "text/csv"
+        ? route.fulfill({ body: "room\n" })
+        : route.fallback(),
+    );
     await page.route("**/v1/discovered-devices*", (route) =>
       route.fulfill({ json: discoveredDevices(lab, names) }),
     );

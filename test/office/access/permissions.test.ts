@@ -110,8 +110,8 @@ test("closing the office to visitors keeps the values that they have set", async
 });
 
 for (const [visitors, request] of [
-  ["use", `DELETE /v1/people/Ana/devices/${ANA.mac}`],
-  ["view", `DELETE /v1/people/Ana/devices/${ANA.mac}`],
+  ["use", `DELETE /v1/people/Ana/hosts/${ANA.mac}`],
+  ["view", `DELETE /v1/people/Ana/hosts/${ANA.mac}`],
   ["view", "DELETE /v1/people/Ana"],
   ["none", "DELETE /v1/me"],
 ] as const) {

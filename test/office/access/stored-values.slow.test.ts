@@ -111,7 +111,7 @@ for (const [event, endAccess] of [
     const heal = office.partition([lab], [hall]);
     await hall.call("PUT /v1/targets/hall/temperature", { value: 16 }, bea);
     await hall.call("POST /v1/devices", { platform: "push", name: "Box", node: "hall-pi" }, bea);
-    await hall.call("PUT /v1/people/Ana/devices/3c:22:fb:01:02:03", undefined, bea);
+    await hall.call("PUT /v1/people/Ana/hosts/3c:22:fb:01:02:03", undefined, bea);
     const values = valuesOn(hall);
 
     await endAccess(lab, bea.id);

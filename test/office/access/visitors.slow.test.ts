@@ -54,15 +54,15 @@ test("without a token, people in the office set targets and register their own p
   const target = () => pi.get<TargetDocument>(TARGET);
 
   // A phone can register itself, but no other host.
-  const phoneUrl = `${baseUrl}/v1/people/Ana/devices/${PHONE}`;
-  assert.equal(phone.request("PUT", `${baseUrl}/v1/people/Ana/devices/${LAPTOP}`).status, "403");
+  const phoneUrl = `${baseUrl}/v1/people/Ana/hosts/${PHONE}`;
+  assert.equal(phone.request("PUT", `${baseUrl}/v1/people/Ana/hosts/${LAPTOP}`).status, "403");
   assert.equal(laptop.request("PUT", phoneUrl).status, "403");
   assert.equal(phone.request("PUT", phoneUrl).status, "204");
   assert.equal(pi.get<PersonDocument[]>("/v1/people")?.[0]?.person, "Ana");
 
   // Its owner can change their own name, but nobody else's.
   const rename = (device: Device, from: string, name: string) =>
-    device.request("PUT", `${baseUrl}/v1/people/${from}`, { name }).status;
+    device.request("PATCH", `${baseUrl}/v1/people/${from}`, { name }).status;
   assert.equal(rename(laptop, "Ana", "Eve"), "403");
   assert.equal(rename(phone, "Ana", "Maria"), "204");
   assert.equal(rename(phone, "Maria", "Ana"), "204");

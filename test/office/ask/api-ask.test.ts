@@ -49,11 +49,15 @@ test("only a clear request to set a target returns that target for the client to
 test("the page's language and temperature unit apply unless the question implies others", async (t) => {
   const { port } = await serve(t);
   const answer = async (query: string) => (await ask(port, `/v1/ask?${query}`)).json().answer;
-  assert.equal(await answer("q=temp&language=pt&degrees=C"), "Kitchen: 21,5 graus.");
-  assert.equal(await answer("q=temp&degrees=F"), "Kitchen: 70.7 degrees Fahrenheit.");
+  assert.equal(await answer("q=temp&language=pt&temperature_unit=C"), "Kitchen: 21,5 graus.");
+  assert.equal(await answer("q=temp&temperature_unit=F"), "Kitchen: 70.7 degrees Fahrenheit.");
   assert.equal(await answer("q=how+warm+is+it&language=pt"), "Kitchen: 21.5 degrees.");
   assertProblem(await ask(port, "/v1/ask?q=temp&language=xx"), 400, /language: Use en or pt/);
-  assertProblem(await ask(port, "/v1/ask?q=temp&degrees=K"), 400, /degrees: Use C or F/);
+  assertProblem(
+    await ask(port, "/v1/ask?q=temp&temperature_unit=K"),
+    400,
+    /temperature_unit: Use C or F/,
+  );
 });
 
 test("an invalid question is refused with a reason", async (t) => {

@@ -161,7 +161,7 @@ test("titles are shared only while enabled, and the API never reveals the calend
     any().change([calendarTable.change({ room: "lab" }, "file:///hush")]),
     /webcal:\/\/\.$/,
   );
-  const check = any().call("POST /v1/calendars/check", { address: ADDRESS }, { ip: "192.0.2.9" });
+  const check = any().call("POST /v1/calendars/preview", { address: ADDRESS }, { ip: "192.0.2.9" });
   await assert.rejects(check, /not allowed/);
 });
 

@@ -210,7 +210,7 @@ test("try-rule prints how long a rule would have applied, in total and in an emp
     points,
   };
 
-  const { url } = await fakeNode(context, { "/v1/rules/try": preview });
+  const { url } = await fakeNode(context, { "/v1/rules/preview": preview });
   const rule = "kind: temperature, above: 23, switch: ventilation";
   const { stdout, stderr } = await run(["actuators", "try-rule", "lab", rule, "--node", url]);
   assert.equal(stderr, "");

@@ -16,8 +16,8 @@ test("a preview counts short peaks that hourly averages would hide, whatever its
 
   const rule = { kind: "co2", above: 900, switch: "ventilation" };
   for (const span of ["3d", "8d"]) {
-    const body = { room: "lab", rule, for: span };
-    const preview = await office.wait(pi.call<RulePreviewDocument>("POST /v1/rules/try", body));
+    const body = { room: "lab", rule, from: `-${span}` };
+    const preview = await office.wait(pi.call<RulePreviewDocument>("POST /v1/rules/preview", body));
     // The history covers 56 hours: two days, plus today until 8:00.
     assert.deepEqual([preview.on_s, preview.starts], [(56 * HOUR_S) / 3, 56]);
     assert.ok(preview.points.length <= 1_101);
@@ -54,8 +54,8 @@ sensors:
 
   /** Returns the hours of heating with the proposed settings, in total and in an empty room. */
   const hoursWith = async (proposed: object) => {
-    const body = { kind: "heating", for: "3d", ...proposed };
-    const tried = pi.call<RulePreviewDocument>("POST /v1/thermostats/lab/try", body);
+    const body = { kind: "heating", from: "-3d", ...proposed };
+    const tried = pi.call<RulePreviewDocument>("POST /v1/thermostats/lab/preview", body);
     const { on_s: onS, empty_s: emptyS } = await office.wait(tried);
     return [onS, emptyS ?? Number.NaN].map((seconds) => Math.round(seconds / HOUR_S));
   };
@@ -65,6 +65,11 @@ sensors:
   assert.deepEqual(await hoursWith({}), [9 + 1 + 2, 2]);
   assert.deepEqual(await hoursWith({ comfort: 19 }), [0, 0]);
   assert.deepEqual(await hoursWith({ eco: 20 }), [72 - 1, 72 - 11]);
+
+  assert.deepEqual(await hoursWith({ from: "2026-01-03", to: "2026-01-04", eco: 20 }), [48, 47]);
+  for (const from of ["-7days", "-59min", "-366d"]) {
+    await assert.rejects(hoursWith({ from }), { status: 400 }, from);
+  }
 
   await assert.rejects(
     hoursWith({ kind: "cooling" }),

@@ -24,11 +24,11 @@ test("previewing a rule over a year takes under 3 s, and doesn't block other wor
     { sensor: "motion", kind: "motion", valueAt: (atMs) => Number(isBusy(atMs)) },
   ]);
 
-  const body = { room: "lab", rule: RULE, for: "365d" };
+  const body = { room: "lab", rule: RULE, from: "-365d" };
   let preview: RulePreviewDocument | undefined;
   const startedMs = cpuTimeMs();
   const tried = pi
-    .call<RulePreviewDocument>("POST /v1/rules/try", body)
+    .call<RulePreviewDocument>("POST /v1/rules/preview", body)
     .then((result) => (preview = result));
 
   let blockedMs = 0;

@@ -21,7 +21,7 @@ async function twoPis(context: TestContext) {
 
   /** Runs a device scan, and returns the devices that were discovered through MQTT. */
   const look = async (pi: MemoryPi = lab) => {
-    await pi.call("POST /v1/device-scan");
+    await pi.call("POST /v1/discovered-devices/scan");
     await office.run(16 * SECOND_MS);
     const discovered = await pi.call<DiscoveredDeviceDocument[]>("GET /v1/discovered-devices");
     return discovered.filter(({ where }) => where.startsWith("MQTT"));

@@ -51,7 +51,7 @@ async function twoPis(context: TestContext) {
       ({ id, room, state }) => `${id} ${room} ${state}`,
     );
   const found = async () => {
-    await hall.call("POST /v1/device-scan");
+    await hall.call("POST /v1/discovered-devices/scan");
     await office.run(6 * SECOND_MS);
     return hall.call<DiscoveredDeviceDocument[]>("GET /v1/discovered-devices");
   };
@@ -244,7 +244,7 @@ test("only one Pi in a network searches for plugs, and another takes over if it 
   }
 
   const scan = async () => {
-    await office.pis.find((pi) => !asking.has(pi))?.call("POST /v1/device-scan");
+    await office.pis.find((pi) => !asking.has(pi))?.call("POST /v1/discovered-devices/scan");
     await office.run(25 * SECOND_MS);
     return asking.size;
   };

@@ -36,7 +36,7 @@ test("plugs that avahi announces are found, and followed to a new address", { sk
 
   let found: readonly DiscoveredDeviceDocument[] = [];
   const scanFinds = (count: number) => () => {
-    pi.send("POST", "/v1/device-scan");
+    pi.send("POST", "/v1/discovered-devices/scan");
     found = pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices") ?? [];
     return found.length === count;
   };

@@ -37,7 +37,7 @@ test("an oversized status from a rogue Shelly is reported as a problem without b
   ];
   const parse = context.mock.method(JSON, "parse");
 
-  await lab.call("POST /v1/device-scan");
+  await lab.call("POST /v1/discovered-devices/scan");
   await office.run(20 * SECOND_MS);
   const found = () => faultsOf(lab.context.faults(), "answer-too-long");
   await until("the problem", async () => {

@@ -20,7 +20,7 @@ async function twoRooms(t: TestContext) {
 
   const history = pi.use(historyFeature);
   const ask = (query = "") =>
-    pi.call<OfficeHistoryDocument>(`GET /v1/history?kind=temperature${query}`);
+    pi.call<OfficeHistoryDocument>(`GET /v1/history/rooms?kind=temperature${query}`);
   /** Exports the last minute as CSV, and returns the rows that the demo reads from it. */
   const played = async (kind: "temperature" | "motion", names: Record<string, string>) => {
     const toMs = pi.context.clock.wallMs();
@@ -71,8 +71,11 @@ test("every CSV follows the office's unit and time zone", async (t) => {
     office.wait(pi.call<string>(`GET ${path}`, undefined, { from: "socket", accepts: "text/csv" }));
   const history = "/v1/history?kind=temperature&step=1h";
 
-  assert.match(await download(history), /:30:00\.000\+05:30,"?Den"?,temperature,24\.8,degF/);
+  assert.match(
+    await download("/v1/history/rooms?kind=temperature&step=1h"),
+    /:30:00\.000\+05:30,"?Den"?,temperature,24\.8,degF/,
+  );
   assert.match(await download(`${history}&room=den`), /\(degF\)\r\n.*\+05:30,24\.8,24\.8,24\.8/);
-  assert.match(await download(`${history}&room=den&degrees=C`), /\(degC\)\r\n.*,-4,-4,-4/);
-  assert.match(await download("/v1/report.csv?period=this-week"), /temperature_max_degf/);
+  assert.match(await download(`${history}&room=den&temperature_unit=C`), /\(degC\)\r\n.*,-4,-4,-4/);
+  assert.match(await download("/v1/report?period=this-week"), /temperature_max \(degF\)/);
 });

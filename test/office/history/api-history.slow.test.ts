@@ -46,7 +46,7 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
   assert.match(String(csv.headers["content-type"]), /^text\/csv/);
   assert.equal(
     csv.text,
-    "time,mean (degC),min (degC),max (degC)\r\n" +
+    "\uFEFFtime,mean (degC),min (degC),max (degC)\r\n" +
       "2026-11-21T08:30:00.000Z,20.1235,19.5,21\r\n2026-11-21T09:30:00.000Z,22,22,22\r\n",
   );
 
@@ -55,12 +55,13 @@ test("history is available as JSON and CSV, and invalid requests are refused", a
   const day = lastQuery();
   assert.equal(day?.stepMs, 300_000);
   assert.equal((day?.fromMs ?? 1) % 300_000, 0);
-  await get(`${kitchen}&from=-6h&to=2026-11-21T10:00:00Z&step=60`);
+  await get(`${kitchen}&from=2026-11-21T04:00&to=2026-11-21T10:00:00Z&step=60`);
   assert.equal(lastQuery()?.fromMs, Date.UTC(2026, 10, 21, 4));
 
   const wrong: Readonly<Record<string, RegExp>> = {
     "kind=temperature&channel=left": /Send either "room" or "device"/,
     [`${kitchen}&device=desk`]: /Send either "room" or "device"/,
+    "kind=temperature": /For all rooms, use/,
     "room=kitchen&kind=power": /Rooms don't have power/,
     "room=kitchen&kind=heat": /Use one of these kinds: temperature/,
     [`${kitchen}&since=1`]:

@@ -6,6 +6,7 @@ import { reportFeature } from "#office/report/feature";
 import { type MemoryOffice, type MemoryPi, ROOT } from "../../support/memory-office.ts";
 
 const CSV = { ...ROOT, accepts: "text/csv" };
+const ALL_ROOMS = "GET /v1/history/rooms?kind=temperature&from=-6h";
 const HISTORY = "GET /v1/history?kind=temperature&from=-6h";
 
 /** Everything that reads the past. Sparklines, MCP and the commands use these requests too. */
@@ -14,12 +15,12 @@ export const READERS: Readonly<Record<string, (pi: MemoryPi) => Promise<unknown>
   "room chart by minutes": (pi) => pi.call(`${HISTORY}&room=lab&step=1m`),
   "room chart by hours": (pi) => pi.call(`${HISTORY}&room=lab&step=1h`),
   "device chart": (pi) => pi.call(`${HISTORY}&device=climate`),
-  "all rooms": (pi) => pi.call(HISTORY),
+  "all rooms": (pi) => pi.call(ALL_ROOMS),
   "CSV of a room": (pi) => pi.call(`${HISTORY}&room=lab`, undefined, CSV),
-  "CSV of all rooms": (pi) => pi.call(HISTORY, undefined, CSV),
+  "CSV of all rooms": (pi) => pi.call(ALL_ROOMS, undefined, CSV),
   question: (pi) => pi.call("GET /v1/ask?q=highest+temperature+in+the+lab+today"),
   report: async (pi) => (await pi.use(reportFeature).complete({ period: "this-week" })).rooms,
-  "CSV of the report": (pi) => pi.call("GET /v1/report.csv?period=this-week"),
+  "CSV of the report": (pi) => pi.call("GET /v1/report?period=this-week", undefined, CSV),
   "rule preview": async (pi) => {
     const toMs = Math.floor(nowOf(pi) / MINUTE_MS) * MINUTE_MS;
     const subjects = [{ room: "lab", kind: "temperature" }] as const;

@@ -66,7 +66,7 @@ async function addFridgeProbe({ site, pi, shown, thermometers }: Turn) {
   while (!JSON.stringify(await pi.call("GET /v1/device-settings")).includes(serial)) {
     assert.ok(site.nowMs < deadlineMs, "not found: the Pi hasn't added the probe");
     // A Pi searches more often while someone looks at this list.
-    await pi.call("POST /v1/device-scan");
+    await pi.call("POST /v1/discovered-devices/scan");
     await site.converge();
   }
 }

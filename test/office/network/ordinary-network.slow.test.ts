@@ -107,7 +107,7 @@ test("Pis find the hosts and phones of an ordinary network without flooding it",
   network.sendMdns(stranger, "ipv4");
   network.sendMdns(stranger, "ipv6");
 
-  assert.equal(plain.send("PUT", `/v1/people/Ana/devices/${ANA_MAC}`).status, "204");
+  assert.equal(plain.send("PUT", `/v1/people/Ana/hosts/${ANA_MAC}`).status, "204");
   await until("all Pis know Ana", () => pis.every((pi) => personAt(pi, "Ana") !== undefined));
   assert.notEqual(personAt(scanner, "Ana")?.in, true);
 
@@ -117,7 +117,7 @@ test("Pis find the hosts and phones of an ordinary network without flooding it",
   const isIn = (pi: Host) => personAt(pi, "Ana")?.in === true;
   const arrivalMs = await until("Ana is in", () => pis.every(isIn), ARRIVAL_MS_MAX);
   assertWithin(arrivalMs, ARRIVAL_MS_MAX);
-  assert.equal(personAt(plain, "Ana")?.devices[0]?.ip, leased);
+  assert.equal(personAt(plain, "Ana")?.hosts[0]?.ip, leased);
 
   network.sendMdns(network.addDevice("bo", BO_MAC, [`${BO_IP}/64`]), "ipv6");
   const isBo = ({ mac, ip, state }: HostDocument) =>

@@ -10,7 +10,7 @@ import { macOf, personOf, ScanningOffice, scannerOf, showsAll } from "./scanning
 
 const ANA = macOf(5_000);
 const ANA_IP = "10.8.0.21";
-const REGISTER_ANA = `PUT /v1/people/Ana/devices/${ANA}`;
+const REGISTER_ANA = `PUT /v1/people/Ana/hosts/${ANA}`;
 
 const subnetsOf = (pi: MemoryPi) => pi.call<SubnetDocument[]>("GET /v1/subnets");
 const ipsProbedSince = (lan: FakeLan, fromMs: Millis) =>

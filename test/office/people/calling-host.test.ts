@@ -29,7 +29,7 @@ test("in another subnet, a colleague's IP address is not enough to act as their 
   const { office, wifi, phone, far } = await twoSubnets(context);
   const me = (cookie?: string) =>
     far.call<CallerDocument>("GET /v1/me", undefined, { ip: IP, cookie });
-  await far.call(`PUT /v1/people/Ana/devices/${ANA}?code=${CODE}`, undefined, { ip: IP });
+  await far.call(`PUT /v1/people/Ana/hosts/${ANA}?code=${CODE}`, undefined, { ip: IP });
   assert.equal((await me()).code, CODE, "she gets her first cookie");
 
   await office.memory.run(3 * MINUTE_MS);
@@ -38,7 +38,7 @@ test("in another subnet, a colleague's IP address is not enough to act as their 
   wifi.hosts.delete(phone);
   wifi.add(macOf(2), IP);
   for (const cookie of [undefined, cookieWith("00000000")]) {
-    for (const request of ["GET /v1/me", "GET /v1/people/Ana/devices", "DELETE /v1/people/Ana"]) {
+    for (const request of ["GET /v1/me", "GET /v1/people/Ana/hosts", "DELETE /v1/people/Ana"]) {
       await assert.rejects(far.call(request, undefined, { ip: IP, cookie }), { status: 403 });
     }
   }

@@ -12,7 +12,7 @@ const MAC = "3c:22:fb:01:02:03";
 /** An unusual name, which can't be in a database by chance. */
 const NAME = "Anaximandra";
 
-const path = (person: string) => `/v1/people/${person}/devices/${MAC}`;
+const path = (person: string) => `/v1/people/${person}/hosts/${MAC}`;
 const people = (node: NodeProcess) => node.get<PersonDocument[]>("/v1/people");
 
 /** Returns the files in a node's data folder that contain `text`. */
@@ -74,8 +74,8 @@ test("a renamed person keeps all devices, and no node's files keep the old name"
   const laptop = "3c:22:fb:01:02:04";
 
   assert.equal(await first.write("PUT", path(NAME)), 204);
-  assert.equal(await second.write("PUT", `/v1/people/${NAME}/devices/${laptop}`), 204);
-  assert.equal(await second.write("PUT", "/v1/people/Bo/devices/3c:22:fb:01:02:05"), 204);
+  assert.equal(await second.write("PUT", `/v1/people/${NAME}/hosts/${laptop}`), 204);
+  assert.equal(await second.write("PUT", "/v1/people/Bo/hosts/3c:22:fb:01:02:05"), 204);
   await office.agreed();
 
   assertFailed(
@@ -95,7 +95,7 @@ test("a renamed person keeps all devices, and no node's files keep the old name"
   for (const node of office.nodes) {
     const ana = (await people(node))?.find(({ person }) => person === "Ana Silva");
     assert.deepEqual(
-      ana?.devices.map(({ mac }) => mac),
+      ana?.hosts.map(({ mac }) => mac),
       [MAC, laptop],
     );
   }
@@ -118,12 +118,12 @@ test("a device has only one owner, and a person's name has only one spelling", a
   const again = await cli(third, "people", "add", "ze da silva", laptop, "--json");
   assert.deepEqual(JSON.parse(again.stdout), { person: "Zé da Silva", mac: laptop }, again.stderr);
 
-  assert.equal(await third.write("DELETE", `/v1/people/ZE DA SILVA/devices/${laptop}`), 204);
+  assert.equal(await third.write("DELETE", `/v1/people/ZE DA SILVA/hosts/${laptop}`), 204);
   await office.agreed();
   for (const node of office.nodes) {
     const owner = { mac: MAC, ip: null, state: "unknown", last_seen: null };
     assert.deepEqual(await people(node), [
-      { person: "Zé da Silva", in: null, reason: "never-seen", since: null, devices: [owner] },
+      { person: "Zé da Silva", in: null, reason: "never-seen", since: null, hosts: [owner] },
     ]);
   }
 

@@ -10,7 +10,7 @@ import { MemoryOffice, type Sender } from "../../support/memory-office.ts";
 
 const ANA = { name: "Ana", mac: "02:00:00:00:00:01", ip: "10.0.0.11" };
 const RUI = { name: "Rui", mac: "02:00:00:00:00:02", ip: "10.0.0.12" };
-const pathOf = ({ name, mac }: typeof ANA) => `/v1/people/${name}/devices/${mac}`;
+const pathOf = ({ name, mac }: typeof ANA) => `/v1/people/${name}/hosts/${mac}`;
 
 /** An office in which Ana and Rui have each registered their own phone. */
 async function twoPhones(context: TestContext) {
@@ -36,7 +36,7 @@ test("neither a visitor nor an API token can change somebody else's phone", asyn
     await assert.rejects(send(`DELETE ${pathOf(RUI)}`, sender), { status: 403 });
     await assert.rejects(send("DELETE /v1/people/Rui", sender), { status: 403 });
     await assert.rejects(send(`PUT ${pathOf({ ...RUI, name: "Eve" })}`, sender), { status: 403 });
-    await assert.rejects(pi.call("PUT /v1/people/Rui", { name: "Eve" }, sender), { status: 403 });
+    await assert.rejects(pi.call("PATCH /v1/people/Rui", { name: "Eve" }, sender), { status: 403 });
   }
   assert.deepEqual(await names(), ["Ana", "Rui"]);
 });

@@ -41,7 +41,7 @@ async function labOffice(t: TestContext) {
   return { office, pi, live };
 }
 
-const csvOperation = reportOperations.find(({ path }) => path === "/v1/report.csv");
+const csvOperation = reportOperations.find(({ path }) => path === "/v1/report");
 
 test("periods are ISO 8601 weeks or months, and start at local midnight", () => {
   const nowMs = Date.parse("2027-01-03T23:30Z");
@@ -361,7 +361,7 @@ test("a name can't inject a formula into the CSV, or a replacement pattern into 
   const complete = async () => ({ period: WEEK, office: { use: 0.5 }, floors: [], rooms });
 
   const answer = (await csvOperation?.run(
-    { query: {}, context } as never,
+    { query: {}, caller: { accepts: "text/csv" }, context } as never,
     { complete } as never,
   )) as Encoded;
   assert.deepEqual(String(answer.body).split("\r\n"), [
@@ -387,8 +387,12 @@ test("the CSV in °F converts only temperatures, and names their unit", async (t
   const { context } = await new MemoryOffice(t).add("lab-pi", "lab");
   const office = { use: 0.5, temperature_min_degc: null, temperature_max_degc: 20 };
   const complete = async () => ({ period: WEEK, office, floors: [], rooms: [] });
-  const call = { query: { degrees: "F" }, context } as never;
+  const call = {
+    query: { temperature_unit: "F" },
+    caller: { accepts: "text/csv" },
+    context,
+  } as never;
 
   const answer = (await csvOperation?.run(call, { complete } as never)) as Encoded;
-  assert.match(String(answer.body), /,temperature_max_degf\r\n.*,0\.5,,68\r\n$/);
+  assert.match(String(answer.body), /,temperature_max \(degF\)\r\n.*,0\.5,,68\r\n$/);
 });

@@ -61,7 +61,7 @@ test("after a network partition, both sides agree on targets, people and door co
       "200",
     );
   const registerPhone = (host: Host, name: string, mac: string) =>
-    assert.equal(host.send("PUT", `/v1/people/${name}/devices/${mac}`).status, "204");
+    assert.equal(host.send("PUT", `/v1/people/${name}/hosts/${mac}`).status, "204");
   const push = (host: Host, reading: object) =>
     assert.equal(host.send("POST", "/v1/readings", { sensor: "box", ...reading }).status, "202");
   const walk = (host: Host, passage: "in" | "out", value: number) =>
@@ -122,10 +122,10 @@ test("after a network partition, both sides agree on targets, people and door co
     assert.deepEqual(labTarget(host), [24, "pi-1", [20]]);
     assert.equal(counted(host), 5);
     assert.deepEqual(
-      person(host, "Ana")?.devices.map(({ mac }) => mac.slice(-1)),
+      person(host, "Ana")?.hosts.map(({ mac }) => mac.slice(-1)),
       ["1", "2"],
     );
-    assert.deepEqual([person(host, "Bob"), person(host, "Eve")?.devices.length], [undefined, 1]);
+    assert.deepEqual([person(host, "Bob"), person(host, "Eve")?.hosts.length], [undefined, 1]);
   }
 
   setTarget(first, 21);
@@ -177,13 +177,13 @@ test("every Pi knows who is in and where, until their device leaves", {
   assert.equal(third.push(20), "202");
   await until("watch has started", () => watched.includes("20 °C"), CONVERGE_MS_MAX);
 
-  assert.equal(first.send("PUT", `/v1/people/Ana/devices/${mac}`).status, "204");
+  assert.equal(first.send("PUT", `/v1/people/Ana/hosts/${mac}`).status, "204");
   for (const host of pis) {
     // Each check includes a request from the phone, so that it does not count as gone on a slow
     // machine.
     const isIn = () => me() !== undefined && person(host, "Ana")?.in === true;
     await until("Ana is in", isIn, CONVERGE_MS_MAX);
-    assert.equal(person(host, "Ana")?.devices[0]?.mac, mac);
+    assert.equal(person(host, "Ana")?.hosts[0]?.mac, mac);
     const [device] = devices(host) ?? [];
     assert.deepEqual([device?.mac, device?.ip, device?.person], [mac, "10.77.9.4", "Ana"]);
 
@@ -242,6 +242,6 @@ test("every Pi knows who is in and where, until their device leaves", {
   await until("watch reports that Ana left", () => watched.includes("Ana left"), CONVERGE_MS_MAX);
   assert.match(ask(second, "where is ana")?.answer ?? "", en("personAway", { person: "Ana" }));
 
-  assert.equal(second.send("DELETE", `/v1/people/Ana/devices/${mac}`).status, "204");
+  assert.equal(second.send("DELETE", `/v1/people/Ana/hosts/${mac}`).status, "204");
   await until("the device is no longer shown", showNoDevice, CONVERGE_MS_MAX);
 });

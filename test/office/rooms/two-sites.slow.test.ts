@@ -146,7 +146,7 @@ test("two sites that each have a kitchen work as one office", {
       const phone = new Device(`phone${index}`, `02:00:00:00:00:7${index}`);
       phone.join(site.bridge, [`${site.subnet}.7/24`]);
       phone.ping(`${site.subnet}.1`);
-      await lisbon.pi.request("PUT", `/v1/people/${["Ana", "Bob"][index]}/devices/${phone.mac}`);
+      await lisbon.pi.request("PUT", `/v1/people/${["Ana", "Bob"][index]}/hosts/${phone.mac}`);
     }
 
     const places = () =>

@@ -42,7 +42,7 @@ test("every way in gives the same readings or the same explanation", async (cont
       send: { platform: "push" },
     }).map(([name, settings]) => ({ id: `${name}-${at}`, name, room: "lab", ...settings }));
     const query = new URLSearchParams({ topic, ...(options as object) });
-    const preview = () => pi.call<TopicPreviewDocument>(`GET /v1/mqtt-preview?${query}`);
+    const preview = () => pi.call<TopicPreviewDocument>(`GET /v1/mqtt/last-message?${query}`);
     await pi.addDevices({ sensors });
     await preview();
     await office.run(10 * SECOND_MS);

@@ -52,7 +52,7 @@ for (const remover of ["has received it", "was cut off"]) {
       placeTable.change("lab", { x: 0.5, y: 0.5 }),
       ...pictureChanges({ slot: 0, id: "a", floor: "", type: "image/png" }, new Uint8Array(9_000)),
     ]);
-    await pi.call("PUT /v1/people/Bo/devices/02:00:00:00:00:02");
+    await pi.call("PUT /v1/people/Bo/hosts/02:00:00:00:00:02");
     await office.run(SPREAD_MS);
     assert.deepEqual(shown(other), EXPECTED);
 

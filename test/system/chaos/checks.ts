@@ -59,7 +59,7 @@ export async function slotsOf(pi: Pi): Promise<ReadonlyMap<string, number> | und
   }
   for (let slot = 0; slot < CLAIM_SLOTS; slot++) {
     const person = people.find((one) => one.person === personOf(slot));
-    if (person?.devices.some(({ mac }) => mac === macOf(slot))) held.set(`claim/${slot}`, 1);
+    if (person?.hosts.some(({ mac }) => mac === macOf(slot))) held.set(`claim/${slot}`, 1);
   }
   for (const { sensor, value } of readings) {
     const number = /^pi-(\d+)\/box$/.exec(sensor)?.[1];

@@ -80,7 +80,7 @@ async function work(nodes: readonly NodeProcess[], turn: number): Promise<void> 
     await node?.write("PUT", target, { value: 15 + (turn % 20) / 2 });
   }
   if (turn % 20 === 0) {
-    const device = `/v1/people/Ana/devices/3c:22:fb:00:00:${String(10 + randomInt(20))}`;
+    const device = `/v1/people/Ana/hosts/3c:22:fb:00:00:${String(10 + randomInt(20))}`;
     await node?.write(turn % 40 === 0 ? "PUT" : "DELETE", device);
   }
   if (turn % 7 === 0) await node?.get("/v1/rooms");

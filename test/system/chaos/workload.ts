@@ -52,7 +52,7 @@ function outcomeOf({ does }: Operation, status: number): Outcome {
 }
 
 function send({ does, slot, value }: Operation, pi: Pi): Promise<{ readonly status: number }> {
-  const device = `/v1/people/${personOf(slot)}/devices/${macOf(slot)}`;
+  const device = `/v1/people/${personOf(slot)}/hosts/${macOf(slot)}`;
   switch (does) {
     case "target":
       return pi.ask("PUT", targetPath(slot), { value });

@@ -33,7 +33,7 @@ function startOffice(context: TestContext): Lan {
 }
 
 function discoveredDevices(pi: Host) {
-  pi.send("POST", "/v1/device-scan");
+  pi.send("POST", "/v1/discovered-devices/scan");
   return pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices") ?? [];
 }
 

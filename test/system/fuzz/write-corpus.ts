@@ -242,7 +242,7 @@ write("http-request", {
   push: 'POST /v1/readings\n[{"sensor":"desk","kind":"temperature","value":21,"room":"lab"}]',
   target: 'PUT /v1/targets/kitchen/temperature\n{"value":21.5}',
   clear: "DELETE /v1/targets/kitchen/temperature\n",
-  person: `PUT /v1/people/Ana%20Maria/devices/${MAC}\n`,
+  person: `PUT /v1/people/Ana%20Maria/hosts/${MAC}\n`,
   device: "GET /v1/readings?device=climate&kind=temperature\n",
   ask: "GET /v1/ask?q=kitchen+temp\n",
   readings: "GET /v1/readings?room=kitchen&kind=temperature&node=kitchen-pi\n",

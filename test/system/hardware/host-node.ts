@@ -63,7 +63,7 @@ export class HostNode {
 
   /** Starts a scan, and returns the devices that have been discovered so far. */
   async discover<T>(): Promise<T[]> {
-    await this.root.fetch(`${this.url}/v1/device-scan`, { method: "POST" });
+    await this.root.fetch(`${this.url}/v1/discovered-devices/scan`, { method: "POST" });
     const reply = await this.root.fetch(`${this.url}/v1/discovered-devices`);
     return (await reply.json()) as T[];
   }

@@ -32,6 +32,7 @@ const FIELDS = [
   "expires_at",
   "created_by",
   "devices",
+  "hosts",
   "mac",
 ];
 
@@ -98,7 +99,9 @@ class OfficeData {
     const lists = await Promise.all(
       LISTS.map((name) => this.olivia.ask<object[]>(pi, "GET", `/v1/${name}`)),
     );
-    return lists.map((rows) => rows.map((row) => JSON.stringify(row, FIELDS)).sort());
+    // Version 0.5.0 calls a person's hosts "devices".
+    const format = (row: object) => JSON.stringify(row, FIELDS).replace('"devices":', '"hosts":');
+    return lists.map((rows) => rows.map(format).sort());
   }
 }
 

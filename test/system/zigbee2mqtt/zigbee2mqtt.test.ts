@@ -195,7 +195,7 @@ async function checkPasswords(): Promise<void> {
 async function checkDiscovery(site: Site): Promise<void> {
   let discoveredDevices: readonly DiscoveredDeviceDocument[] = [];
   await until("five devices are found", async () => {
-    await site.pi.send("POST", "/v1/device-scan");
+    await site.pi.send("POST", "/v1/discovered-devices/scan");
     const discovered =
       (await site.pi.get<DiscoveredDeviceDocument[]>("/v1/discovered-devices")) ?? [];
     discoveredDevices = discovered.filter(({ settings }) => settings?.platform.startsWith("mqtt_"));

@@ -39,7 +39,7 @@ const fetchReadings = (cli: Cli) => cli.api.get("/v1/readings", v.array(readingS
 
 /** Makes the Pis look for new devices, waits `waitS` seconds, and returns all that were found. */
 export async function scanForDevices(cli: Cli, waitS = 0) {
-  await cli.api.send("POST", "/v1/device-scan");
+  await cli.api.send("POST", "/v1/discovered-devices/scan");
   await sleep(waitS * SECOND_MS);
   return cli.api.get("/v1/discovered-devices", v.array(discoveredDeviceSchema));
 }

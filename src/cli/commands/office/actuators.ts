@@ -26,7 +26,7 @@ import { tryRule, tryThermostat } from "./try-rule.ts";
 const ACTUATOR_HELP = "the actuator's ID, name or kind (heating, cooling, ventilation or light)";
 const FROM_OPTION = [
   "--from <time>",
-  "how long ago the preview starts, such as -7d",
+  "the start of the preview, such as -7d or 2026-11-21",
   "-30d",
 ] as const;
 

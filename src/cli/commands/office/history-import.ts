@@ -83,7 +83,7 @@ function addCorrection(text: string, earlier: ImportOptions["column"] = []) {
 /** Nothing is stored until all files have been understood, and the user has agreed. */
 async function importFiles(cli: Cli, paths: readonly string[], options: ImportOptions) {
   const preview = (rooms: readonly string[]) =>
-    cli.api.post("/v1/import-preview", { rooms }, importPreviewSchema);
+    cli.api.post("/v1/imports/preview", { rooms }, importPreviewSchema);
   if (options.timeZone !== undefined) await checkZone(options.timeZone);
   const timeZone = options.timeZone ?? (await preview([])).time_zone;
 

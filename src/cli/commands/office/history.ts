@@ -83,7 +83,8 @@ async function history(
   if (room && options.device) query.set("device", await recordedDeviceId(cli, room));
   else if (room) query.set("room", await resolveTypedRoom(cli, room));
 
-  const path = `/v1/history?${new URLSearchParams([...query, ...span])}`;
+  const route = room === undefined ? "/v1/history/rooms" : "/v1/history";
+  const path = `${route}?${new URLSearchParams([...query, ...span])}`;
   // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
   if (options.csv) return cli.printData((await cli.api.csv(path)).trimStart());
   if (cli.json) return cli.printJson(await cli.api.raw(path));

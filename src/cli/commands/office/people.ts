@@ -89,14 +89,14 @@ function since(person: PersonDocument): string {
   return `${person.in === null ? "last seen " : ""}${localTime(person.since)}`;
 }
 
-function latestDevice({ devices }: PersonDocument) {
-  const seenMs = ({ last_seen }: (typeof devices)[number]) => Date.parse(last_seen ?? "") || 0;
-  const latestFirst = devices.toSorted((left, right) => seenMs(right) - seenMs(left));
+function latestDevice({ hosts }: PersonDocument) {
+  const seenMs = ({ last_seen }: (typeof hosts)[number]) => Date.parse(last_seen ?? "") || 0;
+  const latestFirst = hosts.toSorted((left, right) => seenMs(right) - seenMs(left));
   return latestFirst.find(({ state }) => state === "here") ?? latestFirst[0];
 }
 
 function notes(person: PersonDocument): string {
-  const shared = person.devices
+  const shared = person.hosts
     .filter((device) => device.shared)
     .map(({ mac }) => `${mac} is ignored because several hosts share it`);
   const why = person.reason === "shared-address" ? "" : whyUnknown(person);
@@ -108,7 +108,7 @@ function notes(person: PersonDocument): string {
 async function add(cli: Cli, name: string, mac: string): Promise<void> {
   const device = requireMac(mac);
   const code = Array.from({ length: CODE_DIGITS }, () => randomInt(10)).join("");
-  await cli.api.send("PUT", `${pathOf(name)}/devices/${device}?code=${code}`);
+  await cli.api.send("PUT", `${pathOf(name)}/hosts/${device}?code=${code}`);
 
   // The registration has succeeded, even if the list of people is hidden from this caller.
   const people = await cli.api.get("/v1/people", peopleSchema).catch(() => []);
@@ -123,7 +123,7 @@ const PRIVATE_ADDRESS_NOTE =
 
 async function rename(cli: Cli, person: string, name: string): Promise<void> {
   const found = await findPerson(cli, person);
-  await cli.api.send("PUT", pathOf(found.person), { name });
+  await cli.api.send("PATCH", pathOf(found.person), { name });
 
   cli.report(
     { ...found, person: name },
@@ -147,10 +147,10 @@ function remove(cli: Cli, text: string): Promise<void> {
 }
 
 async function removePerson(cli: Cli, name: string): Promise<void> {
-  const { person, devices } = await findPerson(cli, name);
+  const { person, hosts } = await findPerson(cli, name);
   await cli.api.send("DELETE", pathOf(person));
 
-  const macs = devices.map(({ mac }) => mac);
+  const macs = hosts.map(({ mac }) => mac);
   const text = `Removed ${person} and their MAC addresses (${macs.join(", ")}) from all Pis.\n`;
   cli.report({ person, macs }, text);
 }
@@ -163,12 +163,12 @@ async function removeDevice(cli: Cli, mac: string): Promise<void> {
       'run "watercooler network".';
     throw new ExitError(EXIT.failed, message);
   }
-  await cli.api.send("DELETE", `${pathOf(person)}/devices/${mac}`);
+  await cli.api.send("DELETE", `${pathOf(person)}/hosts/${mac}`);
   cli.report({ mac, person }, `${mac} is no longer registered to ${person} on any Pi.\n`);
 }
 
 function ownerOf(people: readonly PersonDocument[], mac: string): string | undefined {
-  return people.find(({ devices }) => devices.some((device) => device.mac === mac))?.person;
+  return people.find(({ hosts }) => hosts.some((device) => device.mac === mac))?.person;
 }
 
 function requireMac(text: string): string {

@@ -54,7 +54,7 @@ async function report(cli: Cli, period: string, { floor, csv }: { floor?: string
   }
 
   // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
-  if (csv) cli.printData((await cli.api.csv(`/v1/report.csv?${query}`)).trimStart());
+  if (csv) cli.printData((await cli.api.csv(`/v1/report?${query}`)).trimStart());
   else if (cli.json) cli.printJson(document);
   else cli.stdout(await reportText(document, cli));
 

@@ -113,7 +113,7 @@ async function show(cli: Cli, path: string, document: unknown): Promise<void> {
 /** Asks for a calendar's address without showing it, as it is a secret, and lets the Pi test it. */
 async function askForCalendarAddress(cli: Cli): Promise<string> {
   const address = (await readLine("Calendar address", "hidden")).trim();
-  const found = await cli.api.post("/v1/calendars/check", { address }, feedCheckSchema);
+  const found = await cli.api.post("/v1/calendars/preview", { address }, feedCheckSchema);
   const skipped = found.skipped > 0 ? ` ${countOf(found.skipped, "event")} couldn't be read.` : "";
   const bookings = countOf(found.bookings, "booking");
   cli.stderr(`Connected to the calendar, which has ${bookings} in the next 7 days.${skipped}\n`);

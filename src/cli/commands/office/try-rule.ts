@@ -4,12 +4,7 @@ import { parse } from "yaml";
 import { EXIT, ExitError } from "#base/exit";
 import type { Degrees } from "#base/language/degrees";
 import { unitOf } from "#base/readings/kind";
-import {
-  isPreviewSpan,
-  type RulePreviewDocument,
-  rulePreviewSchema,
-  SPAN_ALLOWED,
-} from "#office/control/schemas";
+import { type RulePreviewDocument, rulePreviewSchema } from "#office/control/schemas";
 import { chartWidth, downsample, labelledChart } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
 import { duration, localDate, quantity } from "../../format.ts";
@@ -33,9 +28,9 @@ export async function tryRule(
   words: readonly string[],
   options: PreviewOptions,
 ): Promise<void> {
-  const ruleAndSpan = { rule: parseRule(words.join(" ")), for: checkSpan(options) };
+  const ruleAndSpan = { rule: parseRule(words.join(" ")), from: options.from };
   const request = { room: await resolveTypedRoom(cli, room), ...ruleAndSpan };
-  const preview = await cli.api.post("/v1/rules/try", request, rulePreviewSchema);
+  const preview = await cli.api.post("/v1/rules/preview", request, rulePreviewSchema);
   cli.report(
     preview,
     await describe(preview, "the rule would have been active", await cli.degrees(), cli),
@@ -52,8 +47,8 @@ export async function tryThermostat(cli: Cli, text: string, options: PreviewOpti
     options.comfort === undefined ? undefined : parseTemperature(options.comfort, degrees);
   const eco = options.eco === undefined ? undefined : parseTemperature(options.eco, degrees);
 
-  const request = { kind, comfort, eco, for: checkSpan(options) };
-  const preview = await cli.api.post(`/v1/thermostats/${room}/try`, request, rulePreviewSchema);
+  const request = { kind, comfort, eco, from: options.from };
+  const preview = await cli.api.post(`/v1/thermostats/${room}/preview`, request, rulePreviewSchema);
 
   const note =
     `This preview uses the temperatures that were actually measured. Different ${kind} would ` +
@@ -61,16 +56,6 @@ export async function tryThermostat(cli: Cli, text: string, options: PreviewOpti
   cli.report(
     preview,
     `${await describe(preview, `${kind} would have been on`, degrees, cli)}\n${note}\n`,
-  );
-}
-
-function checkSpan({ from }: PreviewOptions): string {
-  const span = from.slice(1);
-  if (from.startsWith("-") && isPreviewSpan(span)) return span;
-
-  throw new ExitError(
-    EXIT.usage,
-    `You can't use "${from}" for --from. Write a minus sign and ${SPAN_ALLOWED}, such as -7d.`,
   );
 }
 

@@ -53,7 +53,7 @@ export async function previewFiles(
   ports: PreviewPorts,
 ): Promise<FilesPreview> {
   const ask = (rooms: readonly string[]) =>
-    ports.send("POST", "/v1/import-preview", { rooms }) as Promise<ImportPreviewDocument>;
+    ports.send("POST", "/v1/imports/preview", { rooms }) as Promise<ImportPreviewDocument>;
   const { time_zone } = await ask([]);
 
   const outcomes = [];

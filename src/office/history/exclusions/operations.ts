@@ -15,11 +15,11 @@ import { EXAMPLE_ID } from "../../access/schemas.ts";
 import { officeDevices } from "../../devices/devices.ts";
 import { deviceOfSensor } from "../../devices/shared/device-id.ts";
 import { officeWallMs } from "../../nodes/office-clock.ts";
+import { filterByPeriod, parseBound } from "../../settings/period.ts";
 import { officeWeek } from "../../settings/week.ts";
 import type { History } from "../history.ts";
 import { type ExclusionDocument, exclusionBody, exclusionSchema } from "../schemas.ts";
 import { type Exclusion, exclusionTable } from "../tables.ts";
-import { parseTypedTime } from "./typed-time.ts";
 
 /** An error message suggests at most this many removed devices. */
 const SUGGESTED_DEVICES_MAX = 20;
@@ -29,6 +29,7 @@ export const exclusionOperations: readonly Operation<History>[] = [
     path: "/v1/exclusions",
     summary: "List the periods in which readings are excluded, newest first",
     schema: exclusionSchema,
+    filters: [filterByPeriod("from", "to")],
     item: { summary: "Get an exclusion", field: "id", example: EXAMPLE_ID },
     read: ({ context }) =>
       exclusionTable
@@ -131,15 +132,15 @@ function parsePastPeriod(
 ) {
   const { zone } = officeWeek(context.replica);
   const nowMs = Math.floor(officeWallMs(context));
-  const parseTime = (text: string): Millis => {
-    const atMs = parseTypedTime(text, zone, nowMs);
+  const parseTime = (bound: "from" | "to", text: string): Millis => {
+    const atMs = parseBound(bound, text, zone, nowMs);
     if (atMs !== undefined && atMs >= 0) return atMs;
     const examples = '"2026-11-21 08:00", "08:00" for today, or "-2h" for two hours ago';
     throw new Refused(422, `"${text}" is not a valid time. Enter a time such as ${examples}.`);
   };
 
-  const fromMs = parseTime(from);
-  const toMs = to === undefined ? nowMs : parseTime(to);
+  const fromMs = parseTime("from", from);
+  const toMs = to === undefined ? nowMs : parseTime("to", to);
   if (Math.max(fromMs, toMs) > nowMs) {
     const now = `It is now ${zonedText(zone, nowMs)} in the office (${zone}).`;
     const advice = "Choose an earlier time, or leave the end empty to exclude readings until now.";

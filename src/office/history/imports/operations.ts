@@ -7,10 +7,12 @@ import * as v from "valibot";
 import type { FeatureContext } from "#feature/feature";
 import { instant, list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
+import { filterByRooms } from "#feature/place-filter";
 import { EXAMPLE_ID } from "../../access/schemas.ts";
 import { roomsFeature } from "../../rooms/feature.ts";
 import { labelOf } from "../../rooms/identity/namesakes.ts";
 import { findOrAddRoom } from "../../rooms/room-lifecycle.ts";
+import { filterByPeriod } from "../../settings/period.ts";
 import { officeWeek } from "../../settings/week.ts";
 import type { History } from "../history.ts";
 import {
@@ -42,6 +44,7 @@ export const importOperations: readonly Operation<History>[] = [
     summary: "List the imports of past readings, newest first",
     needs: "admin",
     returns: list(historyImportSchema),
+    filters: [filterByRooms(({ rooms }: ImportDocument) => rooms), filterByPeriod("from", "to")],
     run: (_, { imports }) => imports.list(),
   }),
   operation({
@@ -75,7 +78,7 @@ export const importOperations: readonly Operation<History>[] = [
       caller.change([importTable.change(findImport(imports, params.id).id)]),
   }),
   operation({
-    at: "POST /v1/import-preview",
+    at: "POST /v1/imports/preview",
     summary: "Check which rooms and times an import would use, without storing anything",
     needs: "admin",
     body: importPreviewBody,

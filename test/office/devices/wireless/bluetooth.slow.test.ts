@@ -62,7 +62,7 @@ test("a Xiaomi sensor with its stock firmware is discovered, with advice to inst
   const serviceData = new Map([[0xfe95, Buffer.from("30585b050101000038c1a408", "hex")]]);
   sender.packet = { ...sender.packet, serviceData };
 
-  await pi.call("POST /v1/device-scan");
+  await pi.call("POST /v1/discovered-devices/scan");
   await run(20 * SECOND_MS);
   const discoveredDevices = await pi.call<DiscoveredDeviceDocument[]>("GET /v1/discovered-devices");
   const discovered = discoveredDevices.find(({ where }) => where.endsWith(mac));
@@ -125,7 +125,7 @@ test("sensors are discovered during a scan, and have a value as soon as they are
   const { office, pi, send, modes, run } = await withSender(t, 2, [-80, -60]);
   assert.deepEqual(modes(), ["off", "off"]);
 
-  await pi.call("POST /v1/device-scan");
+  await pi.call("POST /v1/discovered-devices/scan");
   await run(10 * SECOND_MS);
   assert.deepEqual(modes(), ["active", "active"]);
 

@@ -36,7 +36,7 @@ async function twoPis(context: TestContext) {
   const lab = await memory.add("lab-pi", "lab");
   const hall = await memory.add("hall-pi", "hall");
   await lab.setOffice({ presence: { away_after: "2min" } });
-  await lab.call(`PUT /v1/people/Ana/devices/${ANA}`);
+  await lab.call(`PUT /v1/people/Ana/hosts/${ANA}`);
   await memory.run(15 * SECOND_MS);
 
   /** Calls `report` every 20 seconds for `spanMs`. */
@@ -241,7 +241,7 @@ test("a colleague registers a phone that a router reports", async (context) => {
   await during(20 * SECOND_MS, () => post(lab, [`${macOf(1)} ${phone.ip}`]));
   await post(lab, [`${macOf(2)} ${phone.ip}`]);
   assert.equal((await me()).mac, macOf(2));
-  await lab.call(`PUT /v1/people/Rui/devices/${macOf(2)}`, undefined, phone);
+  await lab.call(`PUT /v1/people/Rui/hosts/${macOf(2)}`, undefined, phone);
   assert.equal(personOf(lab, "Rui")?.in, true);
 });
 

@@ -137,8 +137,8 @@ test("the guide's scripts report the phones of a VLAN without a Pi", { skip }, a
   assert.equal(onPhone("GET", "/v1/me"), "401");
   assert.equal(onPi(fromGuide('access.networks "[192.168.20.')).status, 0);
   assert.equal(onPhone("GET", "/v1/me"), "200");
-  assert.equal(onPhone("PUT", `/v1/people/Ana/devices/${PHONE_MAC}`), "204");
-  assert.deepEqual([ana()?.in, ana()?.devices[0]?.reported_by], [true, ["Router"]]);
+  assert.equal(onPhone("PUT", `/v1/people/Ana/hosts/${PHONE_MAC}`), "204");
+  assert.deepEqual([ana()?.in, ana()?.hosts[0]?.reported_by], [true, ["Router"]]);
 
   ipIn(PHONE, "addr flush dev eth0");
   await until("Ana is away", () => ana()?.in === false);
