@@ -177,7 +177,10 @@ test("a room's calendar is tested when it is set, and is exported without its UR
 
   const setting = start(context, ["rooms", "set", "lab", "--calendar"], signedIn());
   setting.child.stdin?.end(`${SECRET}\n`);
-  assert.match((await setting.ended).stderr, /^Connected to the calendar\. .* 7 days: 0/);
+  assert.match(
+    (await setting.ended).stderr,
+    /^Connected to the calendar, which has 0 bookings in the next 7 days/,
+  );
 
   const text = await output("settings export");
   assert.deepEqual(parse(text).rooms.lab, { calendar: "(set)" });

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import type { Command } from "commander";
-import type { CliDeps } from "#cli/deps";
-import { createProgram } from "#cli/program";
+import { allCommands, program } from "./command-tree.ts";
 
 /**
  * Matches terms that the help must not use. They are still allowed inside the names of options,
@@ -11,13 +10,6 @@ import { createProgram } from "#cli/program";
 const FORBIDDEN =
   /(?<![\w-]|sudo )(?:nodes?|mesh(?:es)?|grants?|owners?|invit\w+|(?<!share )links?)\b(?!\.\w)/i;
 const COMMANDS_MAX = 28;
-
-const program = await createProgram({ version: "1.0.0" } as CliDeps, () => {});
-
-function withSubcommands(command: Command, name: string): readonly (readonly [string, Command])[] {
-  const subs = command.commands.flatMap((sub) => withSubcommands(sub, `${name} ${sub.name()}`));
-  return [[name, command], ...subs];
-}
 
 function helpOf(command: Command): string {
   let text = "";
@@ -29,8 +21,6 @@ function helpOf(command: Command): string {
   command.outputHelp();
   return text;
 }
-
-const allCommands = program.commands.flatMap((command) => withSubcommands(command, command.name()));
 
 test("the number of top-level commands stays within its limit", () => {
   assert.ok(program.commands.length <= COMMANDS_MAX, `${program.commands.length} commands`);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { fakeNode, run } from "../support/cli-harness.ts";
 
-const PATH = "/v1/history?room=lab&kind=temperature&from=-2h&step=600";
+const PATH = "/v1/history?room=lab&kind=temperature&step=600&from=-2h";
 const timeAt = (minutes: number) => new Date(Date.UTC(2026, 10, 21, 8, minutes)).toISOString();
 const SERIES = {
   room: "lab",

@@ -123,12 +123,12 @@ test("people see on every node why a heater is on, and switch it only with permi
   // A rule is validated before it is previewed.
   const rule = "kind: temperature, below: 20, switch: light";
   assert.match(
-    (await cli("actuators", "try-rule", "lab", rule, "--from", "-1h")).stdout,
+    (await cli("actuators", "preview-rule", "lab", rule, "--from", "-1h")).stdout,
     /^Lab, 2\d{3}-/,
   );
   const typo = await cli(
     "actuators",
-    "try-rule",
+    "preview-rule",
     "lab",
     "kind: temperature, blow: 20, switch: light",
   );
@@ -136,7 +136,7 @@ test("people see on every node why a heater is on, and switch it only with permi
 
   const tried = await cli(
     "actuators",
-    "try-thermostat",
+    "preview-thermostat",
     "lab",
     "--comfort",
     "70F",
@@ -190,7 +190,7 @@ test("people see on every node why a heater is on, and switch it only with permi
   await waitForState("off", BY_ROOT);
 });
 
-test("try-rule prints how long a rule would have applied, in total and in an empty room", async (context) => {
+test("preview-rule prints how long a rule would have applied, in total and in an empty room", async (context) => {
   const atHour = (hour: number) => new Date(Date.UTC(2026, 10, 20, hour)).toISOString();
   const points = Array.from({ length: 20 }, (_, hour) => [
     atHour(hour),
@@ -212,7 +212,7 @@ test("try-rule prints how long a rule would have applied, in total and in an emp
 
   const { url } = await fakeNode(context, { "/v1/rules/preview": preview });
   const rule = "kind: temperature, above: 23, switch: ventilation";
-  const { stdout, stderr } = await run(["actuators", "try-rule", "lab", rule, "--node", url]);
+  const { stdout, stderr } = await run(["actuators", "preview-rule", "lab", rule, "--node", url]);
   assert.equal(stderr, "");
   assert.match(stdout, / active 12 times, for 41 hours in total, including 9 hours while/);
   assert.match(stdout, /^24\.8 °C +\S+$/m);

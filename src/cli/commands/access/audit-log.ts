@@ -8,6 +8,7 @@ import { changeSentences } from "#office/access/shared/sentence";
 import { describeRule } from "#office/settings/shared/rule-sentence";
 import { kindOfSetting, SettingNames } from "#office/settings/shared/setting-names";
 import type { Cli } from "../../cli.ts";
+import { addPeriod, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { localTime, quantity, terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
@@ -15,20 +16,21 @@ import { fetchDevices, fetchPis } from "../devices/lookup.ts";
 
 export const commands = {
   "audit-log"(command, run) {
-    apiCommand(command, { example: "watercooler audit-log" }).action(run(auditLog));
+    addPeriod(apiCommand(command, { example: "watercooler audit-log" })).action(run(auditLog));
   },
 } satisfies CommandFile;
 
 /** Prints the newest event last, so that it stays visible in the terminal. */
-async function auditLog(cli: Cli): Promise<void> {
-  const events = await cli.api.get("/v1/audit-log", v.array(auditEventSchema));
+async function auditLog(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/audit-log", filters);
+  const events = await cli.api.get(path, v.array(auditEventSchema));
   if (cli.json) return cli.printJson(events);
 
   const sentences = await describeEvents(cli, events);
   const lines = events.flatMap(({ time, node_name }, index) =>
     sentences[index] ? `${localTime(time)}  ${sentences[index]} (via ${node_name})\n` : [],
   );
-  cli.stdout(lines.reverse().join("") || "The audit log is empty.\n");
+  cli.stdout(lines.reverse().join("") || explainEmpty(filters, "The audit log is empty.\n"));
 }
 
 /** Returns a sentence for each event. It is empty for an event that only accompanies another. */

@@ -11,6 +11,7 @@ import { deviceDetailsSchema } from "#office/devices/schemas";
 import { piName } from "#office/nodes/shared/pi-name";
 import { selfSchema } from "#office/status/schemas";
 import type { Cli } from "../../cli.ts";
+import { addPeriod, addPlaceFilters, type Filters, fromOption } from "../../filters.ts";
 import { apiAction, apiCommand, type CommandFile, forOption } from "../../options.ts";
 import { readLine } from "../../prompt.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
@@ -24,7 +25,9 @@ export const commands = {
       "after",
       "\nFor all platforms and their settings, see docs/device-settings.md.",
     );
-    apiCommand(command, { example: "watercooler devices" }).action(run((cli) => show(cli)));
+    addPlaceFilters(apiCommand(command, { example: "watercooler devices" })).action(
+      run((cli, filters: Filters) => show(cli, undefined, filters)),
+    );
 
     const action = apiAction(command);
     action("show <device>", "show a device's readings and settings", "heater").action(run(show));
@@ -88,20 +91,17 @@ export const commands = {
     action("remove <device>", "remove a device but keep its history", "heater").action(run(remove));
 
     const exclusions = action("exclusions", "list the periods in which readings are excluded");
-    exclusions.action(run(listExclusions));
+    addPeriod(exclusions).action(run(listExclusions));
 
     const exclusionAction = apiAction(exclusions);
-    exclusionAction(
-      "add <device> [kind]",
-      "exclude a period of incorrect readings from charts, reports and exports",
-      'climate temperature --from 09:00 --to 11:30 --note "Left on the radiator"',
+    addPeriod(
+      exclusionAction(
+        "add <device> [kind]",
+        "exclude a period of incorrect readings from charts, reports and exports",
+        'climate temperature --from 09:00 --to 11:30 --note "Left on the radiator"',
+      ),
+      fromOption().makeOptionMandatory(),
     )
-      .requiredOption(
-        "--from <time>",
-        `the start of the period in the office's time zone, such as "2026-11-21 08:00", 08:00 ` +
-          "(today) or -2h (2 hours ago)",
-      )
-      .option("--to <time>", "the end of the period, in the same format (default: now)")
       .option("--note <text>", "why the readings are wrong")
       .action(run(exclude));
     exclusionAction("remove", "remove an exclusion, which restores its readings", "ID")

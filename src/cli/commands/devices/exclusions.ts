@@ -5,13 +5,15 @@ import * as v from "valibot";
 import { zonedText } from "#base/time/zoned-text";
 import { type ExclusionDocument, exclusionSchema } from "#office/history/schemas";
 import type { Cli } from "../../cli.ts";
+import { applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { kindText } from "../../format.ts";
 import { deviceNames } from "./lookup.ts";
 
 const PATH = "/v1/exclusions";
 
-export async function listExclusions(cli: Cli): Promise<void> {
-  const exclusions = await cli.api.get(PATH, v.array(exclusionSchema));
+export async function listExclusions(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, PATH, filters);
+  const exclusions = await cli.api.get(path, v.array(exclusionSchema));
   const nameOf = await deviceNames(cli);
   const table = cli.table(exclusions, [
     { title: "DEVICE", cell: ({ device }) => nameOf(device) },
@@ -24,7 +26,7 @@ export async function listExclusions(cli: Cli): Promise<void> {
   ]);
   const none =
     'No readings are excluded. To exclude some, see "watercooler devices exclusions add --help".\n';
-  cli.report(exclusions, exclusions.length > 0 ? table : none);
+  cli.report(exclusions, exclusions.length > 0 ? table : explainEmpty(filters, none));
 }
 
 interface ExcludeOptions {

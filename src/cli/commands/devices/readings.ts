@@ -10,12 +10,17 @@ import { isKind, KINDS } from "#base/readings/kind";
 import { patchBetween } from "#base/settings/values";
 import { SECOND_MS } from "#base/time/time";
 import { actuatorSchema } from "#office/control/schemas";
-import { type DiscoveredDeviceDocument, discoveredDeviceSchema } from "#office/devices/schemas";
+import {
+  type DiscoveredDeviceDocument,
+  deviceSchema,
+  discoveredDeviceSchema,
+} from "#office/devices/schemas";
 import { calibrated, withChannel } from "#office/devices/shared/calibration";
 import { signalQuality } from "#office/devices/shared/signal";
 import { piName } from "#office/nodes/shared/pi-name";
 import { type ReadingDocument, readingSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
+import { applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { duration, formatReading, kindText, quantity } from "../../format.ts";
 import { roomNames } from "../../room-names.ts";
 import { stateText } from "../office/actuators.ts";
@@ -45,8 +50,9 @@ export async function scanForDevices(cli: Cli, waitS = 0) {
 }
 
 /** Prints all devices with their readings, or only the `wanted` device with its settings. */
-export async function show(cli: Cli, wanted?: string): Promise<void> {
-  const devices = await fetchDevices(cli);
+export async function show(cli: Cli, wanted: string | undefined, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/devices", filters);
+  const devices = await cli.api.get(path, v.array(deviceSchema));
   const pis = await fetchPis(cli);
   const readings = await fetchReadings(cli);
   const actuators = await cli.api.get("/v1/actuators", v.array(actuatorSchema));
@@ -87,7 +93,10 @@ export async function show(cli: Cli, wanted?: string): Promise<void> {
   if (first === undefined)
     return cli.report(
       [],
-      'There are no devices yet. To look for some, run "watercooler devices discover".\n',
+      explainEmpty(
+        filters,
+        'There are no devices yet. To look for some, run "watercooler devices discover".\n',
+      ),
     );
   if (wanted === undefined) return cli.report(rows, table);
 

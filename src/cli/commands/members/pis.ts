@@ -16,6 +16,7 @@ import {
 } from "#trust/members/schemas";
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { Cli } from "../../cli.ts";
+import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { localTime } from "../../format.ts";
 import {
   apiAction,
@@ -43,7 +44,7 @@ interface RemoveOptions {
 
 export const commands = {
   pis(command, run) {
-    apiCommand(command, { example: "watercooler pis" }).action(run(list));
+    addPlaceFilters(apiCommand(command, { example: "watercooler pis" })).action(run(list));
 
     const action = apiAction(command);
     action(
@@ -89,15 +90,16 @@ interface Member {
 }
 
 /** Returns all Pis that have joined the office, including those that have never started. */
-async function fetchMembers(cli: Cli): Promise<Member[]> {
-  const nodes = await cli.api.get("/v1/nodes?all=yes", v.array(nodeSchema));
+async function fetchMembers(cli: Cli, filters: Filters = {}): Promise<Member[]> {
+  const path = await applyFilters(cli, "/v1/nodes?all=yes", filters);
+  const nodes = await cli.api.get(path, v.array(nodeSchema));
   return nodes.map(({ id, name, room, state, never_started }) =>
     never_started ? { id, name: null, room: null, state: "never seen" } : { id, name, room, state },
   );
 }
 
-async function list(cli: Cli): Promise<void> {
-  const rows = await fetchMembers(cli);
+async function list(cli: Cli, filters: Filters): Promise<void> {
+  const rows = await fetchMembers(cli, filters);
   rows.sort((left, right) => (left.name ?? "").localeCompare(right.name ?? ""));
 
   const titleOf = await roomNames(cli);
@@ -107,7 +109,7 @@ async function list(cli: Cli): Promise<void> {
     { title: "STATE", cell: ({ state }) => state },
     { title: "ID", cell: ({ id }) => shortId(id) },
   ]);
-  cli.report(rows, table);
+  cli.report(rows, rows.length > 0 ? table : explainEmpty(filters, "There are no Pis.\n"));
 }
 
 async function listCodes(cli: Cli): Promise<void> {

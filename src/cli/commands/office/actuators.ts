@@ -16,23 +16,28 @@ import { actuatorPath } from "#office/control/shared/actuator-path";
 import { roomSchema } from "#office/rooms/schemas";
 import { besidesOverride } from "#office/thermostats/shared/next-change";
 import type { Cli } from "../../cli.ts";
+import {
+  addPeriod,
+  addPlaceFilters,
+  applyFilters,
+  explainEmpty,
+  type Filters,
+  fromOption,
+} from "../../filters.ts";
 import { forShell, localTime, nextChangeLine, quantity, whyText } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import type { Cell } from "../../table.ts";
+import { previewRule, previewThermostat } from "./preview-rule.ts";
 import { fetchThermostats, thermostatText } from "./thermostats.ts";
-import { tryRule, tryThermostat } from "./try-rule.ts";
 
 const ACTUATOR_HELP = "the actuator's ID, name or kind (heating, cooling, ventilation or light)";
-const FROM_OPTION = [
-  "--from <time>",
-  "the start of the preview, such as -7d or 2026-11-21",
-  "-30d",
-] as const;
 
 export const commands = {
   actuators(command, run) {
-    apiCommand(command, { example: "watercooler actuators" }).action(run(listActuators));
+    addPlaceFilters(apiCommand(command, { example: "watercooler actuators" })).action(
+      run(listActuators),
+    );
 
     const action = apiAction(command);
     action("show", "explain why a room's actuators are on or off", "lab heater")
@@ -67,19 +72,24 @@ export const commands = {
       .argument("<room>", "the name of the room")
       .argument("<actuator>", ACTUATOR_HELP)
       .action(run(confirm));
-    action(
-      "try-rule",
-      "preview what a rule would have done, based on past readings",
-      'lab "kind: co2, above: 900, switch: ventilation"',
+    addPeriod(
+      action(
+        "preview-rule",
+        "preview what a rule would have done, based on past readings",
+        'lab "kind: co2, above: 900, switch: ventilation"',
+      ),
+      fromOption("30 days before --to"),
     )
       .argument("<room>", "the name of the room")
       .argument("<rule...>", "the rule, in the same format as in your office's settings")
-      .option(...FROM_OPTION)
-      .action(run(tryRule));
-    action(
-      "try-thermostat",
-      "preview what a thermostat would have done, based on past readings",
-      "lab --comfort 20",
+      .action(run(previewRule));
+    addPeriod(
+      action(
+        "preview-thermostat",
+        "preview what a thermostat would have done, based on past readings",
+        "lab --comfort 20",
+      ),
+      fromOption("30 days before --to"),
     )
       .argument("<room>", "the name of the room")
       .option(
@@ -88,8 +98,7 @@ export const commands = {
       )
       .option("--eco <temperature>", "the eco temperature to try (default: the current setting)")
       .option("--cooling", "preview cooling instead of heating, in a room that has both")
-      .option(...FROM_OPTION)
-      .action(run(tryThermostat));
+      .action(run(previewThermostat));
   },
 } satisfies CommandFile;
 
@@ -102,11 +111,12 @@ const NO_ACTUATORS =
   'There are no actuators yet. To find a plug or a relay, run "watercooler devices discover".\n';
 
 /** Prints everything that the Pis can switch. */
-async function listActuators(cli: Cli): Promise<void> {
-  if (cli.json) return cli.printJson(await cli.api.raw("/v1/actuators"));
+async function listActuators(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/actuators", filters);
+  if (cli.json) return cli.printJson(await cli.api.raw(path));
 
-  const documents = await cli.api.get("/v1/actuators", v.array(actuatorSchema));
-  if (documents.length === 0) return cli.stdout(NO_ACTUATORS);
+  const documents = await cli.api.get(path, v.array(actuatorSchema));
+  if (documents.length === 0) return cli.stdout(explainEmpty(filters, NO_ACTUATORS));
 
   const degrees = await cli.degrees();
   const titleOf = await roomNames(cli);

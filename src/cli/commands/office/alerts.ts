@@ -12,6 +12,13 @@ import {
   silenceSchema,
 } from "#office/alerts/schemas";
 import type { Cli } from "../../cli.ts";
+import {
+  addPeriod,
+  addPlaceFilters,
+  applyFilters,
+  explainEmpty,
+  type Filters,
+} from "../../filters.ts";
 import { duration, localTime, section } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile, wholeNumber } from "../../options.ts";
 import { hiddenProblemsNote, problemLine } from "../../problem-line.ts";
@@ -24,10 +31,14 @@ const HISTORY_LENGTH = { usual: 20, max: 500 };
 
 export const commands = {
   alerts(command, run) {
-    apiCommand(command, { example: "watercooler alerts" }).action(run(listAlerts));
+    addPlaceFilters(apiCommand(command, { example: "watercooler alerts" })).action(run(listAlerts));
 
     const action = apiAction(command);
-    action("history", "list resolved warnings and critical alerts, newest first", "--limit 50")
+    addPeriod(
+      addPlaceFilters(
+        action("history", "list resolved warnings and critical alerts, newest first", "--limit 50"),
+      ),
+    )
       .option(
         "--limit <count>",
         `how many alerts to list (default: ${HISTORY_LENGTH.usual}, or all with --json)`,
@@ -51,23 +62,32 @@ export const commands = {
 } satisfies CommandFile;
 
 const fetchAlerts = (cli: Cli) => cli.api.get("/v1/alerts", v.array(alertSchema));
-const fetchHistory = (cli: Cli) => cli.api.get("/v1/resolved-alerts", v.array(resolvedAlertSchema));
+const fetchHistory = async (cli: Cli, filters: Filters = {}) =>
+  cli.api.get(
+    await applyFilters(cli, "/v1/resolved-alerts", filters),
+    v.array(resolvedAlertSchema),
+  );
 const fetchSilences = (cli: Cli) => cli.api.get("/v1/silences", v.array(silenceSchema));
 const silencePath = (id: string) => `/v1/silences/${encodeURIComponent(id)}`;
 
-async function listAlerts(cli: Cli): Promise<void> {
-  if (cli.json) return cli.printJson(await cli.api.raw("/v1/alerts"));
+async function listAlerts(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/alerts", filters);
+  if (cli.json) return cli.printJson(await cli.api.raw(path));
 
-  const entries = await describeAlerts(cli, await fetchAlerts(cli), (alert) => {
+  const alerts = await cli.api.get(path, v.array(alertSchema));
+  const entries = await describeAlerts(cli, alerts, (alert) => {
     const since = `since ${localTime(alert.started_at)}`;
     if (alert.silenced_until === null) return since;
     return `${since}, silenced until ${localTime(alert.silenced_until)}`;
   });
-  await printEntries(cli, entries, "There are no alerts.");
+  await printEntries(cli, entries, explainEmpty(filters, "There are no alerts.\n"));
 }
 
-async function listHistory(cli: Cli, { limit }: { readonly limit?: number }): Promise<void> {
-  const resolved = await fetchHistory(cli);
+async function listHistory(
+  cli: Cli,
+  { limit, ...filters }: Filters & { readonly limit?: number },
+): Promise<void> {
+  const resolved = await fetchHistory(cli, filters);
   if (cli.json) return cli.printJson(resolved.slice(0, limit));
 
   const shown = resolved.slice(0, limit ?? HISTORY_LENGTH.usual);
@@ -78,7 +98,7 @@ async function listHistory(cli: Cli, { limit }: { readonly limit?: number }): Pr
   if (shown.length < resolved.length) {
     entries.push(`To list all ${resolved.length} past alerts, use --limit ${resolved.length}.\n`);
   }
-  await printEntries(cli, entries, "There are no past alerts.");
+  await printEntries(cli, entries, explainEmpty(filters, "There are no past alerts.\n"));
 }
 
 /** Gives each alert a paragraph, because a table would cut off its message and its ID. */
@@ -97,7 +117,7 @@ async function describeAlerts<T extends Problem>(
 }
 
 async function printEntries(cli: Cli, entries: readonly string[], ifEmpty: string): Promise<void> {
-  cli.stdout(entries.join("\n") || `${ifEmpty}\n`);
+  cli.stdout(entries.join("\n") || ifEmpty);
 
   const hint = hiddenProblemsNote(await cli.api.access().catch(() => undefined));
   if (hint !== undefined) cli.stdout(`\n${hint}\n`);

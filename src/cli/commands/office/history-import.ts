@@ -21,6 +21,13 @@ import {
 } from "#office/history/shared/import-plan";
 import { type SendToPi, uploadImport } from "#office/history/shared/upload";
 import type { Cli } from "../../cli.ts";
+import {
+  addPeriod,
+  addPlaceFilters,
+  applyFilters,
+  explainEmpty,
+  type Filters,
+} from "../../filters.ts";
 import { localTime } from "../../format.ts";
 import { apiAction, type RunWork } from "../../options.ts";
 import { confirm, hasKeyboard } from "../../prompt.ts";
@@ -60,7 +67,9 @@ export function addImportCommands(history: Command, run: RunWork): void {
     )
     .action(run(importFiles));
 
-  const imports = action("imports", "list the imports of past readings").action(run(listImports));
+  const imports = addPeriod(
+    addPlaceFilters(action("imports", "list the imports of past readings")),
+  ).action(run(listImports));
   apiAction(imports)("remove", "delete the readings of an import from all Pis", "ID")
     .argument("<id>", "the ID of the import")
     .action(run(undoImport));
@@ -206,12 +215,18 @@ function startProgress(cli: Cli) {
   };
 }
 
-async function listImports(cli: Cli): Promise<void> {
-  if (cli.json) return cli.printJson(await cli.api.raw("/v1/imports"));
+async function listImports(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/imports", filters);
+  if (cli.json) return cli.printJson(await cli.api.raw(path));
 
-  const imports = await cli.api.get("/v1/imports", v.array(historyImportSchema));
+  const imports = await cli.api.get(path, v.array(historyImportSchema));
   if (imports.length === 0) {
-    return cli.stdout('There are no imports. To add one, run "watercooler history import FILE".\n');
+    return cli.stdout(
+      explainEmpty(
+        filters,
+        'There are no imports. To add one, run "watercooler history import FILE".\n',
+      ),
+    );
   }
 
   const t = textsIn("en", "import");

@@ -13,25 +13,29 @@ import {
 import { summarisePoints } from "#office/history/shared/point-figures";
 import { labelledChart, type TerminalSeries } from "../../chart.ts";
 import type { Cli } from "../../cli.ts";
+import {
+  addPeriod,
+  addPlaceFilters,
+  applyFilters,
+  type Filters,
+  fromOption,
+} from "../../filters.ts";
 import { kindText, localClock, localDate, localTime, quantity } from "../../format.ts";
 import { apiCommand, type CommandFile, parseSeconds } from "../../options.ts";
 import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { deviceNames, recordedDeviceId } from "../devices/lookup.ts";
 import { addImportCommands } from "./history-import.ts";
 
-const TIME_EXAMPLES = "such as 2026-11-21T08:00:00Z or -7d (7 days before its end)";
-
 export const commands = {
   history(command, run) {
-    apiCommand(command, { example: "watercooler history meeting-room temperature --from -7d" })
+    apiCommand(command, { example: "watercooler history meeting-room temperature --from -7d" });
+    addPeriod(addPlaceFilters(command), fromOption("24 hours before --to"))
       .argument(
         "[room]",
         "the name of the room, or of a device if you add --device (default: all rooms)",
       )
       .argument("[kind]", "the kind of reading, such as temperature or humidity")
       .option("--device", "show the history of a device instead of a room")
-      .option("--from <time>", `the start of the period, ${TIME_EXAMPLES}`, "-24h")
-      .option("--to <time>", "the end of the period (default: now)")
       .option(
         "--step <duration>",
         "the time between data points (default: chosen to fit the chart)",
@@ -46,9 +50,7 @@ export const commands = {
   },
 } satisfies CommandFile;
 
-interface HistoryOptions {
-  readonly from: string;
-  readonly to?: string;
+interface HistoryOptions extends Filters {
   readonly step?: number;
   readonly csv?: true;
   readonly device?: true;
@@ -78,13 +80,21 @@ async function history(
     );
   }
 
+  if (room !== undefined && (options.room ?? options.floor ?? options.building) !== undefined) {
+    throw new ExitError(EXIT.usage, `To use --room, --floor or --building, leave out "${room}".`);
+  }
+
   const span = buildQuery(kind, options);
   const query = new URLSearchParams();
   if (room && options.device) query.set("device", await recordedDeviceId(cli, room));
   else if (room) query.set("room", await resolveTypedRoom(cli, room));
 
   const route = room === undefined ? "/v1/history/rooms" : "/v1/history";
-  const path = `${route}?${new URLSearchParams([...query, ...span])}`;
+  const path = await applyFilters(
+    cli,
+    `${route}?${new URLSearchParams([...query, ...span])}`,
+    options,
+  );
   // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
   if (options.csv) return cli.printData((await cli.api.csv(path)).trimStart());
   if (cli.json) return cli.printJson(await cli.api.raw(path));
@@ -118,10 +128,8 @@ async function printRooms(document: OfficeHistoryDocument, cli: Cli): Promise<vo
   cli.stdout(cli.table(rows, [{ title: "ROOM", cell: ({ name }) => name }, ...columns]));
 }
 
-/** Builds the query. The Pi interprets the times, because its clock may differ from ours. */
-function buildQuery(kind: string, { from, to, step }: HistoryOptions): URLSearchParams {
-  const query = new URLSearchParams({ kind, from });
-  if (to !== undefined) query.set("to", to);
+function buildQuery(kind: string, { step }: HistoryOptions): URLSearchParams {
+  const query = new URLSearchParams({ kind });
   if (step === 0) throw new ExitError(EXIT.usage, "The option --step must be at least 1s.");
   if (step !== undefined) query.set("step", String(step));
   return query;

@@ -7,6 +7,7 @@ import { isPrivateMac, parseMac } from "#base/mac";
 import { personKey } from "#office/network/shared/person-name";
 import { type PersonDocument, personSchema } from "#office/people/schemas";
 import type { Cli } from "../../cli.ts";
+import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { forShell, localTime } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { roomNames } from "../../room-names.ts";
@@ -15,9 +16,7 @@ import { whyUnknown } from "./unknown-reason.ts";
 
 export const commands = {
   people(command, run) {
-    apiCommand(command, { example: "watercooler people" })
-      .option("--building <building>", "show only the people in this building")
-      .action(run(listPeople));
+    addPlaceFilters(apiCommand(command, { example: "watercooler people" })).action(run(listPeople));
 
     const action = apiAction(command);
     action("add", "register a person's phone or laptop", "Ana 3c:22:fb:01:02:03")
@@ -40,17 +39,17 @@ const CODE_DIGITS = 8;
 const pathOf = (person: string) => `/v1/people/${encodeURIComponent(person)}`;
 
 /** Prints who is in the office, and since when. */
-async function listPeople(cli: Cli, { building }: { readonly building?: string }): Promise<void> {
-  const query = building === undefined ? "" : `?${new URLSearchParams({ building })}`;
-  if (cli.json) return cli.printJson(await cli.api.raw(`/v1/people${query}`));
+async function listPeople(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/people", filters);
+  if (cli.json) return cli.printJson(await cli.api.raw(path));
 
-  const people = await cli.api.get(`/v1/people${query}`, peopleSchema);
-  if (people.length === 0 && building !== undefined) {
-    return cli.stdout(`No one has been detected in ${building}.\n`);
-  }
+  const people = await cli.api.get(path, peopleSchema);
   if (people.length === 0) {
     return cli.stdout(
-      "No one is registered yet. To register someone, run: watercooler people add NAME MAC\n",
+      explainEmpty(
+        filters,
+        "No one is registered yet. To register someone, run: watercooler people add NAME MAC\n",
+      ),
     );
   }
 

@@ -4,18 +4,18 @@ import { EXIT, ExitError } from "#base/exit";
 import { type ReportDocument, reportSchema } from "#office/report/schemas";
 import { reportSummary } from "#office/report/shared/findings";
 import type { Cli } from "../../cli.ts";
+import { addPlaceFilters, applyFilters, type Filters } from "../../filters.ts";
 import { quantity, terminalFormats } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 
 export const commands = {
   report(command, run) {
-    apiCommand(command, { example: "watercooler report 2026-12 --floor 2" })
+    addPlaceFilters(apiCommand(command, { example: "watercooler report 2026-12 --floor 2" }))
       .argument(
         "[period]",
         "a week or month, such as 2026-W51, 2026-12, this-week, last-month or this-month",
         "last-week",
       )
-      .option("--floor <floor>", "include only the rooms on this floor, such as 2 or Boston/2")
       .option("--csv", "print the report as CSV")
       .action(run(report));
   },
@@ -39,13 +39,13 @@ const COLUMNS = {
   energy_kwh: "ENERGY",
 } as const;
 
-async function report(cli: Cli, period: string, { floor, csv }: { floor?: string; csv?: true }) {
+async function report(cli: Cli, period: string, { csv, ...filters }: Filters & { csv?: true }) {
   if (csv && cli.json) throw new ExitError(EXIT.usage, "Use either --csv or --json, not both.");
 
-  const query = new URLSearchParams({ period, ...(floor && { floor }) });
+  const path = await applyFilters(cli, `/v1/report?${new URLSearchParams({ period })}`, filters);
   // Poll until the report is ready. No delay is needed, because the Pi holds each request for a
   // while before it responds with its progress.
-  const fetchReport = () => cli.api.get(`/v1/report?${query}`, reportSchema);
+  const fetchReport = () => cli.api.get(path, reportSchema);
   let document = await fetchReport();
   for (let shown = -1; document.progress !== null; document = await fetchReport()) {
     const percent = 10 * Math.floor(10 * document.progress);
@@ -54,7 +54,7 @@ async function report(cli: Cli, period: string, { floor, csv }: { floor?: string
   }
 
   // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
-  if (csv) cli.printData((await cli.api.csv(`/v1/report?${query}`)).trimStart());
+  if (csv) cli.printData((await cli.api.csv(path)).trimStart());
   else if (cli.json) cli.printJson(document);
   else cli.stdout(await reportText(document, cli));
 

@@ -5,6 +5,7 @@ import type { Degrees } from "#base/language/degrees";
 import { KIND_NAMES, KINDS } from "#base/readings/kind";
 import { type RoomDocument, roomSchema } from "#office/rooms/schemas";
 import type { Cli } from "../../cli.ts";
+import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { ago, formatReading, kindText, roomTitle } from "../../format.ts";
 import { apiCommand, type CommandFile } from "../../options.ts";
 import type { Cell } from "../../table.ts";
@@ -12,7 +13,7 @@ import { addRoomCommands, stateText } from "./room.ts";
 
 export const commands = {
   rooms(command, run) {
-    apiCommand(command, { example: "watercooler rooms" }).action(run(listRooms));
+    addPlaceFilters(apiCommand(command, { example: "watercooler rooms" })).action(run(listRooms));
     addRoomCommands(command, run);
   },
 } satisfies CommandFile;
@@ -30,12 +31,16 @@ const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort || kind === "lea
 );
 
 /** Prints all rooms with their newest readings. */
-async function listRooms(cli: Cli): Promise<void> {
-  if (cli.json) return cli.printJson(await cli.api.raw("/v1/rooms"));
-  const documents = await cli.api.get("/v1/rooms", v.array(roomSchema));
+async function listRooms(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/rooms", filters);
+  if (cli.json) return cli.printJson(await cli.api.raw(path));
+  const documents = await cli.api.get(path, v.array(roomSchema));
   if (documents.length === 0) {
     return cli.stdout(
-      'There are no readings yet. To find your sensors, run "watercooler devices discover".\n',
+      explainEmpty(
+        filters,
+        'There are no readings yet. To find your sensors, run "watercooler devices discover".\n',
+      ),
     );
   }
 

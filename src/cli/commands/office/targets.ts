@@ -10,6 +10,7 @@ import { roomSchema, roomTargetSchema } from "#office/rooms/schemas";
 import { parseTarget } from "#office/rooms/shared/target-value";
 import type { Cli } from "../../cli.ts";
 import { ApiError } from "../../client.ts";
+import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import { forShell, kindText, quantity, roomTitle } from "../../format.ts";
 import { apiAction, apiCommand, type CommandFile } from "../../options.ts";
 import { displayRoomName, resolveTypedRoom, roomNames } from "../../room-names.ts";
@@ -19,7 +20,9 @@ const KIND_HELP = "the kind of reading, such as temperature (the default), humid
 
 export const commands = {
   targets(command, run) {
-    apiCommand(command, { example: "watercooler targets" }).action(run(listTargets));
+    addPlaceFilters(apiCommand(command, { example: "watercooler targets" })).action(
+      run(listTargets),
+    );
 
     const action = apiAction(command);
     action("set", "set a target (a thermostat follows it until midnight)", "meeting-room 21")
@@ -39,8 +42,9 @@ interface TargetOptions {
   readonly allowNewRoom?: true;
 }
 
-async function listTargets(cli: Cli): Promise<void> {
-  const rooms = await cli.api.get("/v1/rooms", v.array(roomSchema));
+async function listTargets(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/rooms", filters);
+  const rooms = await cli.api.get(path, v.array(roomSchema));
   const targets = rooms.flatMap(({ room, targets: byKind }) =>
     Object.entries(byKind).map(([kind, target]) => ({ room, kind, ...target })),
   );
@@ -53,7 +57,7 @@ async function listTargets(cli: Cli): Promise<void> {
   ]);
   const none =
     'No targets are set. To see the scheduled temperatures, run "watercooler thermostats".\n';
-  cli.report(targets, targets.length > 0 ? table : none);
+  cli.report(targets, targets.length > 0 ? table : explainEmpty(filters, none));
 }
 
 async function set(

@@ -15,6 +15,7 @@ import {
 } from "#office/thermostats/schemas";
 import { explainThermostat } from "#office/thermostats/shared/states";
 import type { Cli } from "../../cli.ts";
+import { addPlaceFilters, applyFilters, explainEmpty, type Filters } from "../../filters.ts";
 import {
   forShell,
   nextChangeLine,
@@ -39,7 +40,9 @@ const SETTERS = {
 
 export const commands = {
   thermostats(command, run) {
-    apiCommand(command, { example: "watercooler thermostats" }).action(run(listThermostats));
+    addPlaceFilters(apiCommand(command, { example: "watercooler thermostats" })).action(
+      run(listThermostats),
+    );
 
     const action = apiAction(command);
     action("show <room>", "show a thermostat's state and settings", "lab").action(
@@ -116,8 +119,9 @@ export const fetchThermostats = (cli: Cli) =>
 export const fetchThermostat = (cli: Cli, room: string) =>
   cli.api.get(`/v1/thermostats/${encodeURIComponent(room)}`, thermostatSchema);
 
-async function listThermostats(cli: Cli): Promise<void> {
-  const thermostats = await fetchThermostats(cli);
+async function listThermostats(cli: Cli, filters: Filters): Promise<void> {
+  const path = await applyFilters(cli, "/v1/thermostats", filters);
+  const thermostats = await cli.api.get(path, v.array(thermostatSchema));
   const degrees = await cli.degrees();
   const shown = (value: number | null) => (value === null ? "-" : quantity(value, "degC", degrees));
   const titleOf = await roomNames(cli);
@@ -134,7 +138,7 @@ async function listThermostats(cli: Cli): Promise<void> {
   const none =
     "There are no thermostats yet. To create one, add a heater or an air conditioner with " +
     '"watercooler devices add".\n';
-  cli.report(thermostats, thermostats.length === 0 ? none : table);
+  cli.report(thermostats, thermostats.length > 0 ? table : explainEmpty(filters, none));
 }
 
 export async function showThermostat(cli: Cli, room: string): Promise<void> {

@@ -12,7 +12,8 @@ import { resolveTypedRoom, roomNames } from "../../room-names.ts";
 import { fetchThermostat, parseTemperature } from "./thermostats.ts";
 
 interface PreviewOptions {
-  readonly from: string;
+  readonly from?: string;
+  readonly to?: string;
   readonly comfort?: string;
   readonly eco?: string;
   readonly cooling?: true;
@@ -22,13 +23,13 @@ const CHART_ROWS = 5;
 const HOUR_S = 3_600;
 
 /** Shows when a rule would have been active in a room. */
-export async function tryRule(
+export async function previewRule(
   cli: Cli,
   room: string,
   words: readonly string[],
   options: PreviewOptions,
 ): Promise<void> {
-  const ruleAndSpan = { rule: parseRule(words.join(" ")), from: options.from };
+  const ruleAndSpan = { rule: parseRule(words.join(" ")), from: options.from, to: options.to };
   const request = { room: await resolveTypedRoom(cli, room), ...ruleAndSpan };
   const preview = await cli.api.post("/v1/rules/preview", request, rulePreviewSchema);
   cli.report(
@@ -38,7 +39,7 @@ export async function tryRule(
 }
 
 /** Shows when a room's thermostat would have asked for heat, or for cooling. */
-export async function tryThermostat(cli: Cli, text: string, options: PreviewOptions) {
+export async function previewThermostat(cli: Cli, text: string, options: PreviewOptions) {
   const { room, mode, modes } = await fetchThermostat(cli, await resolveTypedRoom(cli, text));
   const kind =
     options.cooling || mode === "cool" || !modes.includes("heat") ? "cooling" : "heating";
@@ -47,7 +48,7 @@ export async function tryThermostat(cli: Cli, text: string, options: PreviewOpti
     options.comfort === undefined ? undefined : parseTemperature(options.comfort, degrees);
   const eco = options.eco === undefined ? undefined : parseTemperature(options.eco, degrees);
 
-  const request = { kind, comfort, eco, from: options.from };
+  const request = { kind, comfort, eco, from: options.from, to: options.to };
   const preview = await cli.api.post(`/v1/thermostats/${room}/preview`, request, rulePreviewSchema);
 
   const note =
