@@ -71,7 +71,7 @@ async function checkAnnouncements(office: IntegrationsOffice): Promise<void> {
     assert.equal(headers["x-watercooler-signature-256"], `sha256=${hmac}`);
   }
 
-  const { id, node, at, ...payload } = JSON.parse(hooks.at(-1)?.body ?? "");
+  const { id, node, node_name, at, ...payload } = JSON.parse(hooks.at(-1)?.body ?? "");
   const place = { room: "kitchen", kind: "temperature" };
   const { causes, ...fields } = payload;
   assert.match(String(causes), /^room\/[\w-]+\/rule\//);
@@ -83,7 +83,8 @@ async function checkAnnouncements(office: IntegrationsOffice): Promise<void> {
     value: 25.5,
     unit: "degC",
   });
-  assert.ok(nodes.some(({ plan }) => plan.name === node) && id && Date.parse(at) > 0);
+  assert.ok(nodes.some(({ plan }) => plan.name === node_name) && id && Date.parse(at) > 0);
+  assert.match(node, /^did:key:/);
 
   const [note] = office.called("/topic");
   assert.equal(note?.body, `Kitchen: ${HOT}`);

@@ -12,7 +12,7 @@ import { until } from "../../support/until.ts";
 
 interface Message {
   readonly causes: readonly string[];
-  readonly node: string;
+  readonly node_name: string;
 }
 
 test("a leak and overheating reach a webhook in time, even if the sender loses power", async (context) => {
@@ -36,7 +36,7 @@ test("a leak and overheating reach a webhook in time, even if the sender loses p
   assert.equal(await push(hot, "temperature", 45), 202);
   await waitForMessage(hot, "overheating", 3 * MINUTE_MS);
 
-  const senderName = findMessage(hot, "overheating")?.node;
+  const senderName = findMessage(hot, "overheating")?.node_name;
   const sender = nodes.find(({ plan }) => plan.name === senderName) ?? assert.fail();
   const [wet = "", alsoWet = ""] = THREE_ROOMS.filter((room) => room !== senderName);
   assert.equal(await push(wet, "leak", true), 202);

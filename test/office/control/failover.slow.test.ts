@@ -29,7 +29,7 @@ test("a run, its manual override and its switch events survive a failover and th
   assert.equal(changes.length, 1);
 
   const assertRunUnchanged = async () => {
-    const { state, who, until: end = "", node } = await shown();
+    const { state, who, until: end = "", node_name: node } = await shown();
     assert.deepEqual([state, who], ["on", before.who]);
     assert.ok(Math.abs(Date.parse(end) - Date.parse(before.until ?? "")) <= MINUTE_MS);
     assert.deepEqual(await switchEvents(), changes);
@@ -121,8 +121,8 @@ test('both sides of a partition show a plug\'s state, and a manual "off" reaches
 
   connect();
   await run(2 * PAUSE_MS);
-  const { node, reason } = await shown();
-  assert.deepEqual([node, reason.type], ["lab-0", "manual"]);
+  const { node_name, reason } = await shown();
+  assert.deepEqual([node_name, reason.type], ["lab-0", "manual"]);
   assert.deepEqual(plug.changes, ["on", "off"]);
   assertBounds();
 });
@@ -158,7 +158,7 @@ test("after kill -9 of a real node, another node keeps the plug on and can switc
       `the actuator is ${wanted}`,
       async () => {
         const [actuator] = (await hall.get<ActuatorDocument[]>("/v1/actuators")) ?? [];
-        return `${actuator?.state}, ${actuator?.mode}, ${actuator?.node}` === wanted;
+        return `${actuator?.state}, ${actuator?.mode}, ${actuator?.node_name}` === wanted;
       },
       90 * SECOND_MS,
     );

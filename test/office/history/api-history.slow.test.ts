@@ -97,6 +97,7 @@ test("the stored segments of a room are listed with their hashes", async (contex
   assert.match(sha256, /^[\da-f]{64}$/);
   assert.deepEqual(segment, {
     node: pi.host.id,
+    node_name: pi.host.name,
     sensor: "climate",
     tier: "raw",
     start: "2026-01-05T08:00:00.000Z",

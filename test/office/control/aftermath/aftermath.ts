@@ -253,7 +253,7 @@ class Aftermath {
       .sort((left, right) => left.atMs - right.atMs)
       .map(({ atMs, line }) => `${Math.round(atMs / SECOND_MS)} s: ${line}`);
     const measuring = thermometers.map(({ host }) => host.name);
-    const shown = this.heated.shown(room).map(({ node, because }) => `${node}: ${because}`);
+    const shown = this.heated.shown(room).map((view) => `${view.node_name}: ${view.because}`);
     const title = `seed ${this.seed}: ${what}: ${model} of ${pi.host.name}, measured by ${measuring}`;
     assert.fail([title, ...lines, ...new Set(shown)].join("\n"));
   }
