@@ -139,6 +139,7 @@ function documentText([name, schema], schemas) {
 const bodyOf = ({ content = {} }) => {
   const [[type, { schema }] = ["", {}]] = Object.entries(content);
   if (schema === undefined) return "";
+  if ("text/csv" in content) return `${typeText(schema)} or ${code("text/csv")}`;
   return type.includes("json") ? typeText(schema) : code(type);
 };
 
@@ -188,8 +189,9 @@ function exampleText(method, path, operation, schemas) {
     );
   const query = new URLSearchParams(
     parameters
+      .filter((one) => one.in === "query")
       // The history needs a room or a device, so neither is marked as required.
-      .filter(({ name, required, in: place }) => (required || name === "room") && place === "query")
+      .filter(({ name, required }) => required || (name === "room" && path === "/v1/history"))
       .map((one) => [one.name, exampleOf(one)]),
   );
   const url = `http://127.0.0.1:8080${filled}${query.size > 0 ? `?${query}` : ""}`;

@@ -105,7 +105,7 @@ function exampleTarget(path: string, { parameters = [] }: OpenApiOperation): str
     const example = String((schema.examples ?? schema.enum)?.[0]);
     if (place === "path") target = target.replace(`{${name}}`, encodeURIComponent(example));
     // The history needs a room or a device, so neither is marked as required.
-    else if (required || name === "room") query.set(name, example);
+    else if (required || (name === "room" && path === "/v1/history")) query.set(name, example);
   }
   return query.size > 0 ? `${target}?${query}` : target;
 }

@@ -31,7 +31,7 @@ export const conflictOperations: readonly Operation<Conflicts>[] = [
   }),
   operation({
     at: "POST /v1/conflicts/{id}/restore",
-    summary: "Resolve a conflict by applying the other change instead",
+    summary: "Replace the current value with a conflict's other change",
     needs: "admin",
     params,
     answers: {
