@@ -16,7 +16,14 @@ export const SQLITE = {
 /** Packages that are needed for compiling only. */
 const NOT_LOADED = /^(?:nan|node-addon-api|typescript|@types\/.*)$/;
 /** Packages that are bundled into the dashboard. */
-const IN_PAGE = ["@fontsource-variable/inter", "lucide", "minisearch", "preact", "uplot"];
+const IN_PAGE = [
+  "@fontsource-variable/inter",
+  "@tanstack/query-core",
+  "lucide",
+  "minisearch",
+  "preact",
+  "uplot",
+];
 /** Types, source maps, sources and texts. The licences are in the copyright file. */
 const DROPPED_ENDS = new Set([
   ...[".ts", ".mts", ".cts", ".map", ".tsbuildinfo", ".flow", ".md", ".markdown", ".txt", ".yml"],

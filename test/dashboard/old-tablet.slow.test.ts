@@ -25,6 +25,10 @@ test("charts work on a tablet from 2020 whose clock is two days ahead", {
       Reflect.deleteProperty(prototype, "at");
     Reflect.deleteProperty(String.prototype, "replaceAll");
     Reflect.deleteProperty(Object, "hasOwn");
+    for (const name of ["any", "withResolvers"]) Reflect.deleteProperty(Promise, name);
+    for (const name of ["abort", "any", "timeout"]) Reflect.deleteProperty(AbortSignal, name);
+    Reflect.deleteProperty(AbortSignal.prototype, "throwIfAborted");
+    Reflect.deleteProperty(globalThis, "structuredClone");
   });
 
   await page.goto(`http://127.0.0.1:${port}/#/room/kitchen`);

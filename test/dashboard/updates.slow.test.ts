@@ -70,10 +70,10 @@ test("an administrator manages updates on the Pis page", { skip }, async (contex
   page.setDefaultTimeout(MS_MAX);
   const stopped = panel(page, "The update to 98.0.0 has stopped");
 
-  await context.test("the update status is shown as unknown if it can't be loaded", async () => {
+  await context.test("the page says so if the update status can't be loaded", async () => {
     await page.route("**/v1/updates", (route) => route.abort());
     await page.goto(`${lab.api}/#/pis`);
-    await waitForText(panel(page, "Updates"), textPattern("updates", "unknown"));
+    await waitForText(panel(page, "Updates"), textPattern("common", "loadFailures.updates"));
     await page.unroute("**/v1/updates");
   });
 

@@ -6,10 +6,12 @@ import { useState } from "preact/hooks";
 import type { AdministratorDocument } from "#office/access/schemas";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { changeOwnPassword } from "../connection/session.ts";
-import { type Fields, Form, useDocument } from "../forms/forms.tsx";
+import { useRead } from "../connection/use-read.ts";
+import { refreshUser } from "../connection/user.ts";
+import { type Fields, Form } from "../forms/forms.tsx";
 import { Dialog } from "../parts/dialog.tsx";
-import { Loading } from "../parts/layout.tsx";
 import { MenuItem } from "../parts/menu.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { DataTable } from "../table/data-table.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ReviewFullAccess } from "./full-access.tsx";
@@ -24,8 +26,8 @@ const PATH = "/v1/administrators";
 export function Administrators({ ownId }: { readonly ownId: string | null }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
-  const loaded = useDocument<AdministratorDocument[]>(PATH);
-  const administrators = loaded ?? [];
+  const read = useRead<AdministratorDocument[]>(PATH);
+  const administrators = read.data ?? [];
   const [task, setTask] = useState<Task | "add">();
   const [message, setMessage] = useState("");
 
@@ -67,6 +69,7 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
   );
   return (
     <Section id="administrators" action={addButton}>
+      <ReadStatus read={read} what="administrators" />
       <DataTable
         label={t("titles.administrators")}
         queryPrefix="administrators."
@@ -79,7 +82,7 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
         defaultSort="name"
         searchText={nameOf}
         searchLabel={t("filters.administrators")}
-        empty={loaded === undefined ? <Loading /> : null}
+        empty={null}
       />
       <p role="status">{message}</p>
       {task === "add" && <AddAdministrator close={close} />}
@@ -122,8 +125,12 @@ function RenameAdministrator({ person: { id, name }, close }: TaskProps) {
   const t = useTexts("access");
   const submit = async ({ username = "" }: Fields) => {
     const result = await send("PATCH", `${PATH}/${id}`, { name: username.trim() });
-    if (result.ok) close();
-    return translateError(result, { 409: t("nameTaken") });
+    if (!result.ok) return translateError(result, { 409: t("nameTaken") });
+
+    // The user may have renamed themselves, and the header shows their name.
+    void refreshUser();
+    close();
+    return result;
   };
 
   return (

@@ -5,10 +5,11 @@ import type { AuditEventDocument } from "#office/access/schemas";
 import { type AuthoredChange, changeSentences } from "#office/access/shared/sentence";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { LiveOffice } from "../connection/office.ts";
-import { useDocument } from "../forms/forms.tsx";
+import { joinReads, useRead } from "../connection/use-read.ts";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { valueText } from "../forms/value-text.ts";
-import { EmptyState, Loading } from "../parts/layout.tsx";
+import { EmptyState } from "../parts/layout.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { ruleSentence } from "../rules/sentence.ts";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
@@ -25,8 +26,12 @@ type AuditRow = AuditEventDocument & {
 export function AuditLog({ office }: { readonly office: LiveOffice }) {
   const { format } = useLocale();
   const t = useTexts("access");
-  const events = useDocument<AuditEventDocument[]>("/v1/audit-log");
-  const rows = useSentences(events ?? [], office);
+  const read = joinReads(
+    useRead<AuditEventDocument[]>("/v1/audit-log"),
+    useRead<DeviceDocument[]>("/v1/devices"),
+  );
+  const [events = [], devices = []] = read.data ?? [];
+  const rows = useSentences(events, devices, office);
 
   const timeOf = ({ time }: AuditRow) => `${format.date(time)}, ${format.clock(time)}`;
   const piOf = (row: AuditRow) => row.node_name;
@@ -54,30 +59,29 @@ export function AuditLog({ office }: { readonly office: LiveOffice }) {
 
   return (
     <Section id="audit-log">
+      <ReadStatus read={read} what="auditLog" />
       <DataTable
         label={t("titles.audit-log")}
         queryPrefix="log."
-        rows={rows ?? []}
+        rows={rows}
         keyOf={({ position }) => String(position)}
         columns={columns}
         defaultSort="-time"
         searchText={(row) => `${row.sentence} ${timeOf(row)} ${row.node_name} ${row.address ?? ""}`}
         searchLabel={t("filters.audit-log")}
-        empty={events && rows ? <EmptyState icon="report" title={t("noChanges")} /> : <Loading />}
+        empty={read.data && <EmptyState icon="report" title={t("noChanges")} />}
       />
     </Section>
   );
 }
 
-/**
- * Adds a sentence to each change, and drops the changes that have none. Returns undefined until the
- * names of the devices have loaded.
- */
-function useSentences<C extends AuthoredChange>(changes: readonly C[], office: LiveOffice) {
+/** Adds a sentence to each change, and drops the changes that have none. */
+function useSentences<C extends AuthoredChange>(
+  changes: readonly C[],
+  devices: readonly DeviceDocument[],
+  office: LiveOffice,
+) {
   const locale = useLocale();
-  const devices = useDocument<DeviceDocument[]>("/v1/devices");
-  if (devices === undefined) return undefined;
-
   const texts = settingsTexts(locale);
   const sensors = devices.map(({ id, name }) => ({ key: id, name }));
   const sentences = changeSentences(changes, {

@@ -8,10 +8,11 @@ import { lastingUrl } from "#office/status/shared/lasting-url";
 import { settingsHref } from "../browser/route.ts";
 import { readStored, store } from "../browser/storage.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { showsFirstSteps } from "../connection/user.ts";
 import { QrCode } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { AddPi } from "./join-codes.tsx";
 
@@ -24,11 +25,8 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const url = lastingUrl(location.origin, office.self);
-  const [settings] = usePolled<SettingsDocument | undefined>(
-    "/v1/settings",
-    SETTINGS_POLL_MS,
-    undefined,
-  );
+  const read = useRead<SettingsDocument>("/v1/settings", { everyMs: SETTINGS_POLL_MS });
+  const settings = read.data;
   const { week, notifications } = settings?.values ?? {};
 
   const [keepsHours, setKeepsHours] = useState(readStored(DEFAULT_HOURS_STORAGE) === true);
@@ -96,6 +94,7 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
         <h2 id="steps-title">{t("firstSteps")}</h2>
         <SmallButton onClick={hide}>{t("hideSteps")}</SmallButton>
       </div>
+      <ReadFailure read={read} what="settings" />
       {steps.map(({ title, isDone, content }, index) => (
         <details key={index}>
           <summary>

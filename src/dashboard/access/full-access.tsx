@@ -1,22 +1,20 @@
 // The list of everything that has full access. It is shown by itself, after a password change, and
 // when an administrator or a Pi is removed. In each case, a tick means that the item's access ends.
 
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { shortId } from "#base/id";
 import type { FullAccessDocument } from "#trust/members/schemas";
-import { apiFetch, errorText, resultOf, send, type WriteResult } from "../connection/requests.ts";
-import { refreshUser, useUser } from "../connection/user.ts";
+import { send, type WriteResult } from "../connection/requests.ts";
+import { type Read, useRead } from "../connection/use-read.ts";
 import { type Fields, Form } from "../forms/forms.tsx";
-import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
+import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
-import { Loading } from "../parts/layout.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { RowText } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
 type Item = FullAccessDocument;
-/** The list is undefined until the Pi has answered. */
-type Loaded = WriteResult<Item[]> | undefined;
 
 const NOT_FOUND = 404;
 
@@ -28,24 +26,14 @@ const PATHS: Record<Item["kind"], (id: string) => string> = {
   pi: (id) => `/v1/nodes/${id}?lost=yes`,
 };
 
-/** Loads the list, and loads it again after each `refreshUser`. `query` describes a removal. */
-export function useFullAccess(query = ""): Loaded {
-  const [list, setList] = useState<Loaded>();
-  useEffect(() => {
-    let isCurrent = true;
-    void resultOf<Item[]>(apiFetch(`/v1/full-access${query}`)).then(
-      (result) => isCurrent && setList(result),
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [query, useUser()]);
-  return list;
+/** Loads the list. `query` describes a removal, and the user's ticks survive a change of it. */
+export function useFullAccess(query = ""): Read<Item[]> {
+  return useRead(`/v1/full-access${query}`, { keepsPrevious: true });
 }
 
 /** Ends the ticked items, apart from those that the removal ends. It stops at the first failure. */
-export async function endTicked(list: Loaded, ticked: Fields): Promise<WriteResult> {
-  const items = list?.ok ? list.document : [];
+export async function endTicked(list: Read<Item[]>, ticked: Fields): Promise<WriteResult> {
+  const items = list.data ?? [];
   for (const { kind, id } of items.filter((item) => item.id in ticked && !endsByDefault(item))) {
     // An item may already have ended together with an earlier one.
     const result = await send("DELETE", PATHS[kind](id));
@@ -94,7 +82,7 @@ export function ReviewFullAccess({ reason, close }: ReviewProps) {
 }
 
 interface ListProps {
-  readonly list: Loaded;
+  readonly list: Read<Item[]>;
   /** The name of the administrator or Pi that is being removed. */
   readonly removing?: string;
   /** The id of the Pi that takes over from the removed one, and must therefore stay. */
@@ -103,25 +91,18 @@ interface ListProps {
 
 /** Shows a checkbox for each item, which is named by the item's id. */
 export function FullAccessList({ list, removing = "", successor }: ListProps) {
-  const tCommon = useTexts("common");
   const t = useTexts("access");
-  if (list === undefined) return <Loading />;
-  if (!list.ok) {
-    return (
-      <p role="alert">
-        {t("review.missing")} {errorText(list, tCommon)}{" "}
-        <SmallButton onClick={refreshUser}>{t("tryAgain")}</SmallButton>
-      </p>
-    );
-  }
+  const items = list.data;
+  const status = <ReadStatus read={list} what="fullAccess" />;
+  if (items === undefined) return status;
 
-  const items = list.document;
   const isFixed = ({ id, on_removal, is_in_use }: Item) =>
     on_removal !== "ends-unless-kept" && (on_removal === "ends" || is_in_use || id === successor);
   const isIncomplete = items.some((item) => item.is_offline && item.on_removal !== "ends");
   return (
     <fieldset class="checklist">
       <legend>{t("review.help")}</legend>
+      {status}
       {isIncomplete && (
         <p>
           <b>{t("review.incomplete")}</b>

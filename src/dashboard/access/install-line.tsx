@@ -2,16 +2,19 @@
 // chooses whether the command downloads the package from the published release or from one of the
 // office's Pis.
 
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { compareVersions } from "#base/text/version";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { InstallerDocument } from "#trust/members/schemas";
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { LiveOffice } from "../connection/office.ts";
-import { apiFetch, documentOf } from "../connection/requests.ts";
+import { apiFetch, resultOf } from "../connection/requests.ts";
 import { askedOrigin, originOf } from "../connection/serving-pi.ts";
+import { useRead } from "../connection/use-read.ts";
 import { Copyable } from "../forms/forms.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
+import { Loading } from "../parts/layout.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 /** The value of the option for the published release. The other options are the IDs of Pis. */
@@ -25,12 +28,12 @@ interface InstallLineProps {
 
 export function InstallLine({ office, code }: InstallLineProps) {
   const t = useTexts("access");
-  const tCommon = useTexts("common");
-  const servingInstaller = useInstaller(askedOrigin());
+  const read = useInstaller(askedOrigin());
+  const servingInstaller = read.data;
   const [picked, pick] = useState<string>();
-  if (servingInstaller === "asking") return <p class="muted">{tCommon("loading")}</p>;
+  if (servingInstaller === undefined) return <ReadStatus read={read} what="installer" />;
 
-  const release = servingInstaller && releaseLine(servingInstaller, code);
+  const release = releaseLine(servingInstaller, code);
   const defaultPiId = code === undefined ? findNewestPi(office) : office.self.id;
   const id = picked ?? (release ? RELEASE : defaultPiId);
   const pi = office.nodes.get(id);
@@ -50,10 +53,10 @@ export function InstallLine({ office, code }: InstallLineProps) {
           </label>
         </div>
       )}
-      {pi && id === servingInstaller?.node && (
+      {pi && id === servingInstaller.node && (
         <LineOfPi pi={pi} code={code} installer={servingInstaller} />
       )}
-      {pi && id !== servingInstaller?.node && <LineOfOtherPi key={id} pi={pi} code={code} />}
+      {pi && id !== servingInstaller.node && <LineOfOtherPi key={id} pi={pi} code={code} />}
       {!pi && release && <Line line={release} code={code} />}
     </>
   );
@@ -75,9 +78,9 @@ interface LineOfPiProps {
 
 function LineOfOtherPi({ pi, code }: LineOfPiProps) {
   const t = useTexts("access");
-  const tCommon = useTexts("common");
-  const installer = useInstaller(originOf(pi));
-  if (installer === "asking") return <p class="muted">{tCommon("loading")}</p>;
+  const origin = originOf(pi);
+  const { data: installer, failure } = useInstaller(origin);
+  if (origin && !installer && !failure) return <Loading />;
 
   // Check which Pi responded, because its IP address may now belong to a different Pi.
   if (installer?.node !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
@@ -101,16 +104,11 @@ function Line({ line, code }: { readonly line: string; readonly code: string | u
   );
 }
 
-/**
- * Fetches the installer's details from the Pi at `origin`. Returns "asking" while they load, and
- * undefined if the request fails.
- */
-function useInstaller(origin: string | undefined) {
-  const [answer, setAnswer] = useState<InstallerDocument | "asking" | undefined>("asking");
-  useEffect(() => {
-    if (origin === undefined) return setAnswer(undefined);
-
-    void documentOf<InstallerDocument>(apiFetch("/v1/installer", { origin })).then(setAnswer);
-  }, [origin]);
-  return answer;
+/** Loads the installer's details from the Pi at `origin`, if that Pi has a usable address. */
+function useInstaller(origin = "") {
+  const path = "/v1/installer";
+  return useRead<InstallerDocument>(origin + path, {
+    isPaused: origin === "",
+    load: (signal) => resultOf(apiFetch(path, { origin, signal })),
+  });
 }

@@ -5,9 +5,11 @@ import type { JoinCodeDocument } from "#trust/members/schemas";
 import { ADD_PI_HREF, piHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { send } from "../connection/requests.ts";
-import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
-import { EmptyState, Loading, PageTitle, Status } from "../parts/layout.tsx";
+import { useRead } from "../connection/use-read.ts";
+import { Choice, Copyable, type Fields, Form } from "../forms/forms.tsx";
+import { EmptyState, PageTitle, Status } from "../parts/layout.tsx";
 import { MenuItem } from "../parts/menu.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -90,7 +92,8 @@ export function JoinCodes() {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const { format } = useLocale();
-  const codes = useDocument<JoinCodeDocument[]>("/v1/join-codes");
+  const read = useRead<JoinCodeDocument[]>("/v1/join-codes");
+  const codes = read.data;
   const [codeToRevoke, setCodeToRevoke] = useState<JoinCodeDocument>();
 
   const nameOf = ({ used, uses }: JoinCodeDocument) => t("usedBy", { used, count: uses });
@@ -130,6 +133,7 @@ export function JoinCodes() {
   );
   return (
     <Section id="join-codes" action={addButton}>
+      <ReadStatus read={read} what="joinCodes" />
       <DataTable
         label={t("titles.join-codes")}
         queryPrefix="codes."
@@ -139,7 +143,7 @@ export function JoinCodes() {
         defaultSort="-created"
         searchText={(code) => `${stateOf(code)} ${code.created_by.name}`}
         searchLabel={t("filters.join-codes")}
-        empty={codes ? <EmptyState icon="pis" title={t("noCodes")} /> : <Loading />}
+        empty={codes && <EmptyState icon="pis" title={t("noCodes")} />}
       />
       {codeToRevoke && (
         <RevokeDialog

@@ -19,10 +19,9 @@ export function RemoveAdministrator({ person: { id, name }, close }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const list = useFullAccess(`?administrator=${id}`);
-  if (list === undefined) return null;
 
-  // Don't offer removal if the list failed to load, as it would revoke tokens the user can't see.
-  if (!list.ok) {
+  // Don't offer removal until the list has loaded, as it would revoke tokens the user can't see.
+  if (list.data === undefined) {
     return (
       <Dialog title={t("removeTitle", { name })} close={close}>
         <div class="fields">
@@ -35,7 +34,7 @@ export function RemoveAdministrator({ person: { id, name }, close }: Props) {
     );
   }
 
-  const createdIds = list.document
+  const createdIds = list.data
     .filter(({ on_removal }) => on_removal === "ends-unless-kept")
     .map((item) => item.id);
 

@@ -1,12 +1,12 @@
 // The dialog in which administrators sign in, and in which a new office is set up.
 
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { PEOPLE_VISIBILITIES, VISITOR_ROLES } from "#config/shared/visitor-access";
-import type { DemoDocument } from "#demo/schemas";
 import { signInRequest } from "../connection/credential.ts";
 import { fetchDocument, sendIfAllowed } from "../connection/requests.ts";
 import { setUp, signIn } from "../connection/session.ts";
 import { showsFirstSteps, useUser } from "../connection/user.ts";
+import { useDemoDocument } from "../demo/use-is-demo.ts";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
@@ -40,8 +40,7 @@ export function SignInDialog({ setupCode }: { readonly setupCode: string | undef
 function SignInForm({ office }: { readonly office: string }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
-  const [demo, setDemo] = useState<DemoDocument>();
-  useEffect(() => void fetchDocument<DemoDocument>("/v1/demo").then(setDemo), []);
+  const demo = useDemoDocument();
 
   const submit = async ({ username = "", password = "", stay }: Fields) => {
     const session = { office, staysSignedIn: stay !== undefined };

@@ -6,13 +6,15 @@ import type { NewTokenDocument, TokenDocument } from "#office/access/schemas";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { send } from "../connection/requests.ts";
+import { useRead } from "../connection/use-read.ts";
 import { floorsOf, floorTitle } from "../floors/floors.tsx";
-import { Choice, Copyable, type Fields, Form, QrCode, useDocument } from "../forms/forms.tsx";
+import { Choice, Copyable, type Fields, Form, QrCode } from "../forms/forms.tsx";
 import { NAME_LENGTH_MAX } from "../forms/name-length.ts";
 import { focusOnOpen, type Option, Select } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
-import { EmptyState, Loading, Status } from "../parts/layout.tsx";
+import { EmptyState, Status } from "../parts/layout.tsx";
 import { MenuItem } from "../parts/menu.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { roomName } from "../texts/format.ts";
@@ -34,7 +36,8 @@ export function Tokens({ office }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
   const { format } = useLocale();
-  const tokens = useDocument<TokenDocument[]>("/v1/tokens");
+  const read = useRead<TokenDocument[]>("/v1/tokens");
+  const tokens = read.data;
   const [dialog, setDialog] = useState<"form" | NewTokenDocument>();
   const [tokenToRevoke, setTokenToRevoke] = useState<TokenDocument>();
   const close = () => setDialog(undefined);
@@ -74,6 +77,7 @@ export function Tokens({ office }: Props) {
   );
   return (
     <Section id="tokens" action={addButton}>
+      <ReadStatus read={read} what="tokens" />
       <DataTable
         label={t("titles.tokens")}
         queryPrefix="tokens."
@@ -85,7 +89,7 @@ export function Tokens({ office }: Props) {
           [token.name, roleOf(token), placeOf(token), token.created_by.name].join(" ")
         }
         searchLabel={t("filters.tokens")}
-        empty={tokens ? <EmptyState icon="token" title={t("noTokens")} /> : <Loading />}
+        empty={tokens && <EmptyState icon="token" title={t("noTokens")} />}
       />
       {tokenToRevoke && (
         <RevokeDialog

@@ -16,6 +16,7 @@ import {
   type NodeEvent,
   nodeEvents,
 } from "../connection/office.ts";
+import { reloadAfterReconnect } from "../connection/read-cache.ts";
 import { noteOnlinePis, originsToTry } from "../connection/serving-pi.ts";
 import { may, refreshUser, useUser } from "../connection/user.ts";
 import { EmptyState, Loading } from "../parts/layout.tsx";
@@ -273,7 +274,10 @@ function useOffice() {
         if (next === undefined) return;
 
         if (next.nodes !== latest?.nodes) noteOnlinePis(next);
-        if (message.type === "snapshot") void refreshUser();
+        if (message.type === "snapshot") {
+          void refreshUser();
+          reloadAfterReconnect();
+        }
 
         const newEvents = nodeEvents(latest, next);
         if (newEvents.length > 0) setEvents(newEvents);

@@ -5,7 +5,7 @@ import type { DiscoveredDeviceDocument } from "#office/devices/schemas";
 import { type PageRoute, PROBLEMS_HREF } from "../browser/route.ts";
 import { useIsPhone } from "../browser/screen-size.ts";
 import { useShared } from "../browser/shared.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { MANUAL_HREF } from "../parts/help-pages.ts";
 import { Icon } from "../parts/icon.tsx";
@@ -106,11 +106,10 @@ type CountLook = "labelled" | "number";
 
 function NewDeviceCount({ look }: { readonly look: CountLook }) {
   const t = useTexts("common");
-  const [found] = usePolled<DiscoveredDeviceDocument[]>(
-    "/v1/discovered-devices",
-    NEW_DEVICES_MS,
-    [],
-  );
+  const read = useRead<DiscoveredDeviceDocument[]>("/v1/discovered-devices", {
+    everyMs: NEW_DEVICES_MS,
+  });
+  const found = read.data ?? [];
   const count = found.filter(({ settings }) => settings !== null).length;
   if (count === 0) return null;
 

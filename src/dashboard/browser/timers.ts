@@ -1,6 +1,6 @@
 // Hooks for content that changes as time passes, such as "2 minutes ago".
 
-import { useEffect, useReducer, useRef } from "preact/hooks";
+import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 
 const TICK_MS = 1_000;
 
@@ -43,6 +43,16 @@ export function useTimedText(text: (nowMs: number) => string): string {
     [],
   );
   return shown;
+}
+
+/** Whether a value has stayed the same for `delayMs`. Use it to wait for the end of typing. */
+export function useIsSettled(value: string, delayMs: number): boolean {
+  const [settled, setSettled] = useState<string>();
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(value), delayMs);
+    return () => clearTimeout(timer);
+  }, [value]);
+  return settled === value;
 }
 
 /** Returns the current age, in seconds, of something that was `ageS` old when it was received. */

@@ -3,6 +3,8 @@
 
 import type { TFunction } from "i18next";
 import type { ErrorResponse } from "#api/schemas";
+import { parseJson } from "#base/text/json";
+import { Shared } from "../browser/shared.ts";
 import {
   askToSignIn,
   credential,
@@ -50,6 +52,9 @@ export interface FailedRequest {
   readonly errors?: ErrorResponse["errors"];
 }
 
+/** Counts the successful writes, each of which may have made the loaded data outdated. */
+export const writeCount = new Shared(0);
+
 /** Settles when the latest `whileRenewing` has finished replacing the session. */
 let renewal: Promise<unknown> | undefined;
 
@@ -82,7 +87,16 @@ export async function sendIfAllowed<T = unknown>(
   body?: unknown,
   options: Pick<RequestOptions, "ifMatch"> = {},
 ): Promise<WriteResult<T>> {
-  const request = { method, body, ...options };
+  const result = await sendAsUserOrVisitor<T>(path, { method, body, ...options });
+  if (result.ok && method !== "GET") writeCount.set(writeCount.value + 1);
+
+  return result;
+}
+
+async function sendAsUserOrVisitor<T>(
+  path: string,
+  request: RequestOptions,
+): Promise<WriteResult<T>> {
   const result = await resultOf<T>(apiFetch(path, request));
   if (result.ok || credential.value?.kind !== "token" || !lacksPermission(result)) return result;
 
@@ -91,7 +105,8 @@ export async function sendIfAllowed<T = unknown>(
   return asVisitor.ok || !lacksPermission(asVisitor) ? asVisitor : result;
 }
 
-function lacksPermission({ status }: FailedRequest): boolean {
+/** Whether a request was refused because of who sent it. */
+export function lacksPermission({ status }: FailedRequest): boolean {
   return status === UNAUTHORIZED || status === NOT_ALLOWED;
 }
 
@@ -175,27 +190,49 @@ export async function fetchWithCookie(path: string): Promise<WriteResult> {
   return resultOf(apiFetch(path));
 }
 
-/** Parses a response. Never rejects: a network error or invalid JSON has the status `NO_ANSWER`. */
+/**
+ * Parses a response, and never rejects. A network error has the status `NO_ANSWER`, and so does a
+ * successful response that is not JSON, such as the login page of a guest network.
+ */
 export async function resultOf<T = unknown>(request: Promise<Response>): Promise<WriteResult<T>> {
   try {
     const reply = await request;
     const text = await reply.text();
+    if (!reply.ok) return parseFailure(reply.status, text);
+
     const document: unknown = text === "" ? undefined : JSON.parse(text);
     const etag = reply.headers.get("etag");
-    if (reply.ok) return { ok: true, document: document as T, ...(etag !== null && { etag }) };
-
-    const { detail = "", errors } = (document ?? {}) as Partial<ErrorResponse>;
-    return { ok: false, status: reply.status, detail, ...(errors && { errors }) };
+    return { ok: true, document: document as T, ...(etag !== null && { etag }) };
   } catch {
     return { ok: false, status: NO_ANSWER, detail: "" };
   }
+}
+
+/** Like `resultOf`, but for a response that contains a file. */
+export async function blobOf(request: Promise<Response>): Promise<WriteResult<Blob>> {
+  try {
+    const reply = await request;
+    if (!reply.ok) return parseFailure(reply.status, await reply.text());
+
+    return { ok: true, document: await reply.blob() };
+  } catch {
+    return { ok: false, status: NO_ANSWER, detail: "" };
+  }
+}
+
+/** The body may come from a proxy instead of a Pi, and then only the status is known. */
+function parseFailure(status: number, body: string): FailedRequest {
+  const { detail = "", errors } = (parseJson(body) ?? {}) as Partial<ErrorResponse>;
+  return { ok: false, status, detail, ...(errors && { errors }) };
 }
 
 /** Returns the message to show to the user for a failed request. */
 export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
   if (failed.status === NO_ANSWER) return t("noAnswer");
   if (failed.status === CHANGED_MEANWHILE) return t("changedMeanwhile");
-  return lacksPermission(failed) && !isSignedIn() ? t("signInFirst") : failed.detail;
+  if (lacksPermission(failed) && !isSignedIn()) return t("signInFirst");
+
+  return failed.detail || t("unexplainedFailure", { status: failed.status });
 }
 
 /** Returns a response's parsed body, or undefined if the Pi refused or didn't respond. */
@@ -204,7 +241,7 @@ export async function documentOf<T>(request: Promise<Response>): Promise<T | und
   return result.ok ? result.document : undefined;
 }
 
-/** Fetches a JSON document with the user's credential. Returns undefined if that fails. */
+/** Fetches a document as a step of an action, or returns undefined. Views use `useRead`. */
 export function fetchDocument<T>(path: string): Promise<T | undefined> {
   return documentOf(apiFetch(path));
 }

@@ -1,32 +1,30 @@
 // Loads pictures from the API. An `img` element can't send a token, so if visitors have no access,
 // the picture is fetched with the user's credential and turned into a data URL.
 
-import { useEffect, useState } from "preact/hooks";
-import { apiFetch } from "./requests.ts";
+import { apiFetch, blobOf, type WriteResult } from "./requests.ts";
 import { apiUrl } from "./serving-pi.ts";
+import { type Read, useRead } from "./use-read.ts";
 import { useUser } from "./user.ts";
 
-/** Returns the `src` for the picture at an API path, or undefined until it is available. */
-export function usePicture(path: string | undefined): string | undefined {
+/** Loads the `src` for the picture at an API path. There is no data without a path. */
+export function usePicture(path: string | undefined): Read<string> {
   const user = useUser();
   const needsToken = user?.visitor.role === "none";
-  const [loaded, setLoaded] = useState<{ path: string; url: string }>();
+  const read = useRead(path ?? "", {
+    isPaused: path === undefined || !needsToken,
+    load: (signal) => loadDataUrl(apiFetch(path ?? "", { signal })),
+  });
 
-  useEffect(() => {
-    if (path === undefined || !needsToken || loaded?.path === path) return;
+  return path && user && !needsToken ? { ...read, data: apiUrl(path) } : read;
+}
 
-    const reader = new FileReader();
-    // Unlike a blob URL, a data URL doesn't share our origin, so an SVG can't act as the dashboard.
-    reader.onload = () => setLoaded({ path, url: String(reader.result) });
-    apiFetch(path)
-      .then(async (reply) => reply.ok && reader.readAsDataURL(await reply.blob()))
-      .catch(() => {});
-    return () => {
-      reader.onload = null;
-    };
-  }, [path, user]);
+/** Unlike a blob URL, a data URL doesn't share our origin, so an SVG can't act as the dashboard. */
+async function loadDataUrl(request: Promise<Response>): Promise<WriteResult<string>> {
+  const picture = await blobOf(request);
+  if (!picture.ok) return picture;
 
-  if (path === undefined || user === undefined) return undefined;
-  if (!needsToken) return apiUrl(path);
-  return loaded?.path === path ? loaded.url : undefined;
+  const reader = new FileReader();
+  reader.readAsDataURL(picture.document);
+  await new Promise((resolve) => reader.addEventListener("loadend", resolve));
+  return { ok: true, document: String(reader.result) };
 }

@@ -16,12 +16,13 @@ import {
 } from "#office/thermostats/shared/next-change";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { HowToGetPermission } from "../forms/allowed.tsx";
 import { CardError, Folded, Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazy } from "../parts/lazy.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
@@ -355,15 +356,21 @@ function SwitchEvents({
 }) {
   const locale = useLocale();
   const path = `${actuatorPath(room, actuator)}/events`;
-  const [switchEvents] = usePolled<SwitchEventDocument[]>(path, SWITCH_EVENTS_MS, []);
-  if (switchEvents.length === 0) return <p class="muted">–</p>;
+  const read = useRead<SwitchEventDocument[]>(path, { everyMs: SWITCH_EVENTS_MS });
+  const switchEvents = read.data ?? [];
 
-  return switchEvents.map(({ at, state, reason, because }) => (
-    <p key={at + state}>
-      {locale.format.clock(at)} <b>{locale.t(`switched.${state}`, { context: kind })}</b>{" "}
-      {reason ? reasonOf({ reason, desired: state }, locale) : because}
-    </p>
-  ));
+  return (
+    <>
+      <ReadStatus read={read} what="activity" />
+      {read.data?.length === 0 && <p class="muted">–</p>}
+      {switchEvents.map(({ at, state, reason, because }) => (
+        <p key={at + state}>
+          {locale.format.clock(at)} <b>{locale.t(`switched.${state}`, { context: kind })}</b>{" "}
+          {reason ? reasonOf({ reason, desired: state }, locale) : because}
+        </p>
+      ))}
+    </>
+  );
 }
 
 /** Explains why an actuator is on or off, and what will change that. */

@@ -15,7 +15,7 @@ import { type DemoControls, useDemo } from "./use-demo.ts";
 
 /** Shows the picture of the mesh. The controls only appear in a demo with several Pis. */
 export function BreakableMesh({ office }: { office: LiveOffice }) {
-  const controls = useDemo(office.mesh.self);
+  const controls = useDemo();
   const demo = controls !== undefined && controls.state.nodes.length > 1 ? controls : undefined;
   const actionOf = demo && ((pi: NodeDocument) => <PowerButton pi={pi} demo={demo} />);
   const partitioned = usePartitionedMesh(demo?.state, office.self.name);

@@ -1,9 +1,8 @@
 // Polls the state of the demo, and sends the visitor's actions to it.
 
-import { useEffect, useRef, useState } from "preact/hooks";
 import type { DemoDocument } from "#demo/schemas";
-import { useInterval } from "../browser/timers.ts";
-import { fetchDocument, send } from "../connection/requests.ts";
+import { send } from "../connection/requests.ts";
+import { useDemoDocument } from "./use-is-demo.ts";
 
 const REFRESH_MS = 500;
 
@@ -14,28 +13,13 @@ export interface DemoControls {
   ask(method: "PUT" | "POST", path: string, body?: object): void;
 }
 
-/** Returns undefined while loading, and in a real office, where it asks each serving Pi once. */
-export function useDemo(servingPi: string): DemoControls | undefined {
-  const [state, setState] = useState<DemoDocument>();
-  const sequence = useRef({ asked: 0, shown: 0 }).current;
-  const show = async (answer: Promise<DemoDocument | undefined>) => {
-    const requestNumber = ++sequence.asked;
-    const nextState = await answer;
-    // A slow response must not overwrite a newer one.
-    if (nextState === undefined || requestNumber < sequence.shown) return;
-
-    sequence.shown = requestNumber;
-    setState(nextState);
-  };
-
-  const poll = () => show(fetchDocument("/v1/demo"));
-  useEffect(() => void poll(), [servingPi]);
-  useInterval(state && REFRESH_MS, poll);
+/** Returns undefined while loading, and in a real office. */
+export function useDemo(): DemoControls | undefined {
+  const state = useDemoDocument(REFRESH_MS);
 
   // Ignore failed requests, because a Pi that is told to unplug itself never responds.
   const ask: DemoControls["ask"] = (method, path, body) => {
-    const sent = send(method, `/v1/demo/${path}`, body);
-    void show(sent.then((result) => (result.ok ? (result.document as DemoDocument) : undefined)));
+    void send(method, `/v1/demo/${path}`, body);
   };
   return state && { state, ask };
 }

@@ -1,11 +1,17 @@
-// Lets views find out whether they are part of the demo, without polling its state.
+// Lets views find out whether they are part of the demo.
 
-import { useEffect, useState } from "preact/hooks";
-import { fetchDocument } from "../connection/requests.ts";
+import type { DemoDocument } from "#demo/schemas";
+import { useRead } from "../connection/use-read.ts";
+
+/**
+ * Returns the demo's state, or undefined while loading and in a real office. Only a demo is polled
+ * at `everyMs`. A failure isn't shown, because a real office has no such route.
+ */
+export function useDemoDocument(everyMs?: number): DemoDocument | undefined {
+  return useRead<DemoDocument | undefined>("/v1/demo", { everyMs: (demo) => demo && everyMs }).data;
+}
 
 /** Whether the office is the demo. Returns false until the Pi has responded. */
 export function useIsDemo(): boolean {
-  const [isDemo, setDemo] = useState(false);
-  useEffect(() => void fetchDocument("/v1/demo").then((demo) => setDemo(Boolean(demo))), []);
-  return isDemo;
+  return Boolean(useDemoDocument());
 }

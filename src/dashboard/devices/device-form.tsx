@@ -12,13 +12,14 @@ import type { DeviceDetailsDocument, PlatformDocument } from "#office/devices/sc
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { failure, send } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import { Form } from "../forms/forms.tsx";
 import { Field } from "../forms/settings-form.tsx";
 import { type SettingsTexts, settingsTexts } from "../forms/settings-texts.ts";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { HeatingWarning } from "./heating-warning.tsx";
@@ -61,7 +62,8 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     optionalText(tAddDevice, "sends", word) ??
     (word === "switch" ? t("otherKind") : common.word(word));
 
-  const [platforms] = usePolled<Platform[]>("/v1/platforms", MINUTE_MS, []);
+  const read = useRead<Platform[]>("/v1/platforms", { everyMs: MINUTE_MS });
+  const platforms = read.data ?? [];
   const [edits, setEdits] = useState<Values>(room ? { place: roomName(room) } : {});
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
   const { saveEdit, conflictDialog } = useSaveEdit();
@@ -75,7 +77,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
   const values: Values = { ...seen, password: settings.password, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);
-  if (platform === undefined) return <p class="muted">{common.t("loading")}</p>;
+  if (platform === undefined) return <ReadStatus read={read} what="platforms" />;
 
   const schema = platform.settings;
   const hasKey = HAS_KEY.test(platform.name);

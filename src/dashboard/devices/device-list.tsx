@@ -12,9 +12,11 @@ import { signalQuality } from "#office/devices/shared/signal";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { addDeviceHref, deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import type { Read } from "../connection/use-read.ts";
 import { actuatorLabel } from "../control/actuators.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { EmptyState, Loading, Status, type Tone } from "../parts/layout.tsx";
+import { EmptyState, Status, type Tone } from "../parts/layout.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import type { Column, RowFilter } from "../table/columns.ts";
@@ -44,7 +46,7 @@ export interface DeviceRow {
 export function DeviceList({ office, room, pi }: Props) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
-  const rows = useDeviceRows({ office, room, pi });
+  const read = useDeviceRows({ office, room, pi });
   return (
     <section class="devices" aria-labelledby="devices-title">
       <div class="devices-heading">
@@ -53,7 +55,7 @@ export function DeviceList({ office, room, pi }: Props) {
       </div>
       <DeviceTable
         office={office}
-        rows={rows}
+        read={read}
         without={room ? "room" : "pi"}
         queryPrefix="devices."
       />
@@ -62,16 +64,19 @@ export function DeviceList({ office, room, pi }: Props) {
 }
 
 /**
- * Returns the table's rows, or undefined while they load. Devices that need attention come first,
- * and the rows are otherwise sorted by room and name.
+ * Loads the table's rows. Devices that need attention come first, and the rows are otherwise sorted
+ * by room and name.
  */
-export function useDeviceRows({ office, room, pi }: Props): readonly DeviceRow[] | undefined {
+export function useDeviceRows({ office, room, pi }: Props): Read<readonly DeviceRow[]> {
   const locale = useLocale();
-  const { devices, readings } = useDevices(office, room ? `?room=${room}` : pi && `?node=${pi}`);
+  const { devices, readings, read } = useDevices(
+    office,
+    room ? `?room=${room}` : pi && `?node=${pi}`,
+  );
   const problems = useProblems();
 
   // Don't recompute on each live update, as sorting 1,000 devices takes a phone several frames.
-  return useMemo(
+  const rows = useMemo(
     () =>
       devices
         ?.filter((device) => device.room === (room ?? device.room) || readings.has(device.id))
@@ -89,21 +94,24 @@ export function useDeviceRows({ office, room, pi }: Props): readonly DeviceRow[]
         ),
     [devices, readings, problems, locale],
   );
+  return { ...read, data: rows };
 }
 
 interface TableProps {
   readonly office: LiveOffice;
-  readonly rows: readonly DeviceRow[] | undefined;
+  readonly read: Read<readonly DeviceRow[]>;
   /** The column to leave out, because it would be the same in all rows. */
   readonly without?: "room" | "pi";
   readonly counted?: RowFilter<DeviceRow>["options"];
   readonly queryPrefix?: string;
 }
 
-export function DeviceTable({ office, rows, without, ...tableProps }: TableProps) {
+export function DeviceTable({ office, read, without, ...tableProps }: TableProps) {
   const locale = useLocale();
   const t = useTexts("devices");
-  if (rows === undefined) return <Loading />;
+  const rows = read.data;
+  const status = <ReadStatus read={read} what="devices" />;
+  if (rows === undefined) return status;
 
   const roomOf = ({ device }: DeviceRow) => roomName(device.room);
   const piOf = ({ device }: DeviceRow) => piName(device.served_by ?? device.node, office);
@@ -165,29 +173,32 @@ export function DeviceTable({ office, rows, without, ...tableProps }: TableProps
       : key !== without;
 
   return (
-    <DataTable
-      label={locale.t("tabs.devices")}
-      rows={rows}
-      keyOf={({ device }) => device.id}
-      columns={columns.filter(isUsed)}
-      details={(row) => {
-        const problems = withoutLowBattery(row.problems);
-        return problems.length > 0 && <ProblemNotes problems={problems} />;
-      }}
-      searchText={(row) =>
-        [
-          row.device.name,
-          row.device.platform,
-          row.device.where,
-          roomOf(row),
-          piOf(row),
-          statusText(row),
-        ].join(" ")
-      }
-      searchLabel={t("filter")}
-      empty={<EmptyState icon="devices" title={t("noDevices")} />}
-      {...tableProps}
-    />
+    <>
+      {status}
+      <DataTable
+        label={locale.t("tabs.devices")}
+        rows={rows}
+        keyOf={({ device }) => device.id}
+        columns={columns.filter(isUsed)}
+        details={(row) => {
+          const problems = withoutLowBattery(row.problems);
+          return problems.length > 0 && <ProblemNotes problems={problems} />;
+        }}
+        searchText={(row) =>
+          [
+            row.device.name,
+            row.device.platform,
+            row.device.where,
+            roomOf(row),
+            piOf(row),
+            statusText(row),
+          ].join(" ")
+        }
+        searchLabel={t("filter")}
+        empty={<EmptyState icon="devices" title={t("noDevices")} />}
+        {...tableProps}
+      />
+    </>
   );
 }
 

@@ -10,6 +10,7 @@ import { RoomActuators } from "../control/actuators.tsx";
 import { Allowed } from "../forms/allowed.tsx";
 import { type ChartSubject, History } from "../history/history-view.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { findSensor } from "../problems/chart-link.ts";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
@@ -27,14 +28,18 @@ import { Value } from "./value.tsx";
 export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
-  const { devices, readings } = useDevices(office, `?device=${id}`);
+  const { devices, readings, read } = useDevices(office, `?device=${id}`);
   const problems = useProblems().about("device", id);
   const ruleAlerts = useProblems().all.filter((alert) => findSensor(alert)?.device === id);
   const isAdministrator = may(useUser(), "administer");
 
   const device = devices?.find((candidate) => candidate.id === id);
-  if (devices === undefined) return <Loading />;
+  const failure = <ReadFailure read={read} what="devices" />;
   if (device === undefined) {
+    if (read.failure) return failure;
+    // The previous view's list doesn't contain a device that has just been added.
+    if (devices === undefined || read.isProvisional) return <Loading />;
+
     return (
       <EmptyState icon="devices" title={t("noSuchDevice")}>
         <a href="#/devices">{t("allDevices")}</a>
@@ -85,6 +90,7 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
       >
         <DeviceMenu office={office} device={device} />
       </PageTitle>
+      {failure}
       <ProblemNotes problems={ruleAlerts} />
       {!(room && actuator) && <ProblemNotes problems={problems} />}
       {device.may_keep_heating && <HeatingWarning />}

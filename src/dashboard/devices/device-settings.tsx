@@ -16,14 +16,16 @@ import { sensorName } from "#office/rooms/shared/sensor-name";
 import { lastingUrl } from "#office/status/shared/lasting-url";
 import type { LiveOffice } from "../connection/office.ts";
 import { send } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { editDevice } from "../forms/edit-device.ts";
-import { Choice, Copyable, type Fields, Form, useDocument } from "../forms/forms.tsx";
+import { Choice, Copyable, type Fields, Form } from "../forms/forms.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { Folded, type Option, Select } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
+import { Loading } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { CountingForm } from "./counting.tsx";
@@ -125,14 +127,17 @@ export function DeviceActions({
 }: Props & { readings: readonly ReadingDocument[] }) {
   const t = useTexts("devices");
   const { id } = device;
-  const settings = useDocument<AllSettings>(SETTINGS_PATH)?.[id];
+  const read = useRead<AllSettings>(SETTINGS_PATH);
+  const settings = read.data?.[id];
   return (
     <>
+      <ReadFailure read={read} what="settings" />
       {device.platform === "push" && <PushCommand office={office} device={device} />}
       {device.channels?.map((choice) => (
         <ChannelForm key={`${choice.kind} ${choice.used}`} id={id} choice={choice} />
       ))}
       <Folded title={t("settings")}>
+        {!read.data && !read.failure && <Loading />}
         {settings && (
           <DeviceForm
             office={office}
@@ -234,7 +239,8 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   const { format } = locale;
   const t = useTexts("devices");
   const { device: id, channel, kind, room } = reading;
-  const [sameKind] = usePolled<ReadingDocument[]>(`/v1/readings?kind=${kind}`, REFERENCES_MS, []);
+  const read = useRead<ReadingDocument[]>(`/v1/readings?kind=${kind}`, { everyMs: REFERENCES_MS });
+  const sameKind = read.data ?? [];
   const [chosen, setChosen] = useState("");
 
   const others = sameKind
@@ -260,6 +266,7 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
   return (
     <Form button={t("calibrate")} submit={calibrate}>
       <p class="muted">{t("calibrateHelp", { value: valuesText([reading], locale) })}</p>
+      <ReadFailure read={read} what="readings" />
       <label>
         {locale.t("compareWith")}
         <Select value={referenceReading ? chosen : ""} options={options} choose={setChosen} />

@@ -14,7 +14,8 @@ import { DiscoveredDevices } from "./discovered-devices.tsx";
 export function DevicesView({ office }: { office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
-  const rows = useDeviceRows({ office });
+  const read = useDeviceRows({ office });
+  const rows = read.data;
   const options: readonly CountedOption<DeviceRow>[] = [
     { value: "all", title: t("allDevices"), icon: "devices", matches: () => true },
     {
@@ -41,7 +42,7 @@ export function DevicesView({ office }: { office: LiveOffice }) {
       </PageTitle>
       <DiscoveredDevices office={office} />
       {rows && rows.length > 0 && <FilterCounts path="#/devices" rows={rows} options={options} />}
-      <DeviceTable office={office} rows={rows} counted={options} />
+      <DeviceTable office={office} read={read} counted={options} />
     </div>
   );
 }

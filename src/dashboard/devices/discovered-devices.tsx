@@ -19,12 +19,13 @@ import type {
 } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { send, sendIfAllowed } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { apiFetch, resultOf, send } from "../connection/requests.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { Folded, Select, SmallButton } from "../parts/controls.tsx";
 import { helpHref } from "../parts/help-pages.ts";
+import { ReadFailure, ReadStatus } from "../parts/read-status.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -52,7 +53,8 @@ export function DiscoveredDevices(props: ListProps) {
 /** Keeps the Pis scanning for as long as the component is shown. */
 function useScan(): void {
   useEffect(() => {
-    const scan = () => void sendIfAllowed("POST", "/v1/discovered-devices/scan");
+    // This bypasses `send`, which would reload all data on the page after each request.
+    const scan = () => void resultOf(apiFetch("/v1/discovered-devices/scan", { method: "POST" }));
     scan();
     const timer = setInterval(scan, REFRESH_MS);
     return () => clearInterval(timer);
@@ -64,7 +66,10 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
   const locale = useLocale();
   const t = useTexts("devices");
 
-  const [found] = usePolled<DiscoveredDeviceDocument[]>("/v1/discovered-devices", REFRESH_MS, []);
+  const read = useRead<DiscoveredDeviceDocument[]>("/v1/discovered-devices", {
+    everyMs: REFRESH_MS,
+  });
+  const found = read.data ?? [];
   const usable = useStableList(found);
   const unusable = found.filter(({ settings }) => settings === null);
   const noValuesText = (device: DiscoveredDeviceDocument) =>
@@ -75,7 +80,7 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
   const [openId, setOpenId] = useState<string>();
   const [shownCount, setShownCount] = useState(SHOWN_FIRST);
   if (usable.length + unusable.length + brokerProblems.length === 0 && whenNone === undefined)
-    return null;
+    return <ReadFailure read={read} what="discovered" />;
 
   return (
     <section
@@ -84,7 +89,8 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
     >
       <h3 id="new-title">{t("newDevices")}</h3>
       <ProblemNotes problems={brokerProblems} />
-      {usable.length === 0 && whenNone && <p class="muted">{whenNone}</p>}
+      <ReadStatus read={read} what="discovered" />
+      {read.data && usable.length === 0 && whenNone && <p class="muted">{whenNone}</p>}
       {usable.slice(0, shownCount).map(({ one: device, settings, isGone }) => (
         <details
           key={device.id}
@@ -237,7 +243,8 @@ function KindChoice({ settings }: Pick<AdoptProps, "settings">) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   const [chosen, setChosen] = useState("");
-  const [platforms] = usePolled<PlatformDocument[]>("/v1/platforms", MINUTE_MS, []);
+  const read = useRead<PlatformDocument[]>("/v1/platforms", { everyMs: MINUTE_MS });
+  const platforms = read.data ?? [];
 
   const failSafe = platforms.find(({ name }) => name === settings.platform)?.fail_safe;
   const kinds = ACTUATOR_KINDS.map(
@@ -249,6 +256,7 @@ function KindChoice({ settings }: Pick<AdoptProps, "settings">) {
         {t("whichKind")}
         <Select name="kind" options={[["", "…"], ...kinds]} choose={setChosen} required />
       </label>
+      <ReadFailure read={read} what="platforms" />
       {mayKeepHeating(failSafe, { ...settings, kind: chosen }) && <HeatingWarning />}
     </>
   );

@@ -5,12 +5,13 @@ import type { DeviceDocument } from "#office/devices/schemas";
 import type { ExclusionDocument } from "#office/history/schemas";
 import { EXCLUSION_NOTE_LENGTH_MAX } from "#office/history/shared/exclusion-note";
 import { RowText } from "../access/rows.tsx";
+import { reloadHistory } from "../connection/read-cache.ts";
 import { send, type WriteResult } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
-import { historyRevision } from "../history/history.ts";
 import { Folded } from "../parts/controls.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 
@@ -29,14 +30,17 @@ interface Props {
 export function Exclusions({ device, kinds, zone }: Props) {
   const t = useTexts("devices");
   const isAdministrator = may(useUser(), "administer");
-  const [allExclusions] = usePolled<ExclusionDocument[]>(PATH, REFRESH_MS, []);
+  const read = useRead<ExclusionDocument[]>(PATH, { everyMs: REFRESH_MS });
+  const allExclusions = read.data ?? [];
   const exclusions = allExclusions.filter((exclusion) => exclusion.device === device.id);
-  if (exclusions.length === 0 && !isAdministrator) return null;
+  const failure = <ReadFailure read={read} what="exclusions" />;
+  if (exclusions.length === 0 && !isAdministrator) return failure;
 
   return (
     <section class="panel device-actions" aria-labelledby="exclusions-title">
       <h3 id="exclusions-title">{t("exclusions.title")}</h3>
       <p class="muted">{t("exclusions.about")}</p>
+      {failure}
       {exclusions.length > 0 && (
         <ul class="rows">
           {exclusions.map((exclusion) => (
@@ -104,6 +108,6 @@ function ExclusionForm({ device, kinds, zone }: Props) {
 
 async function reloadChartsAfter(request: Promise<WriteResult>): Promise<WriteResult> {
   const result = await request;
-  if (result.ok) historyRevision.set(historyRevision.value + 1);
+  if (result.ok) reloadHistory();
   return result;
 }

@@ -4,11 +4,12 @@
 import "./pin-choice.css";
 import { useState } from "preact/hooks";
 import type { PinDocument } from "#office/devices/schemas";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { useForm } from "../forms/form-context.ts";
 import { isYes } from "../forms/form-schema.ts";
 import type { FieldProps } from "../forms/settings-controls.tsx";
 import { Mistake } from "../forms/settings-form.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { REFRESH_MS } from "./use-devices.ts";
 
@@ -19,7 +20,8 @@ type Props = FieldProps & { readonly device: string | undefined };
 export function PinChoice({ device, path, value, around, change }: Props) {
   const t = useTexts("add-device");
   const { title } = useForm().texts.field(path, "");
-  const [pins] = usePolled<PinDocument[]>(`/v1/nodes/${around.node}/pins`, REFRESH_MS, []);
+  const read = useRead<PinDocument[]>(`/v1/nodes/${around.node}/pins`, { everyMs: REFRESH_MS });
+  const pins = read.data ?? [];
   const [isOpen] = useState(value === undefined);
 
   const onLevel = isYes(around.inverted) ? "low" : "high";
@@ -36,6 +38,7 @@ export function PinChoice({ device, path, value, around, change }: Props) {
 
   return (
     <div class="pin-choice">
+      <ReadStatus read={read} what="pins" />
       <details open={isOpen}>
         <summary id={`setting-${path}`}>
           <b>{title}</b>:{" "}

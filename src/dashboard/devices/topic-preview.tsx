@@ -3,10 +3,11 @@
 
 import { problemSentence } from "#base/problems/sentence";
 import "./topic-preview.css";
-import { useEffect, useState } from "preact/hooks";
 import type { Values } from "#base/settings/values";
 import type { TopicPreviewDocument } from "#office/devices/schemas";
-import { fetchDocument } from "../connection/requests.ts";
+import { useIsSettled } from "../browser/timers.ts";
+import { type Read, useRead } from "../connection/use-read.ts";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { valuesText } from "./device-list.tsx";
 
@@ -20,14 +21,15 @@ export const TOPIC_SETTINGS = ["topic", "field", "kind", "unit"];
 export function TopicPreview({ settings }: { readonly settings: Values }) {
   const t = useTexts("add-device");
   const locale = useLocale();
-  const preview = usePreview(settings);
-  const { message, problem, fault, retained, values = [] } = preview ?? {};
+  const read = usePreview(settings);
+  const { message, problem, fault, retained, values = [] } = read.data ?? {};
 
   return (
     <section class="topic-preview" aria-label={t("preview.message")}>
       <b>{t("preview.message")}</b>
+      <ReadFailure read={read} what="message" />
       {message && <code>{message}</code>}
-      {!message && !problem && <p class="muted">{t("preview.waiting")}</p>}
+      {!message && !problem && !read.failure && <p class="muted">{t("preview.waiting")}</p>}
       {values.length > 0 && (
         <>
           <b>{t("preview.values")}</b>
@@ -44,26 +46,11 @@ export function TopicPreview({ settings }: { readonly settings: Values }) {
   );
 }
 
-function usePreview(settings: Values): TopicPreviewDocument | undefined {
-  const [preview, setPreview] = useState<TopicPreviewDocument>();
+function usePreview(settings: Values): Read<TopicPreviewDocument> {
   const given = TOPIC_SETTINGS.filter((name) => settings[name]);
   const query = new URLSearchParams(given.map((name) => [name, String(settings[name])])).toString();
 
-  useEffect(() => {
-    let isCurrent = true;
-    const load = async () => {
-      const found = await fetchDocument<TopicPreviewDocument>(`/v1/mqtt/last-message?${query}`);
-      if (!isCurrent) return;
-
-      setPreview(found);
-      timer = setTimeout(load, POLL_MS);
-    };
-    let timer = setTimeout(load, POLL_MS);
-
-    return () => {
-      isCurrent = false;
-      clearTimeout(timer);
-    };
-  }, [query]);
-  return preview;
+  const isPaused = !useIsSettled(query, POLL_MS);
+  const path = `/v1/mqtt/last-message?${query}`;
+  return useRead(path, { everyMs: POLL_MS, isPaused, keepsPrevious: true });
 }

@@ -6,7 +6,7 @@ import { KIND_NAMES } from "#base/readings/kind";
 import type { DeviceDocument, DeviceSettings } from "#office/devices/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import type { LiveOffice } from "../connection/office.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { joinReads, useRead } from "../connection/use-read.ts";
 
 /** The polling interval is short, because people watch the values while they connect a sensor. */
 export const REFRESH_MS = 2_000;
@@ -18,18 +18,21 @@ export const SETTINGS_PATH = "/v1/device-settings";
 export type AllSettings = Readonly<Record<string, DeviceSettings>>;
 
 /**
- * Returns all devices (undefined while they load), and the readings grouped by device ID. `query`
- * filters only the readings, as in "?room=lab".
+ * Returns all devices (undefined while they load), the readings grouped by device ID, and the state
+ * of the read. `query` filters only the readings, as in "?room=lab".
  */
 export function useDevices({ rooms }: LiveOffice, query = "") {
   const everyMs = REFRESH_MS * Math.ceil((rooms.size + 1) / ROOMS_PER_REFRESH);
-  const [devices] = usePolled<DeviceDocument[] | undefined>("/v1/devices", everyMs, undefined);
-  const [unsorted] = usePolled<ReadingDocument[]>(`/v1/readings${query}`, everyMs, []);
+  const read = joinReads(
+    useRead<DeviceDocument[]>("/v1/devices", { everyMs }),
+    useRead<ReadingDocument[]>(`/v1/readings${query}`, { everyMs }),
+  );
+  const [devices, unsorted] = read.data ?? [];
   const readings = useMemo(
-    () => groupBy([...unsorted].sort(byKind), ({ device }) => device),
+    () => groupBy([...(unsorted ?? [])].sort(byKind), ({ device }) => device),
     [unsorted],
   );
-  return { devices, readings };
+  return { devices, readings, read };
 }
 
 /** Gives readings a fixed order. The Pi sends the newest first, so they would keep moving. */

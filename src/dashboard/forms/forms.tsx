@@ -3,23 +3,10 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { errorText, fetchDocument, type WriteResult } from "../connection/requests.ts";
-import { refreshUser, useUser } from "../connection/user.ts";
+import { errorText, type WriteResult } from "../connection/requests.ts";
 import { type Option, SecondaryButton, Select, SmallButton } from "../parts/controls.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { SignInAfter } from "./allowed.tsx";
-
-/**
- * Fetches a document, and again whenever the user is refreshed, which every successful form does.
- * Returns undefined while it first loads, and after a failure.
- */
-export function useDocument<T>(path: string): T | undefined {
-  const [document, setDocument] = useState<T>();
-  useEffect(() => {
-    void fetchDocument<T>(path).then(setDocument);
-  }, [path, useUser()]);
-  return document;
-}
 
 /** The values of a form's fields by their names. */
 export type Fields = Readonly<Record<string, string>>;
@@ -61,7 +48,6 @@ export function Form(props: FormProps) {
     if (!result.ok) return setError(errorText(result, t));
 
     setError("");
-    await refreshUser();
   };
 
   return (

@@ -1,14 +1,12 @@
 // Loads a room's past activity, and shows it as bars below the room's chart: when the room was
 // heated, cooled and in use.
 
-import { useEffect, useState } from "preact/hooks";
 import type { ActivityDocument } from "#office/report/schemas";
-import { useShared } from "../browser/shared.ts";
-import { fetchDocument } from "../connection/requests.ts";
+import { useRead } from "../connection/use-read.ts";
 import { Icon } from "../parts/icon.tsx";
 import { PERIODS } from "../parts/period-lengths.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
-import { historyRevision, spanParameters } from "./history.ts";
+import { spanParameters } from "./history.ts";
 import { type ChartSpan, HOUR_S, lastNight, NIGHT_AGO_S_MAX } from "./office-time.ts";
 import type { ChartPeriod } from "./period.tsx";
 
@@ -21,14 +19,8 @@ const GAP_SHARE_MAX = 0.05;
 type Times = NonNullable<ActivityDocument["heating"]>;
 type Period = Times["on"][number];
 
-/**
- * Loads a room's past targets, comfort range, heating, cooling and use, and loads them again when
- * `reloads` changes. Returns undefined until they have loaded, or if there is no room.
- */
-export function useActivity(room: string | undefined, period: ChartPeriod, reloads: number) {
-  const [loaded, setLoaded] = useState<{ path: string; document: ActivityDocument }>();
-  const revision = useShared(historyRevision);
-
+/** Loads a room's past targets, comfort range, heating, cooling and use, if there is a room. */
+export function useActivity(room: string | undefined, period: ChartPeriod, everyMs: number) {
   const { spanS } = PERIODS[period.length];
   // A chart that ends now also reports on last night, so the request must reach back that far.
   const requestedSpanS = period.endS === undefined ? Math.max(spanS, NIGHT_AGO_S_MAX) : spanS;
@@ -38,19 +30,7 @@ export function useActivity(room: string | undefined, period: ChartPeriod, reloa
   });
   const path = `/v1/history/activity?${query}`;
 
-  useEffect(() => {
-    if (room === undefined) return;
-
-    let isCurrent = true;
-    void fetchDocument<ActivityDocument>(path).then((document) => {
-      if (isCurrent && document !== undefined) setLoaded({ path, document });
-    });
-    return () => {
-      isCurrent = false;
-    };
-  }, [path, reloads, revision]);
-
-  return loaded?.path === path ? loaded.document : undefined;
+  return useRead<ActivityDocument>(path, { everyMs, isPaused: room === undefined });
 }
 
 /** Clips periods to a span and drops those outside it. `fromS` and `toS` are Unix seconds. */

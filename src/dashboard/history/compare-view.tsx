@@ -2,22 +2,23 @@
 // and lets administrators import past readings.
 
 import "./compare.css";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { ROOM_KINDS, type RoomKind } from "#base/readings/kind";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import { useQueryChoice } from "../browser/address.ts";
-import { useShared } from "../browser/shared.ts";
+import { useIsSettled } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { apiFetch, errorText, resultOf, type WriteResult } from "../connection/requests.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Select, SmallButton } from "../parts/controls.tsx";
-import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { EmptyState, PageTitle } from "../parts/layout.tsx";
 import { lazy } from "../parts/lazy.tsx";
 import { PERIODS } from "../parts/period-lengths.ts";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { CsvButton } from "./csv-button.tsx";
-import { historyRevision, spanParameters } from "./history.ts";
+import { spanParameters } from "./history.ts";
 import { PeriodChoice, useChartPeriod } from "./period.tsx";
 import { RoomStrips } from "./room-strips.tsx";
 import { SpaceNote } from "./space-note.tsx";
@@ -28,8 +29,8 @@ const ImportDialog = lazy(async () => (await import("./import/import-dialog.tsx"
 const SETTLE_MS = 200;
 /** How long to wait before reloading a complete history. */
 const REFRESH_MS = 300_000;
-/** How long to wait after a failed request or an incomplete history. */
-const RETRY_MS = 5_000;
+/** How long to wait before reloading an incomplete history. */
+const INCOMPLETE_MS = 5_000;
 
 export function CompareView({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("common");
@@ -51,7 +52,10 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
 
   const span = spanParameters(PERIODS[period.length].spanS, period.endS);
   const path = `/v1/history/rooms?${new URLSearchParams({ kind, ...span })}`;
-  const answer = useOfficeHistory(path);
+  const read = useRead<OfficeHistoryDocument>(path, {
+    everyMs: ({ complete }) => (complete ? REFRESH_MS : INCOMPLETE_MS),
+    isPaused: !useIsSettled(path, SETTLE_MS),
+  });
   return (
     <section class="compare" aria-labelledby="compare-title">
       <PageTitle id="compare-title" title={t("tabs.compare")} summary={t("compareRooms")}>
@@ -83,9 +87,8 @@ export function CompareView({ office }: { readonly office: LiveOffice }) {
         )}
         <PeriodChoice period={period} onChange={setPeriod} />
       </div>
-      {answer === undefined && <Loading />}
-      {answer?.ok === false && <EmptyState icon="problem" title={errorText(answer, t)} />}
-      {answer?.ok && <Rooms office={office} history={answer.document} floor={floor} />}
+      <ReadStatus read={read} what="history" />
+      {read.data && <Rooms office={office} history={read.data} floor={floor} />}
       <SpaceNote />
     </section>
   );
@@ -116,30 +119,4 @@ function Rooms({ office, history, floor }: RoomsProps) {
       {strips}
     </div>
   );
-}
-
-type Answer = WriteResult<OfficeHistoryDocument>;
-
-/** Loads the history and keeps it up to date. Returns undefined until this path has a result. */
-function useOfficeHistory(path: string): Answer | undefined {
-  const [answer, setAnswer] = useState<Answer>();
-  const revision = useShared(historyRevision);
-  useEffect(() => {
-    const abort = new AbortController();
-    const { signal } = abort;
-    const load = async () => {
-      if (signal.aborted) return;
-
-      const result = (await resultOf(apiFetch(path, { method: "GET", signal }))) as Answer;
-      if (signal.aborted) return;
-
-      setAnswer(result);
-      setTimeout(load, result.ok && result.document.complete ? REFRESH_MS : RETRY_MS);
-    };
-
-    setTimeout(load, SETTLE_MS);
-    setAnswer(undefined);
-    return () => abort.abort();
-  }, [path, revision]);
-  return answer;
 }

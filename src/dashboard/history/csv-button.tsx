@@ -2,7 +2,7 @@
 // fetched by script, because a plain link can't send the user's token.
 
 import { useState } from "preact/hooks";
-import { apiFetch, errorText, resultOf } from "../connection/requests.ts";
+import { apiFetch, blobOf, errorText } from "../connection/requests.ts";
 import { SmallButton } from "../parts/controls.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
@@ -19,22 +19,13 @@ export function useCsvDownload() {
   const save = async (path: string, name: string) => {
     setError("");
     setBusy(true);
-    const request = apiFetch(`${path}&temperature_unit=${degrees}`, {
-      method: "GET",
-      accept: "text/csv",
-    });
-    const file = await request
-      .then((reply) => (reply.ok ? reply.blob() : undefined))
-      .catch(() => undefined);
+    const request = apiFetch(`${path}&temperature_unit=${degrees}`, { accept: "text/csv" });
+    const file = await blobOf(request);
     setBusy(false);
-
-    if (file === undefined) {
-      const result = await resultOf(request);
-      return setError(result.ok ? t("noAnswer") : errorText(result, t));
-    }
+    if (!file.ok) return setError(errorText(file, t));
 
     const link = document.createElement("a");
-    link.href = URL.createObjectURL(file);
+    link.href = URL.createObjectURL(file.document);
     link.download = `${name}.csv`;
     link.click();
     URL.revokeObjectURL(link.href);

@@ -4,30 +4,25 @@
 
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { setQuery, useQuery, useQueryChoice } from "../browser/address.ts";
 import { nodeNowMs } from "../browser/node-clock.ts";
-import { useShared } from "../browser/shared.ts";
-import { useInterval } from "../browser/timers.ts";
+import type { WriteResult } from "../connection/requests.ts";
+import { type Read, useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { EmptyState, Loading } from "../parts/layout.tsx";
+import { EmptyState } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
 import { PERIODS } from "../parts/period-lengths.ts";
+import { ReadFailure, ReadStatus } from "../parts/read-status.tsx";
 import { compareNames, type ReadingKind, roomName } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 import { Bands, useActivity } from "./activity.tsx";
 import { Chart, type ChartLine, LINES_MAX } from "./chart.tsx";
 import { ChartTable } from "./chart-table.tsx";
 import { useCsvDownload } from "./csv-button.tsx";
-import {
-  type ChartQuery,
-  historyHref,
-  historyRevision,
-  loadSeries,
-  refineSparseQuery,
-} from "./history.ts";
+import { type ChartQuery, historyHref, loadSeries, refineSparseQuery } from "./history.ts";
 import type { ChartSpan } from "./office-time.ts";
 import { PeriodChoice, useChartPeriod } from "./period.tsx";
 import { SpaceNote } from "./space-note.tsx";
@@ -62,7 +57,12 @@ export function roomSource(key: string): Source {
   return { of: "room", key, name: roomName(key) };
 }
 
-type Loaded = readonly ChartLine[] | "loading" | "failed" | "empty";
+interface LoadedLines {
+  readonly kind: ReadingKind;
+  /** Empty if a past period has no readings. */
+  readonly lines: readonly ChartLine[];
+  readonly span: ChartSpan;
+}
 
 function keyOf({ kind, source }: ChartSubject): string {
   return source.channel ?? kind;
@@ -114,12 +114,12 @@ export function History({ measurements, others }: Props) {
   const isAdministrator = may(useUser(), "administer");
   const csv = useCsvDownload();
 
-  const [reloads, setReloads] = useState(0);
-  useInterval(REFRESH_MS, () => setReloads((count) => count + 1));
   const query = { kind, spanS: PERIODS[period.length].spanS, stepS, endS: period.endS };
   const sources = [source, ...compared.map(roomSource)];
-  const { loaded, span: fullSpan } = useLines(sources, query, reloads);
-  const activity = useActivity(room, period, reloads);
+  const read = useLines(sources, query);
+  const { lines = [], span: fullSpan } = read.data ?? {};
+  const activityRead = useActivity(room, period, REFRESH_MS);
+  const activity = activityRead.data;
 
   // A zoom ends when the period changes.
   const [zoom, setZoom] = useState<ChartSpan>();
@@ -173,16 +173,17 @@ export function History({ measurements, others }: Props) {
         ))}
         {zoom && <SmallButton onClick={() => setZoom(undefined)}>{t("zoomOut")}</SmallButton>}
       </div>
-      <div class="chart-area" aria-busy={loaded === "loading"}>
-        {loaded === "loading" && <Loading />}
-        {(loaded === "empty" || loaded === "failed") && (
-          <EmptyState icon="compare" title={tCommon(`historyStates.${loaded}`)} />
+      <div class="chart-area" aria-busy={!read.data && !read.failure}>
+        <ReadStatus read={read} what="history" />
+        {read.data && lines.length === 0 && (
+          <EmptyState icon="compare" title={tCommon("historyStates.empty")} />
         )}
-        {typeof loaded !== "string" && (
-          <Chart kind={kind} lines={loaded} span={span} activity={activity} zoom={setZoom} />
+        {span && lines.length > 0 && (
+          <Chart kind={kind} lines={lines} span={span} activity={activity} zoom={setZoom} />
         )}
       </div>
-      {activity && loaded !== "loading" && (
+      {!read.failure && <ReadFailure read={activityRead} what="activity" />}
+      {activity && span && (
         <Bands activity={activity} span={span} isLive={period.endS === undefined && !zoom} />
       )}
       {room !== undefined && period.length === "year" && <p class="note">{t("tooLong")}</p>}
@@ -192,7 +193,7 @@ export function History({ measurements, others }: Props) {
         </p>
       )}
       {isExcluding && room !== undefined && <WrongReadings room={room} />}
-      {hasTable && typeof loaded !== "string" && <ChartTable lines={loaded} kind={kind} />}
+      {hasTable && lines.length > 0 && <ChartTable lines={lines} kind={kind} />}
     </section>
   );
 }
@@ -234,55 +235,55 @@ function ChartOptions({ choices, others }: OptionsProps) {
   );
 }
 
-/**
- * Loads the lines, and reloads them when `reloads` changes. It also returns the time span to draw.
- * If the chart ends now, that span doesn't start much earlier than the data.
- */
-function useLines(sources: readonly Source[], query: Steps, reloads: number) {
-  const { kind, spanS, stepS, endS } = query;
-  const [last, setLast] = useState<{ kind: ReadingKind; loaded: Loaded }>();
-  const revision = useShared(historyRevision);
+/** Loads the lines and the time span to draw, and keeps them up to date. */
+function useLines(sources: readonly Source[], query: Steps): Read<LoadedLines> {
+  const key = sources.map((source) => `${historyHref({ ...query, ...source })} ${source.name}`);
+  const read = useRead<LoadedLines>(key.join(), {
+    everyMs: REFRESH_MS,
+    keepsPrevious: true,
+    load: async (signal) => {
+      const result = await loadLines(sources, query, signal);
+      if (!result.ok) return result;
 
-  useEffect(() => {
-    let unmounted = false;
-    void loadLines(sources, query).then((loaded) => {
-      if (!unmounted) setLast({ kind, loaded });
-    });
-    return () => {
-      unmounted = true;
-    };
-  }, [JSON.stringify(sources), kind, spanS, stepS, endS, reloads, revision]);
+      const lines = result.document;
+      return { ok: true, document: { kind: query.kind, lines, span: findSpan(lines, query) } };
+    },
+  });
 
   // Hide the previous measurement's lines while loading, because they would have the wrong unit.
-  const loaded = last?.kind === kind ? last.loaded : "loading";
-  const span = useMemo((): ChartSpan => {
-    if (endS !== undefined) return [endS - spanS, endS];
+  return read.data?.kind === query.kind ? read : { ...read, data: undefined };
+}
 
-    const nowS = Math.ceil(nodeNowMs() / 1_000);
-    const lines = typeof loaded === "string" ? [] : loaded;
-    const starts = lines.flatMap(({ series: { points } }) => points[0]?.[0] ?? []);
-    const firstS = starts.length === 0 ? -Infinity : Math.min(...starts, nowS - 60);
-    return [Math.max(nowS - spanS, firstS), nowS];
-  }, [loaded, spanS, endS]);
-  return { loaded, span };
+/** If the chart ends now, its span doesn't start much earlier than the data. */
+function findSpan(lines: readonly ChartLine[], { spanS, endS }: Steps): ChartSpan {
+  if (endS !== undefined) return [endS - spanS, endS];
+
+  const nowS = Math.ceil(nodeNowMs() / 1_000);
+  const starts = lines.flatMap(({ series: { points } }) => points[0]?.[0] ?? []);
+  const firstS = starts.length === 0 ? -Infinity : Math.min(...starts, nowS - 60);
+  return [Math.max(nowS - spanS, firstS), nowS];
 }
 
 /** Loads one line for each source, all with the same steps. */
-async function loadLines(sources: readonly Source[], query: Steps): Promise<Loaded> {
-  const results = await Promise.all(sources.map((source) => loadSeries({ ...query, ...source })));
-  if (results.includes("failed")) return "failed";
+async function loadLines(
+  sources: readonly Source[],
+  query: Steps,
+  signal: AbortSignal,
+): Promise<WriteResult<readonly ChartLine[]>> {
+  const requests = sources.map((source) => loadSeries({ ...query, ...source }, signal));
+  const lines: ChartLine[] = [];
+  for (const [index, result] of (await Promise.all(requests)).entries()) {
+    if (!result.ok) return result;
+    lines.push({ name: sources[index]?.name ?? "", series: result.document });
+  }
 
-  const lines = results.flatMap((series, index) =>
-    typeof series === "string" ? [] : [{ name: sources[index]?.name ?? "", series }],
-  );
-  if (query.endS !== undefined)
-    return lines.some(({ series }) => series.points.length > 0) ? lines : "empty";
+  const allSeries = lines.map(({ series }) => series);
+  if (query.endS !== undefined) {
+    return { ok: true, document: allSeries.some(({ points }) => points.length > 0) ? lines : [] };
+  }
 
-  const finer = refineSparseQuery(
-    query,
-    lines.map(({ series }) => series),
-  );
-  return finer === undefined ? lines : loadLines(sources, finer);
+  const finer = refineSparseQuery(query, allSeries);
+  return finer === undefined ? { ok: true, document: lines } : loadLines(sources, finer, signal);
 }
 
 function intervalText(seconds: number): string {

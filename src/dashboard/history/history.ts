@@ -3,8 +3,7 @@
 
 import type { HistoryDocument } from "#office/history/schemas";
 import { nodeNowMs, syncNodeClock } from "../browser/node-clock.ts";
-import { Shared } from "../browser/shared.ts";
-import { apiFetch } from "../connection/requests.ts";
+import { apiFetch, resultOf, type WriteResult } from "../connection/requests.ts";
 import type { ReadingKind } from "../texts/format.ts";
 
 /** The time in Unix seconds, then the average, lowest and highest value. Null means no data. */
@@ -26,9 +25,6 @@ export interface ChartQuery {
   readonly endS?: number | undefined;
   readonly stepS: number;
 }
-
-/** Increment this after changing past readings, to make all charts on the page reload. */
-export const historyRevision = new Shared(0);
 
 /** A chart with fewer points than this isn't useful. */
 const POINTS_MIN = 12;
@@ -54,12 +50,8 @@ export function refineSparseQuery<T extends Pick<ChartQuery, "spanS" | "stepS">>
   return stepS < query.stepS ? { ...query, spanS, stepS } : undefined;
 }
 
-type HistoryAnswer = RoomSeries | "failed";
-
 /** The most requests that can run at once. More would slow the Pi down. */
 const REQUESTS_MAX = 2;
-/** Without a timeout, an offline Pi would block the queue. A busy Pi needs a tenth of this. */
-const ANSWER_MS_MAX = 20_000;
 
 /** The waiting requests. Calling a function starts its request. */
 const queue: (() => void)[] = [];
@@ -85,32 +77,23 @@ export function historyHref({ of, key, channel, kind, spanS, endS, stepS }: Char
   return `/v1/history?${query}`;
 }
 
-/** Waits for a turn in the queue, and then loads a series. Returns "failed" on any error. */
-export async function loadSeries(query: ChartQuery): Promise<HistoryAnswer> {
+/** Waits for a turn in the queue, and then loads a series. Never rejects. */
+export async function loadSeries(
+  query: ChartQuery,
+  signal: AbortSignal,
+): Promise<WriteResult<RoomSeries>> {
   if (running < REQUESTS_MAX) running += 1;
   else await new Promise<void>((begin) => queue.push(begin));
 
-  const answer = await fetchSeries(query);
+  const request = apiFetch(historyHref(query), { signal });
+  request.then(syncNodeClock, () => {});
+  const answer = await resultOf<HistoryDocument>(request);
 
   // Hand this request's slot directly to the next one, if any is waiting.
   const next = queue.shift();
   if (next === undefined) running -= 1;
   else next();
-  return answer;
-}
-
-async function fetchSeries(query: ChartQuery): Promise<HistoryAnswer> {
-  const abort = new AbortController();
-  const timer = setTimeout(() => abort.abort(), ANSWER_MS_MAX);
-  try {
-    const reply = await apiFetch(historyHref(query), { method: "GET", signal: abort.signal });
-    syncNodeClock(reply);
-    return reply.ok ? withGaps(await reply.json()) : "failed";
-  } catch {
-    return "failed";
-  } finally {
-    clearTimeout(timer);
-  }
+  return answer.ok ? { ok: true, document: withGaps(answer.document) } : answer;
 }
 
 /** There is a gap between two points that are more than this many steps apart. */

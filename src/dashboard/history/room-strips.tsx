@@ -7,6 +7,7 @@ import { useQueryChoice } from "../browser/address.ts";
 import { roomHref } from "../browser/route.ts";
 import { type Option, Select } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { compareNames } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { useHoursOutOfRange } from "./out-of-range.ts";
@@ -61,7 +62,7 @@ export function RoomStrips({ history }: Props) {
     [history, format],
   );
 
-  const hoursIn = useHoursOutOfRange(history);
+  const { read, hoursIn } = useHoursOutOfRange(history);
   const hasRange = hoursIn !== undefined;
   const [order, setOrder] = useQueryChoice("sort", ORDERS, hasRange ? "outside" : "name");
   const rank = RANKS[order];
@@ -100,6 +101,7 @@ export function RoomStrips({ history }: Props) {
 
   return (
     <>
+      <ReadFailure read={read} what="outOfRange" />
       <Legend ranges={ranges} text={text} />
       <label class="strip-order">
         {tCommon("sortBy")} <Select options={orders} value={order} choose={setOrder} />

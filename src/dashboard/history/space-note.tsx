@@ -2,7 +2,8 @@
 // last.
 
 import type { HistorySpaceDocument } from "#office/history/schemas";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** Polling can be slow, because the Pi only measures its disk space once an hour. */
@@ -11,8 +12,9 @@ const REFRESH_MS = 600_000;
 export function SpaceNote() {
   const { formats, inOffice } = useLocale().format;
   const t = useTexts("history-space");
-  const [space] = usePolled<HistorySpaceDocument | null>("/v1/history/space", REFRESH_MS, null);
-  if (space === null) return null;
+  const read = useRead<HistorySpaceDocument>("/v1/history/space", { everyMs: REFRESH_MS });
+  const space = read.data;
+  if (!space) return <ReadFailure read={read} what="space" />;
 
   const dateOf = (time: string) => formats.date(inOffice(time), "dayAndYear");
   const { since, minutes_since: minutes, outlook } = space;

@@ -3,9 +3,10 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nodeNowMs } from "../browser/node-clock.ts";
+import { useRead } from "../connection/use-read.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import {
-  historyRevision,
+  historyHref,
   loadSeries,
   type RoomSeries,
   refineSparseQuery,
@@ -14,30 +15,20 @@ import {
 
 const DAY_S = 86_400;
 const STEP_S = 1_200;
-/** How soon to ask again after a failure. */
-const RETRY_MS = 60_000;
+
 /**
  * How many steps old the last point can be before a gap is drawn. Some delay is normal, because the
  * last step is incomplete and the series was loaded up to one step ago.
  */
 const GAP_STEPS = 3;
-/** The most series to cache. A day of one room takes about 3 kB. */
-const CACHE_ROOMS_MAX = 350;
+/** How long to keep a series that isn't shown. A day of one room takes about 3 kB. */
+const KEPT_MS = 3_600_000;
 /** The size of the SVG's view box. */
 const WIDTH = 240;
 const HEIGHT = 44;
 const MARGIN = 4;
 /** The height covers at least this many degrees, so that small changes look small. */
 const RANGE_MIN = 2;
-
-interface CachedSeries {
-  readonly series: RoomSeries | undefined;
-  /** When to reload the series, on the clock of `performance.now()`. */
-  readonly dueMs: number;
-}
-
-const cache = new Map<string, CachedSeries>();
-historyRevision.listen(() => cache.clear());
 
 interface Props {
   readonly room: string;
@@ -83,67 +74,34 @@ export function Sparkline({ room, kind, current, target }: Props) {
 
 /**
  * Loads a room's series while the element is visible. It reloads the series whenever a new point is
- * due, because a wall screen shows the same cards for months.
+ * due, because a wall screen shows the same cards for months. A failure isn't shown, as the card
+ * is complete without its sparkline.
  */
 function useRecentSeries(
   { room, kind }: Subject,
   container: { readonly current: HTMLElement | null },
 ) {
-  const key = `${room} ${kind}`;
-  const [series, setSeries] = useState(cache.get(key)?.series);
-
+  const [isVisible, setVisible] = useState(false);
   useEffect(() => {
-    const element = container.current;
-    if (element === null) return;
+    const observer = new IntersectionObserver((entries) =>
+      setVisible(entries.at(-1)?.isIntersecting === true),
+    );
+    if (container.current !== null) observer.observe(container.current);
+    return () => observer.disconnect();
+  }, []);
 
-    let timer: number | undefined;
-    let isVisible = false;
-    let isLoading = false;
-
-    const refresh = async () => {
-      clearTimeout(timer);
-      if (!isVisible || isLoading) return;
-
-      // Another sparkline may have loaded the same series in the meantime.
-      setSeries((shown) => cache.get(key)?.series ?? shown);
-      const waitMs = (cache.get(key)?.dueMs ?? 0) - performance.now();
-      if (waitMs > 0) {
-        timer = window.setTimeout(() => void refresh(), waitMs);
-        return;
-      }
-
-      isLoading = true;
-      await load(key, { room, kind });
-      isLoading = false;
-      void refresh();
-    };
-
-    const observer = new IntersectionObserver((entries) => {
-      isVisible = entries.at(-1)?.isIntersecting === true;
-      void refresh();
-    });
-    observer.observe(element);
-    return () => {
-      observer.disconnect();
-      isVisible = false;
-      clearTimeout(timer);
-    };
-  }, [key]);
-  return series;
-}
-
-/** Loads a room's series into the cache. If that fails, the previous series is kept. */
-async function load(key: string, { room, kind }: Subject): Promise<void> {
   const query = { of: "room", key: room, kind, spanS: DAY_S, stepS: STEP_S } as const;
-  let series = await loadSeries(query);
-  const finer = typeof series === "string" ? undefined : refineSparseQuery(query, [series]);
-  if (finer !== undefined) series = await loadSeries(finer);
-
-  if (typeof series === "string") {
-    addToCache(key, { series: cache.get(key)?.series, dueMs: performance.now() + RETRY_MS });
-  } else {
-    addToCache(key, { series, dueMs: performance.now() + series.stepS * 1_000 });
-  }
+  const read = useRead<RoomSeries>(historyHref(query), {
+    everyMs: ({ stepS }) => stepS * 1_000,
+    isPaused: !isVisible,
+    keptMs: KEPT_MS,
+    load: async (signal) => {
+      const result = await loadSeries(query, signal);
+      const finer = result.ok && refineSparseQuery(query, [result.document]);
+      return finer ? loadSeries(finer, signal) : result;
+    },
+  });
+  return read.data;
 }
 
 /** Appends the current value, with a gap before it if the sensor was offline. */
@@ -207,13 +165,4 @@ function splitAtGaps(points: readonly SeriesPoint[]): readonly (readonly SeriesP
     else parts.at(-1)?.push(point);
   }
   return parts.filter((part) => part.length > 0);
-}
-
-/** Adds a series, and removes the oldest one when the cache is full. */
-function addToCache(key: string, cached: CachedSeries): void {
-  cache.delete(key);
-  cache.set(key, cached);
-
-  const [oldest] = cache.keys();
-  if (cache.size > CACHE_ROOMS_MAX && oldest !== undefined) cache.delete(oldest);
 }

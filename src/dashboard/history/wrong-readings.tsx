@@ -3,16 +3,19 @@
 
 import type { DeviceDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
-import { useDocument } from "../forms/forms.tsx";
+import { useRead } from "../connection/use-read.ts";
 import { focusOnOpen } from "../parts/controls.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 export function WrongReadings({ room }: { readonly room: string }) {
   const t = useTexts("chart");
-  const devices = useDocument<DeviceDocument[]>("/v1/devices") ?? [];
+  const read = useRead<DeviceDocument[]>("/v1/devices");
+  const devices = read.data ?? [];
   return (
     <section class="wrong-readings" aria-label={t("wrongReadings")} tabindex={-1} ref={focusOnOpen}>
       <p class="note">{t("chooseWrongDevice")}</p>
+      <ReadStatus read={read} what="devices" />
       <ul class="actions">
         {devices
           .filter((device) => device.room === room)

@@ -36,7 +36,7 @@ export function PiList({ office }: { office: LiveOffice }) {
   const problems = useProblems();
   const isLost = useShared(isOfficeLost);
   const show = useQuery().get("show");
-  const [updates, refreshUpdates] = useUpdates();
+  const updates = useUpdates();
 
   const isOffline = ({ state }: Pi) => state !== "online";
   // An offline Pi only raises an alert after a while, but its row should stand out immediately.
@@ -108,7 +108,7 @@ export function PiList({ office }: { office: LiveOffice }) {
           <Icon name="add" /> {tCommon("addPi")}
         </a>
       </PageTitle>
-      {updates && <UpdateNews office={office} updates={updates} />}
+      {updates.data && <UpdateNews office={office} updates={updates.data} />}
       <FilterCounts path="#/pis" rows={pis} options={options} />
       {isPictureFirst && picture}
       <DataTable
@@ -128,7 +128,7 @@ export function PiList({ office }: { office: LiveOffice }) {
       {pis.some(isOffline) && <p class="note">{t("list.seenFrom", { name: office.self.name })}</p>}
       {pis.length <= 1 && <p class="note">{tCommon("noOtherPis")}</p>}
       {!isPictureFirst && picture}
-      <UpdateSettings office={office} updates={updates} refresh={refreshUpdates} />
+      <UpdateSettings office={office} read={updates} />
       <Details office={office} />
     </div>
   );

@@ -12,7 +12,7 @@ import type { NodeDocument } from "#office/nodes/schemas";
 import { roomHref } from "../browser/route.ts";
 import { askToSignIn, isSignedIn } from "../connection/credential.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { DeviceList } from "../devices/device-list.tsx";
 import { RoomNames, roomOfName, useNameAndRoomTexts } from "../devices/room-choice.tsx";
 import { SubjectPage } from "../devices/subject-page.tsx";
@@ -23,6 +23,7 @@ import { Dialog } from "../parts/dialog.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { EmptyState, PageTitle } from "../parts/layout.tsx";
 import { Menu, MenuItem } from "../parts/menu.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";
@@ -168,16 +169,17 @@ function SystemCheck({ pi }: Pick<Props, "pi">) {
 /** The results of `doctor`, as the Pi last published them. */
 function Findings({ pi }: Pick<Props, "pi">) {
   const t = useTexts("common");
-  const [findings] = usePolled<readonly FindingDocument[]>(
-    `/v1/nodes/${pi.id}/doctor`,
-    FINDINGS_MS,
-    [],
-  );
-  if (findings.length === 0) return null;
+  const read = useRead<readonly FindingDocument[]>(`/v1/nodes/${pi.id}/doctor`, {
+    everyMs: FINDINGS_MS,
+  });
+  const findings = read.data ?? [];
+  const failure = <ReadFailure read={read} what="checks" />;
+  if (findings.length === 0) return failure;
 
   return (
     <section class="panel pi-checks" aria-labelledby="checks-title">
       <h3 id="checks-title">{t("checks")}</h3>
+      {failure}
       <ul>
         {findings.map(({ check, state, message, fix }) => (
           <li key={`${check} ${message}`}>

@@ -86,7 +86,7 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
         <>
           <p role="alert">{describeFailure(found)}</p>
           <button type="button" onClick={tryAgain}>
-            {t("tryAgain")}
+            {tCommon("tryAgain")}
           </button>
         </>
       )}

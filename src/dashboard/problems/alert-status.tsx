@@ -2,12 +2,14 @@
 
 import { useState } from "preact/hooks";
 import type { ReadingDocument } from "#office/rooms/schemas";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { toggleCounting } from "../forms/edit-device.ts";
-import { Form, useDocument } from "../forms/forms.tsx";
+import { Form } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ChartLink } from "./alert-parts.tsx";
@@ -46,9 +48,10 @@ export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
 function StopCounting({ device, channel }: SensorChannel) {
   const t = useTexts("devices");
   const [isOpen, setOpen] = useState(false);
-  const readings = useDocument<ReadingDocument[]>(`/v1/readings?device=${device}`) ?? [];
+  const read = useRead<ReadingDocument[]>(`/v1/readings?device=${device}`);
+  const readings = read.data ?? [];
   const reading = readings.find((candidate) => candidate.channel === channel);
-  if (!reading?.counts_for_room) return null;
+  if (!reading?.counts_for_room) return <ReadFailure read={read} what="readings" />;
 
   const room = roomName(reading.room);
   const channels = readings.map((sibling) => sibling.channel);

@@ -4,25 +4,29 @@ import { SECOND_MS } from "#base/time/time";
 import type { ConflictDocument } from "#office/conflicts/schemas";
 import { conflictTitle, settingOf } from "#office/conflicts/shared/title";
 import { send } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
 import { Form } from "../forms/forms.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { valueText } from "../forms/value-text.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import "./conflicts.css";
+import { useRead } from "../connection/use-read.ts";
+import { ReadFailure } from "../parts/read-status.tsx";
 
 const PATH = "/v1/conflicts";
 const POLL_MS = 5 * SECOND_MS;
 
 export function ConflictList() {
   const t = useTexts("conflicts");
-  const [conflicts] = usePolled<ConflictDocument[]>(PATH, POLL_MS, []);
-  if (conflicts.length === 0) return null;
+  const read = useRead<ConflictDocument[]>(PATH, { everyMs: POLL_MS });
+  const conflicts = read.data ?? [];
+  const failure = <ReadFailure read={read} what="conflicts" />;
+  if (conflicts.length === 0) return failure;
 
   return (
     <section class="lost-changes" aria-label={t("title")}>
       <h3>{t("title")}</h3>
+      {failure}
       {conflicts.map((conflict) => (
         <ConflictPanel key={conflict.id} conflict={conflict} />
       ))}

@@ -5,8 +5,9 @@ import { useEffect } from "preact/hooks";
 import { SEVERITIES } from "#base/problems/order";
 import { SECOND_MS } from "#base/time/time";
 import type { ResolvedAlertDocument } from "#office/alerts/schemas";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
+import { ReadStatus } from "../parts/read-status.tsx";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { roomName } from "../texts/format.ts";
@@ -20,15 +21,13 @@ const REFRESH_MS = 10_000;
 export function PastAlerts() {
   const locale = useLocale();
   const { t, format } = locale;
-  const [alerts, refresh] = usePolled<ResolvedAlertDocument[] | undefined>(
-    "/v1/resolved-alerts",
-    REFRESH_MS,
-    undefined,
-  );
+  const read = useRead<ResolvedAlertDocument[]>("/v1/resolved-alerts", { everyMs: REFRESH_MS });
+  const alerts = read.data;
   // An alert that leaves the current list should appear here without waiting for the next poll.
   const currentCount = useProblems().all.length;
-  useEffect(() => void (alerts && refresh()), [currentCount]);
-  if (alerts === undefined) return null;
+  useEffect(() => void (alerts && read.reload()), [currentCount]);
+  const status = <ReadStatus read={read} what="pastAlerts" />;
+  if (alerts === undefined) return status;
 
   const columns: readonly Column<ResolvedAlertDocument>[] = [
     { key: "alert", title: t("alerts.alert"), cell: (alert) => <Summary alert={alert} /> },
@@ -60,6 +59,7 @@ export function PastAlerts() {
     <section class="alert-section" aria-labelledby="past-alerts-title">
       <h3 id="past-alerts-title">{t("pastAlerts.title")}</h3>
       <p class="note">{t("pastAlerts.help")}</p>
+      {status}
       <DataTable
         label={t("pastAlerts.title")}
         rows={alerts}

@@ -5,10 +5,11 @@ import type { Problem } from "#base/problems/problem";
 import type { SilenceDocument } from "#office/alerts/schemas";
 import { NOTE_LENGTH_MAX } from "#office/alerts/shared/silence-note";
 import { send, type WriteResult } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import type { Column } from "../table/columns.ts";
 import { DataTable } from "../table/data-table.tsx";
 import { useLocale } from "../texts/locale.ts";
@@ -71,8 +72,10 @@ export function Silences() {
   const locale = useLocale();
   const { t, format } = locale;
   const { all } = useProblems();
-  const [silences] = usePolled<SilenceDocument[]>(PATH, REFRESH_MS, []);
-  if (silences.length === 0) return null;
+  const read = useRead<SilenceDocument[]>(PATH, { everyMs: REFRESH_MS });
+  const silences = read.data ?? [];
+  const failure = <ReadFailure read={read} what="silences" />;
+  if (silences.length === 0) return failure;
 
   const nameAlert = ({ alert, title }: SilenceDocument) => {
     const current = all.find(({ id }) => id === alert);
@@ -112,6 +115,7 @@ export function Silences() {
   return (
     <section class="alert-section" aria-labelledby="silences-title">
       <h3 id="silences-title">{t("silences.title")}</h3>
+      {failure}
       <p class="note">{t("silences.help")}</p>
       <DataTable
         label={t("silences.title")}

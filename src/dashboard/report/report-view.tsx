@@ -10,12 +10,13 @@ import { parsePeriod, type ReportPeriod } from "#office/report/shared/period";
 import { floorsCalled } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { apiFetch, errorText, resultOf, type WriteResult } from "../connection/requests.ts";
+import { useRead } from "../connection/use-read.ts";
 import { floorsOf } from "../floors/floors.tsx";
 import { CsvButton } from "../history/csv-button.tsx";
 import { type Option, SecondaryButton, Segmented, Select } from "../parts/controls.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { roomText } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Figures } from "./figures.tsx";
@@ -46,8 +47,10 @@ export function ReportView({ office, period, floor }: Props) {
 
   const [defaultPeriod, setDefaultPeriod] = useState("last-week");
   const query = new URLSearchParams({ period: period || defaultPeriod, ...(floor && { floor }) });
-  const answer = useReport(`/v1/report?${query}`);
-  const report = answer?.ok ? answer.document : undefined;
+  const read = useRead<ReportDocument>(`/v1/report?${query}`, {
+    everyMs: ({ progress }) => (progress === null ? undefined : POLL_MS),
+  });
+  const report = read.data;
   const opensEmpty = period === "" && report?.progress === null && !report.office.data;
   useEffect(() => {
     if (opensEmpty) setDefaultPeriod("this-week");
@@ -146,8 +149,8 @@ export function ReportView({ office, period, floor }: Props) {
           </div>
         )}
       </div>
-      {answer === undefined && <Loading text={tReport("firstIsSlow")} />}
-      {answer?.ok === false && <EmptyState icon="problem" title={errorText(answer, t)} />}
+      {!report && !read.failure && <Loading text={tReport("firstIsSlow")} />}
+      <ReadFailure read={read} what="report" />
       {body}
     </article>
   );
@@ -195,27 +198,6 @@ function Contents({ report }: { readonly report: ReportDocument }) {
       </p>
     </>
   );
-}
-
-/** Polls until the report is complete. Returns undefined until the first response for this path. */
-function useReport(path: string): WriteResult<ReportDocument> | undefined {
-  const [last, setLast] = useState<{ path: string; answer: WriteResult<ReportDocument> }>();
-  useEffect(() => {
-    let isWanted = true;
-    const ask = async () => {
-      if (!isWanted) return;
-
-      const answer = (await resultOf(apiFetch(path))) as WriteResult<ReportDocument>;
-      if (isWanted) setLast({ path, answer });
-      if (answer.ok && answer.document.progress !== null) setTimeout(ask, POLL_MS);
-    };
-
-    void ask();
-    return () => {
-      isWanted = false;
-    };
-  }, [path]);
-  return last?.path === path ? last.answer : undefined;
 }
 
 /** Returns a function that formats a period in UTC as "December 2026" or "14 Dec – 20 Dec 2026". */

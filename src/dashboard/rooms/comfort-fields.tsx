@@ -1,6 +1,6 @@
 // The part of a room's settings in which it overrides the office's comfort range.
 
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { KINDS } from "#base/readings/kind";
 import { mappingOf, withValue } from "#base/settings/values";
 import {
@@ -12,9 +12,10 @@ import {
 } from "#config/shared/comfort-range";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { adaptDefault } from "#office/settings/shared/default-temperatures";
-import { fetchDocument } from "../connection/requests.ts";
+import { useRead } from "../connection/use-read.ts";
 import { Amount } from "../forms/settings-controls.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 interface Props {
@@ -27,7 +28,8 @@ export function ComfortFields({ limits, change }: Props) {
   const t = useTexts("room-panel");
   const { names } = settingsTexts(useLocale());
   const [isOpen, setOpen] = useState(Object.keys(limits).length > 0);
-  const office = useOfficeRange();
+  const read = useRead<SettingsDocument>("/v1/settings");
+  const office = read.data && findOfficeRange(read.data);
 
   return (
     <details class="wide" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
@@ -35,6 +37,7 @@ export function ComfortFields({ limits, change }: Props) {
       <p class="note">
         {names.help("comfort_range")} {t("comfortHint")}
       </p>
+      <ReadFailure read={read} what="settings" />
       <div class="comfort-fields">
         {COMFORT_FIELDS.map((field) => {
           const { min, max } = KINDS[COMFORT_KINDS[field]];
@@ -59,13 +62,11 @@ export function ComfortFields({ limits, change }: Props) {
   );
 }
 
-/** The office's comfort range. Undefined until it is loaded. */
-function useOfficeRange(): ComfortSettings | undefined {
-  const [settings, setSettings] = useState<SettingsDocument>();
-  useEffect(() => void fetchDocument<SettingsDocument>("/v1/settings").then(setSettings), []);
-  const unit = mappingOf(settings?.values.office).temperature_unit;
+/** Returns the office's comfort range, with defaults for the limits that it hasn't set. */
+function findOfficeRange(settings: SettingsDocument): ComfortSettings {
+  const unit = mappingOf(settings.values.office).temperature_unit;
   const defaults = mapComfortFields((field) =>
     adaptDefault(`comfort_range.${field}`, DEFAULT_COMFORT[field], unit),
   );
-  return settings && { ...defaults, ...mappingOf(settings.values.comfort_range) };
+  return { ...defaults, ...mappingOf(settings.values.comfort_range) };
 }

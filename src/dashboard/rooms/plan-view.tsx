@@ -9,9 +9,10 @@ import { PICTURE_BYTES_MAX, PICTURES_MAX } from "#office/rooms/shared/plan-limit
 import { roomHref } from "../browser/route.ts";
 import { errorText, send } from "../connection/requests.ts";
 import { usePicture } from "../connection/use-picture.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import type { Floor } from "../floors/floors.tsx";
 import { SmallButton } from "../parts/controls.tsx";
+import { ReadFailure, ReadStatus } from "../parts/read-status.tsx";
 import { type ProblemList, useProblems } from "../problems/reader-problems.ts";
 import { canWait, decideRoomLook, isCritical, isSerious } from "../problems/room-look.ts";
 import { roomName } from "../texts/format.ts";
@@ -21,7 +22,7 @@ import { presenceText, stateClass } from "./presence.ts";
 /** How often to reload the plan, because other people may be editing it too. */
 const REFRESH_MS = 10_000;
 const CONFLICT = 409;
-const NO_PLAN: PlanDocument = { pictures: [], places: {} };
+
 /** How far an arrow key moves a room, as a share of the plan's size. */
 const KEY_STEP = 0.02;
 /** An uploaded picture is scaled to each of these widths in turn, until it is small enough. */
@@ -45,14 +46,17 @@ interface PlanViewProps {
 
 /** The plans of the floors, one below the other. */
 export function PlanView({ floors, shown }: PlanViewProps) {
-  const [plan, refresh] = usePolled("/v1/plan", REFRESH_MS, NO_PLAN);
+  const read = useRead<PlanDocument>("/v1/plan", { everyMs: REFRESH_MS });
+  const { data: plan, reload } = read;
   return (
     <>
-      {floors
-        .filter(({ rooms }) => rooms.some(({ room }) => shown.has(room)))
-        .map((floor) => (
-          <FloorPlan key={floor.key} floor={floor} shown={shown} plan={plan} refresh={refresh} />
-        ))}
+      <ReadStatus read={read} what="plan" />
+      {plan &&
+        floors
+          .filter(({ rooms }) => rooms.some(({ room }) => shown.has(room)))
+          .map((floor) => (
+            <FloorPlan key={floor.key} floor={floor} shown={shown} plan={plan} refresh={reload} />
+          ))}
     </>
   );
 }
@@ -75,7 +79,8 @@ function FloorPlan(props: FloorPlanProps) {
   const [error, setError] = useState("");
   const planElement = useRef<HTMLDivElement>(null);
   const shownPicture = plan.pictures.find((picture) => picture.floor === floor);
-  const pictureUrl = usePicture(shownPicture && `/v1/plan/pictures/${shownPicture.id}`);
+  const pictureRead = usePicture(shownPicture && `/v1/plan/pictures/${shownPicture.id}`);
+  const pictureUrl = pictureRead.data;
 
   useSpreadLabels(planElement, mode);
 
@@ -98,7 +103,6 @@ function FloorPlan(props: FloorPlanProps) {
     if (result.ok) setError("");
     else if (result.status === CONFLICT) setError(t("tooManyPictures", { max: PICTURES_MAX }));
     else setError(errorText(result, t));
-    await refresh();
   };
 
   return (
@@ -121,6 +125,7 @@ function FloorPlan(props: FloorPlanProps) {
         </SmallButton>
       </div>
       {mode === "edit" && <p class="note">{t("planHelp")}</p>}
+      <ReadFailure read={pictureRead} what="plan" />
       <p class="message" role="status">
         {error}
       </p>

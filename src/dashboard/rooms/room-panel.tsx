@@ -40,7 +40,11 @@ interface Edited {
   readonly comfort_range?: Partial<ComfortSettings>;
 }
 
-export function RoomPanel({ office, room, close }: Props) {
+export function RoomPanel({ office, room: given, close }: Props) {
+  // If a new room is saved but its calendar isn't, the panel goes on to edit that room.
+  const [created, setCreated] = useState<RoomDocument>();
+  const room = given ?? (created && (office.rooms.get(created.room) ?? created));
+
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
   const texts = settingsTexts(useLocale());
@@ -120,8 +124,12 @@ export function RoomPanel({ office, room, close }: Props) {
 
     const calendarPath = `/v1/calendars/${saved.document.room}`;
     const result = feed ? await send("PUT", calendarPath, { address: feed }) : undefined;
-    if (result?.ok === false) return fail(result);
-    if (feedCheck === undefined || room === undefined) return close();
+    if (result?.ok === false) {
+      setCreated(saved.document);
+      return fail(result);
+    }
+
+    if (feedCheck === undefined || given === undefined) return close();
 
     const { bookings, skipped } = feedCheck.document as FeedCheckDocument;
     setStatus(
@@ -214,7 +222,7 @@ export function RoomPanel({ office, room, close }: Props) {
             <span role="status">{status}</span>
           </p>
         </form>
-        {room && <DeleteRoom room={room.room} />}
+        {given && <DeleteRoom room={given.room} />}
       </section>
       {conflictDialog}
     </>

@@ -19,6 +19,7 @@ import { useForm } from "../forms/form-context.ts";
 import { controlFor } from "../forms/form-schema.ts";
 import { Control } from "../forms/settings-controls.tsx";
 import { Field, Item, type ListProps, Mistake } from "../forms/settings-form.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
 import { useLocale } from "../texts/locale.ts";
 import { type RuleSensor, useSensors } from "./sensors.ts";
@@ -70,7 +71,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
   const { texts, office } = useForm();
   const locale = useLocale();
   const [added, setAdded] = useState("");
-  const sensors = useSensors();
+  const { sensors, read } = useSensors();
   const rules = mappingOf(value);
 
   const sentence = (rule: unknown) => ruleSentence(mappingOf(rule), office, locale, sensors);
@@ -94,6 +95,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
 
   return (
     <div class="rules">
+      <ReadFailure read={read} what="devices" />
       {Object.entries(rules).map(([name, rule]) => (
         <Item
           key={name}

@@ -3,7 +3,7 @@
 import { useMemo } from "preact/hooks";
 import type { DeviceDocument } from "#office/devices/schemas";
 import type { ReadingDocument } from "#office/rooms/schemas";
-import { useDocument } from "../forms/forms.tsx";
+import { joinReads, useRead } from "../connection/use-read.ts";
 
 /** One kind of reading of one sensor, which a rule can watch. */
 export interface RuleSensor extends ReadingDocument {
@@ -13,11 +13,14 @@ export interface RuleSensor extends ReadingDocument {
 }
 
 /** Loads all sensors that have a reading, including those that don't count for their room. */
-export function useSensors(): readonly RuleSensor[] {
-  const readings = useDocument<ReadingDocument[]>("/v1/readings");
-  const devices = useDocument<DeviceDocument[]>("/v1/devices");
+export function useSensors() {
+  const read = joinReads(
+    useRead<ReadingDocument[]>("/v1/readings"),
+    useRead<DeviceDocument[]>("/v1/devices"),
+  );
+  const [readings, devices] = read.data ?? [];
 
-  return useMemo(() => {
+  const sensors = useMemo((): readonly RuleSensor[] => {
     const names = new Map(devices?.map(({ id, name }) => [id, name]));
     return (readings ?? []).map((reading) => {
       const { device, channel, kind } = reading;
@@ -28,4 +31,5 @@ export function useSensors(): readonly RuleSensor[] {
       return { ...reading, key: `${device}.${part}`, name: `${name} (${part})` };
     });
   }, [readings, devices]);
+  return { sensors, read };
 }

@@ -9,7 +9,7 @@ import { floorKey } from "#office/rooms/shared/floor-key";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { BookingList } from "../rooms/bookings.tsx";
 import { bookedUntil, presenceText } from "../rooms/presence.ts";
@@ -21,7 +21,7 @@ import { nearestRoom } from "./nearest-room.ts";
 import { type ScreenProps, useUnattended } from "./unattended.ts";
 
 const ROOM = new URLSearchParams(location.search).get("room") ?? "";
-const NO_PLAN: PlanDocument = { pictures: [], places: {} };
+
 /** How often to reload the floor plan, which rarely changes. */
 const PLAN_MS = 600_000;
 /** A state with more characters, such as "Desconhecido", is wrapped onto two lines. */
@@ -122,7 +122,8 @@ function decideSignState(
 
 /** Suggests the nearest free room, if there is one. */
 function NearestRoom({ office, from }: { office: LiveOffice; from: RoomDocument }) {
-  const [{ places }] = usePolled("/v1/plan", PLAN_MS, NO_PLAN);
+  // A failure isn't shown, because the sign can also suggest a room without the plan.
+  const places = useRead<PlanDocument>("/v1/plan", { everyMs: PLAN_MS }).data?.places ?? {};
   const { format } = useLocale();
   const t = useTexts("common");
   const free = [...office.rooms.values()]

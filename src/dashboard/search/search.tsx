@@ -5,9 +5,10 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import type { DeviceDocument } from "#office/devices/schemas";
 import { Shared, useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { sortedHosts } from "../people/hosts.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
@@ -16,8 +17,6 @@ import { type Findable, findAll, listFindables } from "./find.ts";
 
 /** The number of results that a small laptop shows without scrolling. */
 const SHOWN_MAX = 8;
-/** The interval for reloading devices. It is so long that they only load once during a search. */
-const DEVICES_MS = 600_000;
 
 const isSearching = new Shared(false);
 
@@ -75,10 +74,11 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const [selectedIndex, setSelectedIndex] = useState<number | undefined>(undefined);
   const { answer, suggestions, link, offer, ask, complete, accept } = useQuestions(locale);
   const input = useRef<HTMLInputElement>(null);
-  const [devices] = usePolled<DeviceDocument[]>("/v1/devices", DEVICES_MS, []);
+  const read = useRead<DeviceDocument[]>("/v1/devices");
+  const devices = read.data ?? [];
 
   // `office` is deliberately not a dependency, so that the list holds still while it's being read.
-  const items = useMemo(() => listFindables(office, locale, problems, devices), [devices]);
+  const items = useMemo(() => listFindables(office, locale, problems, devices), [read.data]);
   const hosts = useMemo(() => sortedHosts(office.network.values()), []);
   const { found, isCertain } = useMemo(() => findAll(text, items, hosts, t), [text, items]);
   const shown = answer === "" || isCertain ? found.slice(0, SHOWN_MAX) : [];
@@ -170,6 +170,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
         <p class="answer" role="status">
           {answer}
         </p>
+        <ReadFailure read={read} what="devices" />
         {isEmpty && questions}
         <div id="search-results" role="listbox" aria-label={t("search")} hidden={!shown.length}>
           {shown.map(({ type, name, note, href, isFaulty }, index) => (

@@ -3,16 +3,19 @@
 import { diagnosisIn } from "#base/problems/diagnoses";
 import { withCodes } from "#base/problems/diagnosis";
 import type { IntegrationDocument } from "#integrations/schemas";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 const POLL_MS = 2_000;
 
 /** Shows a line for each saved integration in the section of the settings called `system`. */
 export function ConnectionStatus({ system }: { readonly system: string }) {
-  const [integrations] = usePolled<readonly IntegrationDocument[]>("/v1/integrations", POLL_MS, []);
+  const read = useRead<readonly IntegrationDocument[]>("/v1/integrations", { everyMs: POLL_MS });
+  const integrations = read.data ?? [];
   return (
     <div class="connection-status" aria-live="polite">
+      <ReadFailure read={read} what="integrations" />
       {integrations
         .filter((integration) => integration.system === system)
         .map((integration) => (

@@ -19,7 +19,8 @@ import { HowToGetPermission, SignInAfter } from "../forms/allowed.tsx";
 import { FormContext, useForm } from "../forms/form-context.ts";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { SecondaryButton, submitting } from "../parts/controls.tsx";
-import { EmptyState, Loading, PageTitle } from "../parts/layout.tsx";
+import { PageTitle } from "../parts/layout.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { sentenceOf } from "../problems/alert-parts.tsx";
 import { LearnMore } from "../problems/learn-more.tsx";
 import { pisText } from "../problems/problems-view.tsx";
@@ -114,10 +115,9 @@ function PageLinks({ page, settings: { changedPages, wrongPages } }: PageProps) 
 
 function Sections({ page, part, settings }: PageProps & { readonly part: string }) {
   const { texts } = useForm();
-  const { loaded, hasFailed, values, edit, saveDraft } = settings;
-  if (loaded === undefined) {
-    return hasFailed ? <EmptyState icon="problem" title={texts.t("failed")} /> : <Loading />;
-  }
+  const { loaded, read, values, edit, saveDraft } = settings;
+  const status = <ReadStatus read={read} what="settings" />;
+  if (loaded === undefined) return status;
 
   const readable = SETTINGS_SECTIONS[page].filter(
     (section) => loaded.stored.is_complete || !isIntegrationSetting(section),
@@ -129,6 +129,7 @@ function Sections({ page, part, settings }: PageProps & { readonly part: string 
       aria-label={texts.t(`pages.${page}.title`)}
       onSubmit={submitting(saveDraft)}
     >
+      {status}
       {readable.map((section) => (
         <Section
           key={section}

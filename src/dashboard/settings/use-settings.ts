@@ -1,14 +1,13 @@
 // Loads, edits and saves the office's settings, on behalf of all settings pages.
 
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { isIntegrationSetting, pagesOf } from "#office/settings/shared/settings-pages";
 import { useShared } from "../browser/shared.ts";
-import { useInterval } from "../browser/timers.ts";
 import type { LiveOffice } from "../connection/office.ts";
-import { errorText, fetchDocument, send, type WriteResult } from "../connection/requests.ts";
-import { RETRY_MS, useUser } from "../connection/user.ts";
+import { errorText, send, type WriteResult } from "../connection/requests.ts";
+import { joinReads, useRead } from "../connection/use-read.ts";
 import type { FormContext } from "../forms/form-context.ts";
 import type { FormSchema } from "../forms/form-schema.ts";
 import type { SettingsTexts } from "../forms/settings-texts.ts";
@@ -18,11 +17,6 @@ import { type SettingsDraft, settingsDraft } from "./draft.ts";
 import { settingFields } from "./setting-fields.ts";
 
 const PATH = "/v1/settings";
-
-interface Loaded {
-  readonly schema: FormSchema;
-  readonly stored: SettingsDocument;
-}
 
 type SettingsChange = Pick<SettingsDraft, "base" | "values">;
 
@@ -41,7 +35,9 @@ export type EditedSettings = ReturnType<typeof useSettings>;
 export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   const { saveEdit, conflictDialog } = useSaveEdit();
   const locale = useLocale();
-  const { loaded, hasFailed, reload } = useStored();
+  const storedRead = useRead<SettingsDocument>(PATH);
+  const read = joinReads(useRead<FormSchema>(`${PATH}/schema`), storedRead);
+  const loaded = read.data && { schema: read.data[0], stored: read.data[1] };
   const draft = useShared(settingsDraft);
   const [message, setMessage] = useState<Message | undefined>(undefined);
   const [mistakes, setMistakes] = useState<FormContext["mistakes"]>(new Map());
@@ -56,7 +52,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
 
   const report = async (result: WriteResult, success: Message) => {
     if (result.ok) {
-      await reload();
+      await storedRead.reload();
       setMistakes(new Map());
       return setMessage(success);
     }
@@ -120,7 +116,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
 
   return {
     loaded,
-    hasFailed,
+    read,
     values,
     message,
     mistakes,
@@ -141,37 +137,4 @@ function pathsIn(patch: Values, before: Values): readonly string[] {
   return Object.entries(patch).flatMap(([section, part]) =>
     Object.keys(mappingOf(part ?? before[section])).map((key) => `${section}.${key}`),
   );
-}
-
-/** Loads the saved settings and their schema, and keeps retrying after a failure. */
-function useStored() {
-  const [loaded, setLoaded] = useState<Loaded | undefined>(undefined);
-  const [hasFailed, setFailed] = useState(false);
-  const user = useUser();
-
-  const reload = async () => {
-    const found = await fetchSettings();
-    // Keep the last settings if the request fails, so that the form doesn't vanish during an edit.
-    setLoaded((last) => found ?? last);
-    setFailed(found === undefined);
-  };
-
-  useEffect(() => {
-    void reload();
-    // Reload when the user returns to the tab, because someone else may have made changes.
-    const onVisible = () => document.visibilityState === "visible" && void reload();
-    document.addEventListener("visibilitychange", onVisible);
-    return () => document.removeEventListener("visibilitychange", onVisible);
-  }, [user]);
-
-  useInterval(hasFailed ? RETRY_MS : undefined, reload);
-  return { loaded, hasFailed, reload };
-}
-
-async function fetchSettings(): Promise<Loaded | undefined> {
-  const [schema, stored] = await Promise.all([
-    fetchDocument<FormSchema>(`${PATH}/schema`),
-    fetchDocument<SettingsDocument>(PATH),
-  ]);
-  return schema && stored ? { schema, stored } : undefined;
 }

@@ -10,12 +10,13 @@ import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/timers.ts";
 import { send, type WriteResult } from "../connection/requests.ts";
-import { usePolled } from "../connection/use-polled.ts";
+import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Form } from "../forms/forms.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { dayTexts, WeekHours } from "../forms/week-hours.tsx";
 import { Folded } from "../parts/controls.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Standby } from "./standby.tsx";
 
@@ -36,8 +37,8 @@ export function Week({ room, thermostat }: Props) {
   const { format } = useLocale();
   const t = useTexts("week");
   const { hours, time_zone: zone, comfort, comfort_cooling = comfort, eco, mode } = thermostat;
-  const [office] = usePolled<Settings>("/v1/settings", MINUTE_MS, { values: {} });
-  const holidays = office.values.week?.holidays ?? [];
+  const read = useRead<Settings>("/v1/settings", { everyMs: MINUTE_MS });
+  const holidays = read.data?.values.week?.holidays ?? [];
 
   // Render again every minute, to move the marker for the current time.
   useTimedText(() => String(Math.floor(nodeNowMs() / MINUTE_MS)));
@@ -61,6 +62,7 @@ export function Week({ room, thermostat }: Props) {
   return (
     <section class={`panel room-week ${mode}`} aria-labelledby="week-title">
       <h3 id="week-title">{t("week")}</h3>
+      <ReadFailure read={read} what="holidays" />
       <p class="legend">
         <span class="comfort">
           {t("comfort")} {format.temperature(comfort)}

@@ -8,19 +8,22 @@ import { send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { SignInNote } from "../forms/allowed.tsx";
 import { Form } from "../forms/forms.tsx";
+import { ReadFailure } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { useUpdates } from "./use-updates.ts";
 
 /** Shows the state of a Pi's update. Renders nothing for a Pi that has no updater. */
 export function PiUpdate({ pi }: { readonly pi: NodeDocument }) {
   const t = useTexts("updates");
-  const [updates] = useUpdates();
-  const update = updates?.nodes.find(({ id }) => id === pi.id);
-  if (update === undefined || update.boot === null) return null;
+  const read = useUpdates();
+  const update = read.data?.nodes.find(({ id }) => id === pi.id);
+  const failure = <ReadFailure read={read} what="updates" />;
+  if (update === undefined || update.boot === null) return failure;
 
   return (
     <section class="panel updates" aria-labelledby="updates-title">
       <h3 id="updates-title">{t("title")}</h3>
+      {failure}
       <p>{t(`states.${update.state}`)}</p>
       {update.failure !== null && <Failure failure={update.failure} />}
       {update.stops !== null && (

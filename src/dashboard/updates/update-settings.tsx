@@ -7,18 +7,20 @@ import type { UpdatesDocument } from "#office/updates/schemas";
 import { InstallLine } from "../access/install-line.tsx";
 import type { LiveOffice } from "../connection/office.ts";
 import { errorText, send } from "../connection/requests.ts";
+import type { Read } from "../connection/use-read.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { Folded } from "../parts/controls.tsx";
 import { HelpLink } from "../parts/help-link.tsx";
+import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 interface Props {
   readonly office: LiveOffice;
-  readonly updates: UpdatesDocument | undefined;
-  refresh(): Promise<void>;
+  readonly read: Read<UpdatesDocument>;
 }
 
-export function UpdateSettings({ office, updates, refresh }: Props) {
+export function UpdateSettings({ office, read }: Props) {
+  const updates = read.data;
   const t = useTexts("updates");
   const hasSource = updates?.nodes.some(
     ({ state, boot }) => state !== "no-source" && boot !== null,
@@ -31,10 +33,10 @@ export function UpdateSettings({ office, updates, refresh }: Props) {
         <h3 id="updates-title">{t("title")}</h3>
         <HelpLink topic="updates" />
       </div>
-      {updates === undefined && <p>{t("unknown")}</p>}
+      <ReadStatus read={read} what="updates" />
       {updates && !hasSource && <p>{t("noReleases")}</p>}
       {hasSource && isQuiet && <p>{t("noneKnown")}</p>}
-      {updates && hasSource && <Automatic isOn={updates.automatic} refresh={refresh} />}
+      {updates && hasSource && <Automatic isOn={updates.automatic} refresh={read.reload} />}
       {updates && needsCommand && (
         <Folded title={t("byLine")}>
           <p>{t("byLineHelp")}</p>
@@ -47,7 +49,7 @@ export function UpdateSettings({ office, updates, refresh }: Props) {
   );
 }
 
-function Automatic({ isOn, refresh }: Pick<Props, "refresh"> & { readonly isOn: boolean }) {
+function Automatic({ isOn, refresh }: { readonly isOn: boolean; refresh(): Promise<void> }) {
   const tCommon = useTexts("common");
   const t = useTexts("updates");
   // Show the requested value until the Pi has responded, so that the checkbox doesn't jump back.

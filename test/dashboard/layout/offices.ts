@@ -100,6 +100,8 @@ export async function serveOffice(context: TestContext, state: OfficeState) {
         ? route.fulfill({ body: "room\n" })
         : route.fallback(),
     );
+    // A Pi in memory has no system check.
+    await page.route("**/v1/nodes/*/doctor", (route) => route.fulfill({ json: [] }));
     await page.route("**/v1/discovered-devices*", (route) =>
       route.fulfill({ json: discoveredDevices(lab, names) }),
     );

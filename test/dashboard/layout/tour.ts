@@ -110,7 +110,7 @@ function shapeOfLink(href: string): string {
 }
 
 /** The views in the type `PageRoute`, and the two that fill a screen. */
-function routeKinds(): string[] {
+export function routeKinds(): string[] {
   const source = readFileSync(inRepository("src/dashboard/browser/route.ts"), "utf8");
   const unions = source.match(/(?<=readonly view:)[^;}]+/g) ?? [];
   const views = unions.flatMap((union) => union.match(/(?<=")[\w-]+(?=")/g) ?? []);
@@ -212,7 +212,7 @@ class Tour {
 }
 
 /** Shows a page as it is before any button is pressed. Loading it anew would take much longer. */
-async function show(tab: Inspector, url: string): Promise<void> {
+export async function show(tab: Inspector, url: string): Promise<void> {
   const [document, hash] = url.split("#");
   if (hash === undefined || tab.page.url().split("#")[0] !== document) return tab.load(url);
   if (await tab.explore("hasOverlay")) return tab.load(url);
@@ -223,7 +223,7 @@ async function show(tab: Inspector, url: string): Promise<void> {
 }
 
 /** Opens all folded parts, also those inside others. False if there were none. */
-async function unfold(tab: Inspector): Promise<boolean> {
+export async function unfold(tab: Inspector): Promise<boolean> {
   if (!(await tab.explore("unfold"))) return false;
   await tab.settle();
   await unfold(tab);

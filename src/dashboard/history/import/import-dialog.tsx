@@ -7,11 +7,10 @@ import { addCatalogues } from "#base/language/translate";
 import type { UnderstoodFile } from "#base/readings/files/interpret";
 import { describePlan, describeResult } from "#office/history/shared/import-plan";
 import { uploadImport } from "#office/history/shared/upload";
-import { useShared } from "../../browser/shared.ts";
+import { reloadHistory } from "../../connection/read-cache.ts";
 import { SecondaryButton } from "../../parts/controls.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
 import { useLocale, useTexts } from "../../texts/locale.ts";
-import { historyRevision } from "../history.ts";
 import { type ChosenFile, createSender, type FilesPreview, previewFiles } from "./chosen-files.ts";
 import { FilePreview, ROOM_LIST_ID } from "./file-preview.tsx";
 import { ImportList } from "./import-list.tsx";
@@ -35,7 +34,6 @@ export function ImportDialog({ rooms, close }: Props) {
   const t = useTexts("import");
   const { t: tCommon } = useLocale();
   const picker = useRef<HTMLInputElement>(null);
-  const revision = useShared(historyRevision);
   const [chosen, setChosen] = useState<readonly ChosenFile[]>([]);
   const [status, setStatus] = useState<Status>();
   const preview = usePreview(chosen, setStatus);
@@ -49,7 +47,7 @@ export function ImportDialog({ rooms, close }: Props) {
   };
   const onUndo = () => {
     clearResults();
-    reloadCharts();
+    reloadHistory();
   };
 
   return (
@@ -81,7 +79,7 @@ export function ImportDialog({ rooms, close }: Props) {
           ))}
         </div>
         {status && "error" in status && <p role="alert">{status.error}</p>}
-        {chosen.length === 0 && <ImportList key={revision} onUndo={onUndo} onLeave={close} />}
+        {chosen.length === 0 && <ImportList onUndo={onUndo} onLeave={close} />}
         <p class="actions">
           {preview && (
             <button
@@ -144,10 +142,6 @@ function Preview({ preview: { outcomes, files, plan }, chosen, change }: Preview
 function canImport({ chosen, files, plan }: FilesPreview): boolean {
   const hasBadRoom = plan.rooms.some(({ error }) => error !== undefined);
   return files.length === chosen.length && plan.readings > 0 && !hasBadRoom;
-}
-
-function reloadCharts(): void {
-  historyRevision.set(historyRevision.value + 1);
 }
 
 /** Parses the chosen files. While a correction is being applied, it keeps the previous preview. */
@@ -218,7 +212,7 @@ function useUpload(setStatus: SetStatus, onDone: () => void) {
     }
 
     setUploading(false);
-    reloadCharts();
+    reloadHistory();
   };
   return { upload, isUploading, results, clearResults: () => setResults([]) };
 }

@@ -5,8 +5,10 @@ import { ROOM_KINDS } from "#base/readings/kind";
 import type { ImportDocument } from "#office/history/schemas";
 import { withQuery } from "../../browser/address.ts";
 import { send } from "../../connection/requests.ts";
-import { Form, useDocument } from "../../forms/forms.tsx";
+import { useRead } from "../../connection/use-read.ts";
+import { Form } from "../../forms/forms.tsx";
 import { PERIODS } from "../../parts/period-lengths.ts";
+import { ReadFailure } from "../../parts/read-status.tsx";
 import { useLocale, useTexts } from "../../texts/locale.ts";
 
 interface Props {
@@ -17,12 +19,15 @@ interface Props {
 
 export function ImportList({ onUndo, onLeave }: Props) {
   const t = useTexts("import");
-  const imports = useDocument<ImportDocument[]>("/v1/imports") ?? [];
-  if (imports.length === 0) return null;
+  const read = useRead<ImportDocument[]>("/v1/imports");
+  const imports = read.data ?? [];
+  const failure = <ReadFailure read={read} what="imports" />;
+  if (imports.length === 0) return failure;
 
   return (
     <section aria-label={t("imports")}>
       <h3>{t("imports")}</h3>
+      {failure}
       <ul class="import-list">
         {imports.map((item) => (
           <ImportItem key={item.id} item={item} onUndo={onUndo} onLeave={onLeave} />
