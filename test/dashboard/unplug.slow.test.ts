@@ -65,7 +65,7 @@ test("the demo office keeps working while a visitor simulates failures", {
   const power = async (name: string, plugged_in: boolean) => {
     const headers = { "Content-Type": "application/json" };
     const request = { method: "PUT", headers, body: JSON.stringify({ plugged_in }) };
-    return (await fetch(`${dashboard}v1/demo/pis/${name}/power`, request)).status;
+    return (await fetch(`${dashboard}v1/demo/nodes/${name}/power`, request)).status;
   };
   const page = await visit(browser, dashboard, WALL);
   const errors: string[] = [];
