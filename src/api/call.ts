@@ -4,6 +4,8 @@
 
 import * as v from "valibot";
 import { toHex, utf8 } from "#base/bytes/bytes";
+import { codesOf, withCodes } from "#base/problems/diagnosis";
+import { refusalOfIssue } from "#base/problems/refusals";
 import { visibleJson } from "#base/text/visible-text";
 import { audienceOf, type Caller } from "#feature/caller";
 import { type FeatureContext, redactFor } from "#feature/feature";
@@ -144,6 +146,8 @@ function hasCoercedArray(sent: unknown, parsed: unknown): boolean {
 
 function validate(document: unknown, schema: v.GenericSchema): unknown {
   const parsed = v.safeParse(schema, document, { abortEarly: true });
-  if (!parsed.success) throw new Refused(400, explainIssue(parsed.issues[0]));
-  return parsed.output;
+  if (parsed.success) return parsed.output;
+
+  const [issue] = parsed.issues;
+  throw new Refused(400, withCodes(explainIssue(issue), codesOf(refusalOfIssue(issue))));
 }

@@ -4,6 +4,7 @@
 // The queue therefore starts one request in each iteration of the loop, and serves its clients in
 // rotation. This is Nagle's fair queueing (RFC 970), with requests in place of packets.
 
+import { refusal } from "#base/problems/refusals";
 import type { Clock, Millis } from "#base/time/time";
 import type { Timers } from "#base/time/timers";
 import { type Operation, Refused } from "#feature/operation";
@@ -88,8 +89,8 @@ export class RequestQueue {
 
     const line = this.openLine(request);
     if (line.waiting.size >= WAITING_MAX) {
-      const detail = "Too many of your requests are already waiting. Send fewer at the same time.";
-      throw new Refused(429, detail, undefined, { "Retry-After": "1" });
+      const why = refusal("queue-full");
+      throw new Refused(429, why, undefined, { "Retry-After": "1" });
     }
 
     return new Promise((resolve, reject) => {

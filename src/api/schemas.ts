@@ -1,6 +1,7 @@
 // The schemas that belong to the API as a whole, such as the format of error responses.
 
 import * as v from "valibot";
+import { diagnosisSchema } from "#base/problems/diagnosis-schema";
 import { described, list, optionalField, wholeNumber } from "#feature/fields";
 
 const invalidValue = v.object({
@@ -23,6 +24,16 @@ export const problemSchema = v.object({
   status: wholeNumber,
   title: v.string(),
   detail: v.pipe(v.string(), v.description("An explanation of what happened and what to do next.")),
+  code: optionalField(
+    v.string(),
+    "Identifies the explanation, such as `room-name-taken`. Errors that a dashboard form can " +
+      "cause have a code, from which the dashboard translates them.",
+  ),
+  values: optionalField(
+    v.record(v.string(), v.union([v.string(), v.number()])),
+    "The names and numbers in the explanation, if it has a `code`.",
+  ),
+  cause: v.exactOptional(diagnosisSchema),
   errors: optionalField(
     list(invalidValue),
     "The first few invalid values, if a change was rejected.",

@@ -2,6 +2,7 @@
 // metrics, refusals and changes.
 
 import type { Audience } from "./problems/audience.ts";
+import type { DiagnosisCodes } from "./problems/diagnosis.ts";
 import type { Fault } from "./problems/fault.ts";
 import type { InputMistake } from "./settings/mistake.ts";
 
@@ -47,6 +48,8 @@ export interface Service {
 export interface WriteRefusal {
   readonly status: 400 | 403 | 404 | 409 | 422 | 503 | 507;
   readonly detail: string;
+  /** The codes for translating `detail`. See `refusedWrite`. */
+  readonly codes?: DiagnosisCodes;
   /** The invalid values. Each `place` starts with the parts of the refused change's key. */
   readonly errors?: readonly InputMistake[];
 }

@@ -366,7 +366,13 @@ export const ruleSettings = v.pipe(
         "also repeated every four hours.",
     ),
     switch: optional(
-      v.pipe(name, v.notValues(["heating", "cooling"], `another kind, because ${USE_THERMOSTAT}`)),
+      v.pipe(
+        name,
+        v.notValues(
+          ["heating", "cooling"],
+          typed("rule-for-thermostat", `a fan, a light or a switch, because ${USE_THERMOSTAT}`),
+        ),
+      ),
       "The devices to switch on while the rule applies. Use `ventilation`, `light` or `switch` " +
         "for all devices of that kind, or give the ID of one device. If a rule controls a fan, " +
         "the room's targets no longer switch that fan.",

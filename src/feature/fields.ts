@@ -4,6 +4,7 @@
 
 import * as v from "valibot";
 import type { NodeId } from "#base/id";
+import { refusalMessage } from "#base/problems/refusals";
 import type { Unit } from "#base/readings/kind";
 import { KIND_NAMES, KINDS, ROOM_KINDS } from "#base/readings/kind";
 import { NAME_PATTERN } from "#base/readings/reading";
@@ -51,11 +52,7 @@ export const roomFields = {
 /** The key or name of a room in a request. */
 export const roomOfRequest = v.pipe(
   v.string("The room name must be a string."),
-  v.check(
-    isRoomName,
-    `A room name must contain a letter or digit, and can have up to ${ROOM_NAME_LENGTH_MAX} ` +
-      "characters.",
-  ),
+  v.check(isRoomName, refusalMessage("room-name", { max: ROOM_NAME_LENGTH_MAX })),
   v.metadata({ pattern: ROOM_NAME_PATTERN.source, maxLength: ROOM_NAME_LENGTH_MAX }),
 );
 /** The name of a sensor or a node in a request. `message` is the error for an invalid name. */
@@ -114,7 +111,7 @@ export const timeOfRequest = v.pipe(
   time,
   v.check(
     (text) => (parseInstant(text) ?? Infinity) <= WALL_MS_MAX,
-    "Enter a time such as 2027-01-31T17:00:00Z.",
+    refusalMessage("instant-invalid"),
   ),
   v.transform((text) => parseInstant(text) ?? 0),
 );

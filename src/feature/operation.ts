@@ -3,6 +3,7 @@
 // `/openapi.json` from those declarations.
 
 import * as v from "valibot";
+import { type Diagnosis, DiagnosisError, withCodes } from "#base/problems/diagnosis";
 import type { Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import type { Caller, Need } from "./caller.ts";
@@ -22,13 +23,14 @@ export interface Call<Params = unknown, Query = unknown, Body = unknown> {
 
 /**
  * Throw this error in `run` to reject a request with an HTTP error status. The message should say
- * what happened, and then what to do about it.
+ * what happened, and then what to do about it. If a dashboard form can cause the error, create the
+ * message with `refusal`, so that it can be translated.
  */
-export class Refused extends Error {
+export class Refused extends DiagnosisError {
   constructor(
     /** The HTTP status, which must be 400 or higher. */
     readonly status: number,
-    detail: string,
+    detail: Diagnosis,
     readonly errors?: WriteRefusal["errors"],
     /** Headers for the response, such as `Retry-After`. */
     readonly headers?: Readonly<Record<string, string>>,
@@ -40,7 +42,9 @@ export class Refused extends Error {
 /** Returns the value of a successful result, or throws the result's error as `Refused`. */
 export function orRefuse<T>(result: Result<T, WriteRefusal>): T {
   if (result.ok) return result.value;
-  throw new Refused(result.error.status, result.error.detail, result.error.errors);
+
+  const { status, detail, codes, errors } = result.error;
+  throw new Refused(status, withCodes(detail, codes), errors);
 }
 
 /** A response that is already encoded, such as an image, or that needs a status of its own. */

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import type { Page } from "playwright-core";
+import { diagnose } from "#base/problems/diagnoses";
 import { fault } from "#base/problems/fault";
+import { deviceFault } from "#base/problems/fault-error";
 import type { ProblemAudience } from "#base/problems/order";
 import { type Problem, problemOf, THE_OFFICE } from "#base/problems/problem";
 import { PROBLEM_TYPES } from "#base/problems/problem-types";
@@ -306,6 +308,32 @@ test("a visitor sees alerts in their own language, but no maintenance alerts", {
   await page.goto(`http://127.0.0.1:${port}/wall`);
   await waitForText(page.locator(".wall .glance"), /library-pi está offline/);
   await screenshot(page, "problems-wall");
+});
+
+test("a diagnosis with a cause and a form's refusal are shown in Portuguese", {
+  skip,
+}, async (context) => {
+  const { port, list } = await serveTroubledOffice(context);
+  const reason = diagnose("value-jumps", { kind: "humidity" });
+  const found = deviceFault(diagnose("value-of-part", { part: "out", reason }));
+  const subject = { kind: "device", id: "probe", name: "Probe" } as const;
+  const alerts = [asAlert(problemOf(found, { subject, room: "kitchen" }))];
+  list.mock.mockImplementation(() => alerts);
+  const { page } = await openPage(browser, context, port, {
+    extraHTTPHeaders: AS_ADMINISTRATOR,
+    locale: "pt-PT",
+  });
+
+  await page.goto(`http://127.0.0.1:${port}/#/problems`);
+  await waitForText(rows(page), /Sensor "out": As leituras de humidade/);
+  await screenshot(page, "diagnosis-portuguese");
+
+  await page.goto(`http://127.0.0.1:${port}/#/access`);
+  await page.getByRole("button", { name: "Criar um token de API" }).click();
+  await page.getByLabel("Para quem ou para quê?").fill("é".repeat(40));
+  await page.keyboard.press("Enter");
+  await page.getByText("Pode ter até 64 caracteres, ou menos se tiver acentos").waitFor();
+  await screenshot(page, "refusal-portuguese");
 });
 
 test("a value is grey as soon as its card says that its Pi is offline", {

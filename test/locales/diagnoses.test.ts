@@ -12,12 +12,15 @@ import {
 import { codesOf, type Diagnosis, type DiagnosisCodes } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { deviceFault } from "#base/problems/fault-error";
+import { type RefusalCode, refusal, refusalIn } from "#base/problems/refusals";
 import { problemSentence } from "#base/problems/sentence";
 import { faultOfRecord, faultRecord, recordOfFault } from "#office/nodes/fault-record";
 import { catalogueTexts } from "../support/catalogue-texts.ts";
 
 const ENGLISH = catalogueTexts("en/diagnoses.json") as ReadonlyMap<DiagnosisCode, string>;
 const PORTUGUESE = catalogueTexts("pt-PT/diagnoses.json");
+const REFUSALS = catalogueTexts("en/refusals.json") as ReadonlyMap<RefusalCode, string>;
+const fill = (text = "") => text.replace(/\{\{(\w+)\}\}/g, "<$1>");
 const placeholdersOf = (text = "") => text.match(/(?<=\{\{)\w+/g) ?? [];
 
 /** The source files in a folder, without their comments. */
@@ -40,7 +43,6 @@ function showOnOtherPi(diagnosis: Diagnosis): string {
 }
 
 test("another Pi translates every diagnosis, even if its English text was reworded", () => {
-  const fill = (text = "") => text.replace(/\{\{(\w+)\}\}/g, "<$1>");
   for (const [code, text] of ENGLISH) {
     const values = Object.fromEntries(placeholdersOf(text).map((name) => [name, `<${name}>`]));
     const diagnosis = diagnose(code, values);
@@ -121,16 +123,30 @@ test("the reasons of a failed connection are translated", () => {
   assert.match(problemSentence(found, "pt"), /sem resposta em 4 s/);
 });
 
-test("each call of diagnose() passes a value for every placeholder", () => {
+test("every refusal is in use, and is translated from its code and values", () => {
+  const portuguese = catalogueTexts("pt-PT/refusals.json");
+  const sources = sourcesIn("src").join();
+  for (const [code, text] of REFUSALS) {
+    const values = Object.fromEntries(placeholdersOf(text).map((name) => [name, `<${name}>`]));
+
+    assert.ok(sources.includes(`"${code}"`), `${code} isn't used`);
+    assert.equal(refusal(code, values).text, fill(text));
+    assert.equal(refusalIn("pt", { code, values, text: "" }), fill(portuguese.get(code)));
+  }
+});
+
+test("each call of diagnose() or refusal() passes a value for every placeholder", () => {
   const sources = [...sourcesIn("firmware-bridge/src"), ...sourcesIn("src")];
   const calls = sources.flatMap(([, source]) => [
-    ...source.matchAll(/diagnose\("([\w-]+)"(?:\)|, (\{[\s\S]*?\})\))/g),
+    ...source.matchAll(/(diagnose|refusal|refusalMessage)\("([\w-]+)"(?:\)|, (\{[\s\S]*?\})\))/g),
   ]);
 
   assert.ok(calls.length > 100);
-  for (const [, code, figures = ""] of calls) {
+  for (const [, creator, code = "", figures = ""] of calls) {
     if (figures.includes("...")) continue;
-    for (const name of placeholdersOf(ENGLISH.get(code as DiagnosisCode))) {
+
+    const texts: ReadonlyMap<string, string> = creator === "diagnose" ? ENGLISH : REFUSALS;
+    for (const name of placeholdersOf(texts.get(code))) {
       assert.match(figures, new RegExp(`[{,]\\s+${name}\\b`), `${code} needs ${name}`);
     }
   }

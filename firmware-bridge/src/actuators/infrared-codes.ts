@@ -44,7 +44,9 @@ export function codesTooLong(settings: unknown, excessBytes: number): InputMista
   const max = length - excessBytes;
   if (max <= 0) return undefined;
 
-  const detail = `the two codes have ${length} characters, and only ${max} fit. ${USE_ESPHOME}`;
+  const detail =
+    `the on and off codes are too long. Together they have ${length} characters, ` +
+    `and only ${max} fit. ${USE_ESPHOME}`;
   return { place: ["on_code"], detail, ...reason("long-codes", { length, max }) };
 }
 

@@ -8,6 +8,8 @@ import { canonicalAddress } from "#base/ip";
 import { isOnOwnLan } from "#base/network/listen";
 import { isTailnetHost } from "#base/network/private-networks";
 import { oncePer } from "#base/once-per";
+import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
+import { refusal } from "#base/problems/refusals";
 import { audienceOf, type Caller, meets, type Need, type RequestSender } from "#feature/caller";
 import { type Operation, Refused } from "#feature/operation";
 import type { ApiOptions } from "../options.ts";
@@ -21,13 +23,13 @@ const PROXY_HEADERS = /^(?:forwarded|via|x-forwarded-.*|x-real-ip|x-client-ip|cf
 const BEARER_PROTOCOL = "bearer.";
 
 /** The error message for each level of access that a caller can lack. */
-export const REFUSALS: Readonly<Record<Exclude<Need, "nothing">, string>> = {
+export const REFUSALS: Readonly<Record<Exclude<Need, "nothing">, Diagnosis>> = {
   view: 'To view this office, sign in or use an API token with the role "view" or "use".',
-  use: 'To make this change, sign in or use an API token with the role "use".',
+  use: refusal("needs-use"),
   push:
     'To send readings or report hosts, use an API token with the role "push", ' +
     "or use sudo on a Pi.",
-  admin: 'Only administrators can do this. Sign in, or use an API token with the role "admin".',
+  admin: refusal("needs-admin"),
   root: "Only root can do this. Run the command with sudo on the Pi itself.",
 };
 
@@ -71,12 +73,15 @@ export class Authorizer {
     if (caller.bearer !== undefined) throw new Refused(403, REFUSALS[needs]);
 
     if (needs === "view" && caller.from === "machine")
-      throw new Refused(401, REFUSALS.view + ON_PI);
+      throw new Refused(401, englishOf(REFUSALS.view) + ON_PI);
 
     // The sender's network is only worth mentioning if a visitor would have been admitted.
     const asVisitor = this.options.facts.callerOf({ ...caller, from: "office" });
     const isMisplaced = caller.kind === "stranger" && asVisitor.ok && meets(asVisitor.value, needs);
-    throw new Refused(401, REFUSALS[needs] + (isMisplaced ? whyNoVisitor(incoming) : ""));
+    throw new Refused(
+      401,
+      englishOf(REFUSALS[needs]) + (isMisplaced ? whyNoVisitor(incoming) : ""),
+    );
   }
 
   /**

@@ -4,6 +4,7 @@
 import fastifyCompress from "@fastify/compress";
 import fastifyWebsocket from "@fastify/websocket";
 import Fastify, { type FastifyReply, type FastifyRequest, type RouteOptions } from "fastify";
+import { refusal } from "#base/problems/refusals";
 import { counter, gauge, type Metric, samplesBy } from "#base/service";
 import { parseJson } from "#base/text/json";
 import { messageOf } from "#base/time/deadline";
@@ -155,10 +156,7 @@ export class ApiApp implements RunningApi {
   /** Logs an unexpected error, and returns a generic one that reveals no details to the client. */
   private logFailure(route: string, error: unknown): Refused {
     this.options.context.counters.warn(`${route} failed`, messageOf(error), "error");
-    return new Refused(
-      500,
-      "An internal error occurred on this Pi. Check the Pi's system log for details.",
-    );
+    return new Refused(500, refusal("internal-error"));
   }
 
   private officeNames(): OfficeNames {

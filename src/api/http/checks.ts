@@ -1,6 +1,7 @@
 // The checks that every request has to pass, whatever its path. Each throws `Refused` on failure.
 
 import type { FastifyReply, FastifyRequest } from "fastify";
+import { refusal } from "#base/problems/refusals";
 import { Refused } from "#feature/operation";
 import type { ClientLimits } from "../auth/client-limits.ts";
 import { isOwnHost, isOwnTailnetHost } from "../auth/origin-check.ts";
@@ -11,10 +12,6 @@ const UNKNOWN_HOST =
   "This Pi doesn't recognise the host name that you used. Open the dashboard at a Pi's IP " +
   "address instead. An administrator can then add the host name on the Access page (the " +
   "setting access.host_names).";
-const TOO_MANY_REQUESTS =
-  "There are too many requests from this address. Wait a second, then try again at a slower " +
-  "rate. Everyone behind the same router shares this limit, and so do the users of a proxy " +
-  "that isn't listed in the setting access.trusted_proxies.";
 const THROUGH_FUNNEL =
   "Watercooler must not be exposed to the internet, so it rejects requests through Tailscale " +
   'Funnel. Use "tailscale serve" on the Pi instead, and connect your computer or phone to ' +
@@ -25,7 +22,7 @@ export async function checkRate(reply: FastifyReply, limits: ClientLimits): Prom
   if (limits.countRequest(await limits.clients.identify(reply.request.raw))) return;
 
   reply.header("Retry-After", "1");
-  throw new Refused(429, TOO_MANY_REQUESTS);
+  throw new Refused(429, refusal("address-rate-limit"));
 }
 
 /** Rejects unknown host names, to stop DNS rebinding. `hosts` are the names that all Pis accept. */

@@ -4,6 +4,8 @@
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
+import { codesOf } from "#base/problems/diagnosis";
+import { refusal } from "#base/problems/refusals";
 import { visibleJson } from "#base/text/visible-text";
 import { Refused } from "#feature/operation";
 import type { ErrorResponse } from "../schemas.ts";
@@ -60,10 +62,7 @@ export function toClientError(error: unknown, request: FastifyRequest): Refused 
   }
   if (statusCode === 413) {
     const { bodyLimit } = request.routeOptions;
-    return new Refused(
-      413,
-      `The request body is larger than ${bodyLimit} bytes. Send less data in each request.`,
-    );
+    return new Refused(413, refusal("body-too-large", { bytes: bodyLimit }));
   }
   if (statusCode === 415) return new Refused(415, SEND_JSON);
   // The static file plugin uses 403 for a path that points outside its folder.
@@ -71,12 +70,13 @@ export function toClientError(error: unknown, request: FastifyRequest): Refused 
   return statusCode < 500 ? new Refused(statusCode, message) : undefined;
 }
 
-function encodeError({ status, message, errors }: Refused): Buffer {
+function encodeError({ status, message, diagnosis, errors }: Refused): Buffer {
   const document: ErrorResponse = {
     type: "about:blank",
     status,
     title: STATUS_CODES[status] ?? "Error",
     detail: message,
+    ...codesOf(diagnosis),
     ...(errors && { errors }),
   };
   return Buffer.from(`${visibleJson(document)}\n`);

@@ -1,9 +1,8 @@
 // Delays API requests while the node is starting, and rejects them while it is stopping.
 
+import { refusal } from "#base/problems/refusals";
 import type { Service } from "#base/service";
 import { Refused } from "#feature/operation";
-
-const STOPPING = "This Pi is shutting down. Try again in a moment, or use another Pi.";
 
 /**
  * Lets requests through only while all features of the node are running.
@@ -33,6 +32,6 @@ export class RequestGate implements Service {
   /** Waits while the node is starting. Throws a `Refused` with status 503 if it is stopping. */
   async pass(): Promise<void> {
     if (this.state === "starting") await this.started;
-    if (this.state === "stopping") throw new Refused(503, STOPPING);
+    if (this.state === "stopping") throw new Refused(503, refusal("pi-stopping"));
   }
 }

@@ -3,7 +3,7 @@
 import { createInstance, type TFunction } from "i18next";
 import { catalogueFiles } from "#catalogue-files";
 import type { Catalogues } from "./catalogues.ts";
-import { LANGUAGE_TAGS, type LanguageCode } from "./languages.ts";
+import { LANGUAGE_CODES, LANGUAGE_TAGS, type LanguageCode } from "./languages.ts";
 
 declare module "i18next" {
   interface CustomTypeOptions {
@@ -38,6 +38,11 @@ export function textsIn<Name extends keyof Catalogues>(
   catalogue: Name,
 ): TFunction<Name> {
   return i18next.getFixedT(LANGUAGE_TAGS[language], catalogue);
+}
+
+/** Returns the language of a function from `textsIn`, which i18next stores in its `lng`. */
+export function languageOfTexts(t: object): LanguageCode {
+  return LANGUAGE_CODES.find((code) => LANGUAGE_TAGS[code] === Reflect.get(t, "lng")) ?? "en";
 }
 
 /** Returns a catalogue's raw English texts, or undefined if the catalogue isn't loaded. */

@@ -12,7 +12,7 @@ import {
   englishOf,
 } from "./diagnosis.ts";
 
-type Catalogue = "diagnoses";
+type Catalogue = "diagnoses" | "refusals";
 
 /** The values for a text's placeholders. Either `reason` or `chip` can be another diagnosis. */
 export type TextValues = Readonly<Record<string, Diagnosis | number>>;

@@ -27,6 +27,7 @@ export type MistakeType =
   | "proxy-address"
   | "host-name"
   | "origin"
+  | "rule-for-thermostat"
   | "rule-without-action"
   | "rule-without-limit"
   | "rule-without-condition"
@@ -43,7 +44,7 @@ export type MistakeType =
   | "same-codes";
 
 export interface MistakeReason {
-  /** A `MistakeType`, or a type that only a newer Pi knows. */
+  /** A `MistakeType`, the code of a refusal, or a type that only a newer Pi knows. */
   readonly type?: string;
   /**
    * The values for the translated message. The figure `allowed` describes the valid values in

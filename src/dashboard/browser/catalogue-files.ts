@@ -7,7 +7,7 @@ export function catalogueFiles(): Record<string, object> {
     [
       "../../locales/en/*.json",
       "../../locales/*/rule-messages.json",
-      "!../../locales/*/{alert-messages,answers,diagnoses,import}.json",
+      "!../../locales/*/{alert-messages,answers,diagnoses,import,refusals}.json",
     ],
     { eager: true, import: "default" },
   );

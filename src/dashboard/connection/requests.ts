@@ -3,6 +3,9 @@
 
 import type { TFunction } from "i18next";
 import type { ErrorResponse } from "#api/schemas";
+import { languageOfTexts } from "#base/language/translate";
+import { type DiagnosisCodes, withCodes } from "#base/problems/diagnosis";
+import { refusalIn } from "#base/problems/refusals";
 import { parseJson } from "#base/text/json";
 import { Shared } from "../browser/shared.ts";
 import {
@@ -48,6 +51,8 @@ export interface FailedRequest {
   readonly status: number;
   /** The Pi's error message. */
   readonly detail: string;
+  /** The codes for translating `detail`. */
+  readonly codes?: DiagnosisCodes;
   /** The fields of the body that were wrong. */
   readonly errors?: ErrorResponse["errors"];
 }
@@ -222,17 +227,21 @@ export async function blobOf(request: Promise<Response>): Promise<WriteResult<Bl
 
 /** The body may come from a proxy instead of a Pi, and then only the status is known. */
 function parseFailure(status: number, body: string): FailedRequest {
-  const { detail = "", errors } = (parseJson(body) ?? {}) as Partial<ErrorResponse>;
-  return { ok: false, status, detail, ...(errors && { errors }) };
+  const document = (parseJson(body) ?? {}) as Partial<ErrorResponse>;
+  const { detail = "", errors, code, values = {}, cause } = document;
+  const coded = code && { codes: { code, values, ...(cause && { cause }) } };
+  return { ok: false, status, detail, ...coded, ...(errors && { errors }) };
 }
 
 /** Returns the message to show to the user for a failed request. */
 export function errorText(failed: FailedRequest, t: TFunction<"common">): string {
   if (failed.status === NO_ANSWER) return t("noAnswer");
   if (failed.status === CHANGED_MEANWHILE) return t("changedMeanwhile");
+  if (failed.codes?.code === "gone") return t("goneMeanwhile");
   if (lacksPermission(failed) && !isSignedIn()) return t("signInFirst");
 
-  return failed.detail || t("unexplainedFailure", { status: failed.status });
+  const text = refusalIn(languageOfTexts(t), withCodes(failed.detail, failed.codes));
+  return text || t("unexplainedFailure", { status: failed.status });
 }
 
 /** Returns a response's parsed body, or undefined if the Pi refused or didn't respond. */

@@ -5,6 +5,7 @@ import type { TFunction } from "i18next";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { optionalText } from "#base/language/optional-text";
 import { textsIn } from "#base/language/translate";
+import { refusalIn } from "#base/problems/refusals";
 import { messageIn } from "#base/problems/rule-message";
 import type { InputMistake } from "#base/settings/mistake";
 import { mappingOf, secretHint } from "#base/settings/values";
@@ -44,7 +45,8 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
   const mistake = ({ type = "", figures = {}, detail }: InputMistake) => {
     const text = optionalText(t, "mistakeTexts", type, figures);
     if (text !== undefined) return text;
-    return figures.allowed === undefined ? detail : t("allowed", { values: figures.allowed });
+    if (figures.allowed !== undefined) return t("allowed", { values: figures.allowed });
+    return refusalIn(settings.language, { code: type, values: figures, text: detail });
   };
 
   const word = (choice: unknown) => {

@@ -90,7 +90,7 @@ function queryOf(question: string, { settings: { language, degrees }, format }: 
 
 async function fetchAnswer(question: string, locale: Locale, user?: User): Promise<Reply> {
   const result = await resultOf(apiFetch(`/v1/ask?${queryOf(question, locale)}`));
-  if (!result.ok) return { answer: result.detail || locale.t("noAnswer") };
+  if (!result.ok) return { answer: errorText(result, locale.t) || locale.t("noAnswer") };
 
   const document = result.document as AnswerDocument;
   if (user?.you.kind === "visitor" && (await needsSignIn(document))) {

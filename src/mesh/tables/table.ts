@@ -3,7 +3,8 @@
 // `lww-map.ts` and `single-writer-table.ts`.
 
 import type { NodeId } from "#base/id";
-import { REMOVED } from "#base/removed";
+import type { CodedDiagnosis } from "#base/problems/diagnosis";
+import { refusal, refusedWrite } from "#base/problems/refusals";
 import { err, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import type { Clock, Millis } from "#base/time/time";
@@ -132,20 +133,13 @@ export abstract class KeyedTable<K> {
 
 /** Converts a failed write to an HTTP status (409 or 507) and a message for the user. */
 export function explainWriteFailure(failure: WriteFailure): WriteRefusal {
-  if (failure === "forgotten") return { status: 409, detail: REMOVED };
-  if (failure === "clone")
-    return {
-      status: 409,
-      detail: "Another Pi is using this Pi's identity. Shut down one of the two Pis.",
-    };
-  if (failure === "too-many") {
-    return {
-      status: 507,
-      detail: "This Pi has reached its storage quota. Make the change through another Pi.",
-    };
-  }
-  return {
-    status: 507,
-    detail: `This Pi can't write to its disk (${failure}). Check its SD card.`,
-  };
+  const status = failure === "forgotten" || failure === "clone" ? 409 : 507;
+  return refusedWrite(status, describeWriteFailure(failure));
+}
+
+/** Says why this Pi can't store a change, and what to do. */
+export function describeWriteFailure(failure: WriteFailure): CodedDiagnosis {
+  if (failure === "forgotten") return refusal("pi-removed");
+  if (failure === "clone") return refusal("pi-cloned");
+  return failure === "too-many" ? refusal("pi-quota") : refusal("disk-failing", { error: failure });
 }

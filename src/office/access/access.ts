@@ -2,6 +2,7 @@
 // and creates the `Caller` through which operations store changes on their behalf.
 
 import type { Change } from "#base/change";
+import { refusal } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import type { Author } from "#feature/author";
 import type { Caller, CallingHost, RequestSender, Rights } from "#feature/caller";
@@ -87,7 +88,7 @@ export class Access {
       const clientKey = caller.from === "machine" ? undefined : caller.clientKey;
       const from = { clientKey, owner: host?.owner };
       if (!this.limits.take(changes.length, from, context.clock.monotonicMs())) {
-        throw new Refused(429, "You have made too many changes. Try again in a minute.");
+        throw new Refused(429, refusal("too-many-changes"));
       }
     }
 

@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
+import { itemGone, refusal } from "#base/problems/refusals";
 import type { FeatureContext } from "#feature/feature";
 import { list, optionalField, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -148,9 +149,8 @@ export const administratorOperations: readonly Operation<{
         const stored = [passwordTable.get(context.replica, id) ?? []].flat();
         if ((await passwords.find(attempt, stored, caller)) === undefined) {
           failedSignIns.count(caller, name);
-          const detail =
-            "Your current password is missing or incorrect. Enter it to change your password.";
-          throw new Refused(403, detail, [{ place: ["current_password"], detail }]);
+          const why = refusal("password-incorrect");
+          throw new Refused(403, why, [{ place: ["current_password"], detail: why.text }]);
         }
       }
 
@@ -191,10 +191,7 @@ export const administratorOperations: readonly Operation<{
     run: async ({ params: { id }, query, caller, context: { replica, self } }) => {
       const { name } = requireAdministrator(replica, id).value;
       if (currentAdministrators(replica).length === 1) {
-        throw new Refused(
-          409,
-          "The last administrator can't be removed. Add another administrator first.",
-        );
+        throw new Refused(409, refusal("last-administrator"));
       }
 
       const kept = query.keep?.split(",") ?? [];
@@ -211,15 +208,16 @@ type AdministratorRow = ReturnType<typeof currentAdministrators>[number];
 
 function requireAdministrator(replica: Replica, id: string): AdministratorRow {
   const found = currentAdministrators(replica).find(({ key }) => key === id);
-  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/administrators.`);
+  if (found === undefined)
+    throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/administrators.`));
   return found;
 }
 
 function checkNameIsFree(replica: Replica, name: string, id: string): void {
   if (findAdministratorsByName(replica, name).every(({ key }) => key === id)) return;
 
-  const detail = `Another administrator is already called "${name}". Choose a different name.`;
-  throw new Refused(409, detail, [{ place: ["name"], detail }]);
+  const why = refusal("administrator-name-taken", { name });
+  throw new Refused(409, why, [{ place: ["name"], detail: why.text }]);
 }
 
 function documentOf({ key, value }: AdministratorRow, replica: Replica): AdministratorDocument {

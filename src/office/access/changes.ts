@@ -2,6 +2,7 @@
 // other Pis accept the resulting entries like any others, and never look at the author's rights.
 
 import type { Change } from "#base/change";
+import { refusal } from "#base/problems/refusals";
 import { err } from "#base/result";
 import type { Author } from "#feature/author";
 import type { FeatureContext } from "#feature/feature";
@@ -122,10 +123,7 @@ function checkPermissions(
   if (changes.every(isAllowed)) return;
 
   if (requester.kind === "token") {
-    throw new Refused(
-      403,
-      "This API token isn't allowed to make this change. Ask an administrator for help.",
-    );
+    throw new Refused(403, refusal("token-not-allowed"));
   }
   throw new Refused(
     401,

@@ -4,6 +4,7 @@
 // and are the same for names that don't exist. Only one password is hashed at a time, because each
 // hash needs 16 MiB and a processor core.
 
+import { refusal } from "#base/problems/refusals";
 import { setNewest } from "#base/set-newest";
 import { SECOND_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -25,10 +26,6 @@ const SLOW_ATTEMPT_MS = 5 * SECOND_MS;
 /** The most attempts that can wait in each of the two queues. */
 const WAITING_MAX = 8;
 const REMEMBERED_MAX = 1_024;
-
-const TOO_EASY =
-  "This password is too easy to guess. Avoid common passwords, simple patterns and names. " +
-  "A few unrelated words make a good password.";
 
 /** The number of wrong passwords that an address has sent since its last correct one. */
 interface Sender {
@@ -95,7 +92,8 @@ export class PasswordChecks {
 
     return this.hashing.run(ADMINISTRATOR, async () => {
       if (await secrets.isGuessable(password, knownWords)) {
-        throw new Refused(422, TOO_EASY, [{ place: ["password"], detail: TOO_EASY }]);
+        const why = refusal("password-too-easy");
+        throw new Refused(422, why, [{ place: ["password"], detail: why.text }]);
       }
       return secrets.hashPassword(password);
     });
@@ -156,6 +154,6 @@ export class PasswordChecks {
 }
 
 function tooManyAttempts(): Refused {
-  const detail = `There were too many sign-in attempts. Wait ${REFILL_S} seconds and try again.`;
-  return new Refused(429, detail, undefined, { "Retry-After": String(REFILL_S) });
+  const why = refusal("too-many-sign-ins", { seconds: REFILL_S });
+  return new Refused(429, why, undefined, { "Retry-After": String(REFILL_S) });
 }

@@ -3,6 +3,7 @@
 import type { Change } from "#base/change";
 import { oncePer } from "#base/once-per";
 import { fault } from "#base/problems/fault";
+import { refusal } from "#base/problems/refusals";
 import type { Author } from "#feature/author";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
@@ -43,18 +44,14 @@ export function checkQuota(context: NodeContext, author: Author, changes: readon
   for (const { key, value } of additions) sizes.set(key, JSON.stringify(value).length);
 
   if (additions.some(({ key }) => ownState?.hasRoom(key, ROW_BYTES, FILLED_MAX) === false)) {
-    throw new Refused(507, "This Pi doesn't have space for more changes. Use another Pi.");
+    throw new Refused(507, refusal("pi-full"));
   }
 
   const isToken = author.kind === "token";
   if (countRows(sizes) <= Math.max(rowsBefore, isToken ? TOKEN_ROWS_MAX : VISITOR_ROWS_MAX)) return;
 
   counters.reached(fault(isToken ? "token-quota-full" : "visitor-quota-full"));
-  const who = isToken ? "This API token has" : "Visitors have";
-  throw new Refused(
-    507,
-    `${who} used up the storage quota on this Pi. Ask an administrator for help.`,
-  );
+  throw new Refused(507, refusal(isToken ? "token-quota" : "visitor-quota"));
 }
 
 function countRows(sizes: ReadonlyMap<string, number>): number {

@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
+import { refusalMessage } from "#base/problems/refusals";
 import { PEOPLE_VISIBILITIES, VISITOR_ROLES } from "#config/shared/visitor-access";
 import { ROLES } from "#feature/caller";
 import {
@@ -36,7 +37,7 @@ export const accountName = v.pipe(
   v.string(),
   v.check(
     (text) => utf8(text).length <= NAME_BYTES_MAX && NAME_PATTERN.test(text),
-    `Enter a name of up to ${NAME_BYTES_MAX} characters that doesn't start or end with a space.`,
+    refusalMessage("account-name", { max: NAME_BYTES_MAX }),
   ),
   v.metadata({ minLength: 1, maxLength: NAME_BYTES_MAX }),
 );
@@ -46,13 +47,13 @@ const enteredPassword = v.pipe(
   v.string("The password must be a string."),
   v.check(
     (text) => [...text].length <= PASSWORD_LENGTH_MAX,
-    `A password can have at most ${PASSWORD_LENGTH_MAX} characters.`,
+    refusalMessage("password-too-long", { max: PASSWORD_LENGTH_MAX }),
   ),
   v.metadata({ format: "password", maxLength: PASSWORD_LENGTH_MAX }),
 );
 const newPassword = v.pipe(
   enteredPassword,
-  v.check(isLongEnough, `Choose a password with at least ${PASSWORD_LENGTH_MIN} characters.`),
+  v.check(isLongEnough, refusalMessage("password-too-short", { min: PASSWORD_LENGTH_MIN })),
   v.metadata({ minLength: PASSWORD_LENGTH_MIN }),
   v.description(
     "Common passwords, including the one in the examples, are refused with status 422.",

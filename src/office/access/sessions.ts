@@ -2,6 +2,7 @@
 // refers to the password that started it, so changing a password ends all of its sessions.
 
 import * as v from "valibot";
+import { itemGone, refusal } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import type { Caller, Rights } from "#feature/caller";
@@ -188,12 +189,12 @@ export const sessionOperations: readonly Operation<{
 function requireSession(context: FeatureContext, id: string, caller: Caller): Session {
   const wanted = id === "current" ? caller.credential : id;
   const found = listSessions(context).find((session) => session.id === wanted);
-  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/sessions.`);
+  if (found === undefined) throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/sessions.`));
   return found;
 }
 
 function wrongPassword(): Refused {
-  return new Refused(401, "The name or password is incorrect. Check both and try again.");
+  return new Refused(401, refusal("sign-in-failed"));
 }
 
 function documentOf(session: Session): SessionDocument {

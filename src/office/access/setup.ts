@@ -4,6 +4,7 @@
 // exists. So the setup doesn't become available again if an office later loses all its
 // administrators. In that case, someone has to add an administrator with `sudo`.
 
+import { refusal } from "#base/problems/refusals";
 import type { Service } from "#base/service";
 import { messageOf } from "#base/time/deadline";
 import type { FeatureContext } from "#feature/feature";
@@ -81,11 +82,7 @@ export class FirstSetup implements Service {
     if (code !== undefined && sha256Of(this.context, code) === sha256Of(this.context, given))
       return;
 
-    throw new Refused(
-      403,
-      "This setup link is not valid on this Pi, or it has already been used. Sign in instead, " +
-        'or run "sudo watercooler admins add NAME" on any Pi.',
-    );
+    throw new Refused(403, refusal("setup-link-invalid"));
   }
 
   private code(): string | undefined {

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import type { Change } from "#base/change";
+import { itemGone, refusal } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import { CLOCK_SET_S, SECOND_MS } from "#base/time/time";
 import type { Rights } from "#feature/caller";
@@ -167,15 +168,14 @@ function resolveLimits(
   context: FeatureContext,
 ) {
   if ((room || floor || building) && role !== "use" && role !== "push") {
-    const detail =
-      'Only tokens with the role "use" or "push" can be limited to a room, floor or building.';
-    throw new Refused(422, detail, [{ place: ["role"], detail }]);
+    const why = refusal("token-place");
+    throw new Refused(422, why, [{ place: ["role"], detail: why.text }]);
   }
 
   const expiresMs = expires_at ?? undefined;
   if (expiresMs !== undefined && expiresMs <= officeNowMs(context)) {
-    const detail = "The expiry date is in the past. Choose a later date, or leave it out.";
-    throw new Refused(422, detail, [{ place: ["expires_at"], detail }]);
+    const why = refusal("expiry-past");
+    throw new Refused(422, why, [{ place: ["expires_at"], detail: why.text }]);
   }
 
   const rooms = context.use(roomsFeature);
@@ -185,7 +185,7 @@ function resolveLimits(
 
 function requireToken(replica: Replica, id: string): TokenRow {
   const found = currentTokens(replica).find(({ key }) => key === id);
-  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/tokens.`);
+  if (found === undefined) throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/tokens.`));
   return found;
 }
 

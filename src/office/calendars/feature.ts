@@ -7,10 +7,10 @@
 // If the fetching Pi goes offline, its bookings remain, and another Pi takes over after 5 to 20 s.
 
 import * as v from "valibot";
-import { englishOf, withCodes } from "#base/problems/diagnosis";
+import { withCodes } from "#base/problems/diagnosis";
 import { fault } from "#base/problems/fault";
 import { type Problem, problemOf } from "#base/problems/problem";
-import { asSentence } from "#base/text/as-sentence";
+import { refusal } from "#base/problems/refusals";
 import { HOUR_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { timeOnDay } from "#base/time/week";
 import type { Feature, FeatureContext } from "#feature/feature";
@@ -97,10 +97,7 @@ export const calendarsFeature: Feature<Calendars> = {
         caller.record("calendar-check");
         const answer = await fetcher.readFeed({ ...fetcher.query(), address });
         if (!answer.ok) {
-          throw new Refused(
-            422,
-            `This Pi can't read the calendar. ${asSentence(englishOf(answer.error))}`,
-          );
+          throw new Refused(422, refusal("calendar-unreadable", { reason: answer.error }));
         }
         return { bookings: answer.value?.count ?? 0, skipped: answer.value?.skipped ?? 0 };
       },

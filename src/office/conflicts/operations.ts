@@ -2,6 +2,7 @@
 // time, only one takes effect. An administrator can restore the other change, or dismiss it.
 
 import * as v from "valibot";
+import { itemGone, refusal } from "#base/problems/refusals";
 import { list, textParameter } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
 import type { Conflicts, OpenConflict } from "./conflicts.ts";
@@ -42,7 +43,7 @@ export const conflictOperations: readonly Operation<Conflicts>[] = [
     },
     run: ({ params, caller }, conflicts) => {
       const change = conflicts.restore(findConflict(params.id, conflicts));
-      if (change === undefined) throw new Refused(409, UNRESTORABLE);
+      if (change === undefined) throw new Refused(409, refusal("unrestorable"));
 
       return caller.change([change, dismissalTable.change(params.id, true)]);
     },
@@ -60,6 +61,6 @@ export const conflictOperations: readonly Operation<Conflicts>[] = [
 
 function findConflict(id: string, conflicts: Conflicts): OpenConflict {
   const found = conflicts.list().find((conflict) => conflict.id === id);
-  if (found === undefined) throw new Refused(404, UNKNOWN);
+  if (found === undefined) throw new Refused(404, itemGone(UNKNOWN));
   return found;
 }

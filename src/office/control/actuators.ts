@@ -4,6 +4,7 @@
 
 import type { Change } from "#base/change";
 import { oncePer } from "#base/once-per";
+import { refusal, refusedWrite } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { isCalled } from "#base/text/readable-id";
@@ -134,19 +135,11 @@ export class Actuators {
     const { maxRunTimeMs, name, node, reason } = found.value;
     if (state === "on" && forMs > maxRunTimeMs) {
       const hours = Number((maxRunTimeMs / HOUR_MS).toFixed(2));
-      return err({
-        status: 422,
-        detail: `"${name}" has a maximum run time of ${hours} h. Choose a shorter time.`,
-      });
+      return err(refusedWrite(422, refusal("run-time-exceeded", { name, hours })));
     }
 
     // Only "on" needs the Pi to be online. "Off" and "auto" still apply if they arrive late.
     if (reason.type !== "offline" || state !== "on") return found;
-    return err({
-      status: 503,
-      detail:
-        `"${name}" can't be switched on because its Pi, ${node}, is offline. Check that Pi's ` +
-        "power supply and network connection.",
-    });
+    return err(refusedWrite(503, refusal("actuator-offline", { name, pi: node })));
   }
 }

@@ -11,6 +11,7 @@
 
 import type { Change } from "#base/change";
 import { type Fault, fault } from "#base/problems/fault";
+import { mistakeAt, refusal } from "#base/problems/refusals";
 import type { Rule } from "#config/shared/rule";
 import type { Feature, FeatureContext } from "#feature/feature";
 import { liveList } from "#feature/live-list";
@@ -98,18 +99,20 @@ function checkRules(changes: readonly Change[], { replica }: FeatureContext): vo
     const id = switchedDevice(value?.value);
     if (id === undefined) continue;
 
-    const refuse = (reason: string) => {
-      const detail = `A rule can't switch "${id}", because ${reason}`;
+    const refuse = (code: "rule-device-has-thermostat" | "rule-device-deleted") => {
+      const why = refusal(code, { device: id });
       const place = [settingsTable.name, ...key.split("."), "switch"];
-      return new Refused(422, `${key}.switch: ${detail}`, [{ place, detail }]);
+      return new Refused(422, { ...why, text: `${key}.switch: ${why.text}` }, [
+        mistakeAt(place, why),
+      ]);
     };
     if (hasThermostat(replica, id)) {
-      throw refuse("a thermostat controls it. Use the room's thermostat instead.");
+      throw refuse("rule-device-has-thermostat");
     }
 
     const written = changes.find((change) => deviceTable.keyOf(change.key) === id);
     const isDeleted = written ? written.value === undefined : isDeletedDevice(replica, id);
     const isNewChoice = switchedDevice(settingsTable.get(replica, key)?.value) !== id;
-    if (isDeleted && isNewChoice) throw refuse("that device was deleted. Choose another device.");
+    if (isDeleted && isNewChoice) throw refuse("rule-device-deleted");
   }
 }

@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import { readBuiltFile } from "#base/built-file";
+import { itemGone } from "#base/problems/refusals";
 import { type Caller, meets } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
 import { type Call, encodedJson, type Operation, operation, Refused } from "#feature/operation";
@@ -93,7 +94,8 @@ export const deviceOperations: readonly Operation<Devices>[] = [
 /** Returns the device with this ID. Throws `Refused` with 404 if there is none. */
 export function knownDevice(replica: Replica, id: string): Device {
   const found = officeDevices(replica).get(id);
-  if (found === undefined) throw new Refused(404, `${NO_SUCH_DEVICE} See GET /v1/devices.`);
+  if (found === undefined)
+    throw new Refused(404, itemGone(`${NO_SUCH_DEVICE} See GET /v1/devices.`));
   return found;
 }
 
@@ -104,7 +106,7 @@ export function knownDevice(replica: Replica, id: string): Device {
 export function deviceDetails(devices: Devices, id: string, caller: Caller): DeviceDetailsDocument {
   const device = knownDevice(devices.context.replica, id);
   const [document] = deviceDocuments(devices, [device]);
-  if (document === undefined) throw new Refused(404, NO_SUCH_DEVICE);
+  if (document === undefined) throw new Refused(404, itemGone(NO_SUCH_DEVICE));
 
   // An address in the settings is enough to switch a device.
   return meets(caller, "admin")

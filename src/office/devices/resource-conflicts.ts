@@ -7,6 +7,7 @@ import type { NodeId } from "#base/id";
 import { parseMac } from "#base/mac";
 import { diagnose } from "#base/problems/diagnoses";
 import type { CodedDiagnosis, Diagnosis } from "#base/problems/diagnosis";
+import { mistakeAt, refusal } from "#base/problems/refusals";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import { Refused } from "#feature/operation";
 import { isSameButton } from "#firmware-bridge/actuators/infrared-codes";
@@ -48,17 +49,25 @@ export function checkDeviceChanges(changes: readonly Change[], replica: Replica)
     const device = parsed.value;
     // A device can still be renamed after its Pi was removed.
     const isKnown = device.pi === before.get(id)?.pi || replica.state(device.pi) !== undefined;
-    const mistake = isKnown ? findMistake(device) : { place: ["node"], detail: NO_SUCH_PI };
-    if (mistake !== undefined) throw refusal(422, id, mistake);
+    const mistake = isKnown
+      ? findMistake(device)
+      : { ...mistakeAt(["node"], refusal("pi-unknown")), detail: NO_SUCH_PI };
+    if (mistake !== undefined) throw refuseDevice(422, id, mistake);
 
     const conflict = taken.take(device);
-    if (conflict !== undefined) throw refusal(409, id, conflict);
+    if (conflict !== undefined) throw refuseDevice(409, id, conflict);
   }
 }
 
-function refusal(status: number, id: string, mistake: InputMistake): Refused {
+function refuseDevice(status: number, id: string, mistake: InputMistake): Refused {
   const errors = [{ ...mistake, place: [deviceTable.name, id, ...mistake.place] }];
-  return new Refused(status, `${deviceTable.entryKey(id)}: ${mistakeLine(mistake)}`, errors);
+  const text = `${deviceTable.entryKey(id)}: ${mistakeLine(mistake)}`;
+  const why = refusal("device-unusable", { reason: diagnosisOf(mistake) });
+  return new Refused(
+    status,
+    { ...(mistake.type === "pi-unknown" ? refusal("pi-unknown") : why), text },
+    errors,
+  );
 }
 
 /**
@@ -119,7 +128,10 @@ class TakenResources {
     for (const [place, { key, what, sharedAs }] of wanted) {
       const owner = this.owners.get(place);
       if (owner === undefined || (sharedAs !== undefined && sharedAs === owner.sharedAs)) continue;
-      const detail = `"${owner.name}" already uses ${what}. Change or remove one of the devices.`;
+
+      // A wireless device is claimed by an internal ID, which would mean nothing to the user.
+      const resource = key === "platform" ? "the same hardware or topic" : what;
+      const detail = `"${owner.name}" already uses ${resource}. Change or remove one of the devices.`;
       return { place: [key], detail, ...reason("already-used", { device: owner.name }) };
     }
 
@@ -147,14 +159,10 @@ function findMistake(device: DeviceConfig): InputMistake | undefined {
 
   for (const [key, line] of otherChip(device) === undefined ? linesOf(device) : []) {
     const pin = PINS.find(({ gpio }) => gpio === line);
-    const wrong = (detail: string) => ({ place: [key], detail });
     if (pin === undefined) {
-      return wrong(
-        `The Pi's header has no GPIO${line}. Enter the GPIO number, not the pin's position.`,
-      );
+      return mistakeAt([key], refusal("pin-unknown", { pin: line }));
     }
-    if (pin.bus === "EEPROM")
-      return wrong(`${pin.label} is reserved for the Pi itself. Use another pin.`);
+    if (pin.bus === "EEPROM") return mistakeAt([key], refusal("pin-reserved", { pin: pin.label }));
   }
   return undefined;
 }
@@ -175,7 +183,7 @@ function wiredClaims(device: DeviceConfig): readonly Claim[] {
   }
 
   if ("i2cBus" in config) {
-    const what = `0x${config.address.toString(16)} on bus ${config.i2cBus}`;
+    const what = `the address 0x${config.address.toString(16)} on I2C bus ${config.i2cBus}`;
     const wires = config.i2cBus === 1 ? bus("I2C") : [];
     if (config.platform !== "ads1115") return [{ key: "address", what }, ...wires];
     // Each input of an analogue-to-digital converter can be a separate sensor.

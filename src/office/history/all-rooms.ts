@@ -4,6 +4,7 @@
 
 import { stringify } from "csv-stringify/sync";
 import { groupBy } from "#base/group-by";
+import { refusal } from "#base/problems/refusals";
 import { isBooleanKind, type Kind } from "#base/readings/kind";
 import { textCell } from "#base/text/csv-cell";
 import { roomKey } from "#base/text/room-name";
@@ -69,11 +70,7 @@ export async function allRoomsCsv(
     parts.push(rows.join(""));
   });
 
-  if (!isComplete)
-    throw new Refused(
-      503,
-      "This Pi is still fetching readings from the other Pis. Try again in a moment.",
-    );
+  if (!isComplete) throw new Refused(503, refusal("history-fetching"));
   return csvFile(`rooms-${kind}`, parts.join(""));
 }
 

@@ -8,6 +8,7 @@
 import { toHex } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
+import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import type { Service } from "#base/service";
 import { atMost, pause } from "#base/time/deadline";
@@ -233,11 +234,7 @@ export class History implements Service {
     const isComplete = (await this.fetchMissing(query)) && !this.imports.isCopying;
     for (const room of rooms) {
       await pause(this.context.timers, 0);
-      if (this.isStopped)
-        throw new Refused(
-          503,
-          "This Pi is shutting down. Try again in a moment, or use another Pi.",
-        );
+      if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
       this.keepFetched();
       const points = await this.charts.draw({ ...query, room });
       if (points.length > 0) onRoom(room, points);

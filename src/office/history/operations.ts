@@ -2,6 +2,7 @@
 
 import { stringify } from "csv-stringify/sync";
 import * as v from "valibot";
+import { itemGone } from "#base/problems/refusals";
 import { isRoomKind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import { parseDuration } from "#base/time/duration";
@@ -110,7 +111,9 @@ export const historyOperations: readonly Operation<History>[] = [
         else if (!officeDevices(context.replica).has(device)) {
           throw new Refused(
             404,
-            `There is no device with the ID "${device}". Use an ID from the list of devices.`,
+            itemGone(
+              `There is no device with the ID "${device}". Use an ID from the list of devices.`,
+            ),
           );
         }
       }

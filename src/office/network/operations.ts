@@ -1,6 +1,7 @@
 // The API operations that list hosts and subnets, and that name and watch a host.
 
 import * as v from "valibot";
+import { itemGone, refusal } from "#base/problems/refusals";
 import { mergePatch } from "#base/settings/values";
 import { audienceOf, meets } from "#feature/caller";
 import { list, optionalField, textParameter } from "#feature/fields";
@@ -72,7 +73,10 @@ export const networkOperations: readonly Operation<Network>[] = [
       const hosts = network.list().map((host) => hostFor(audienceOf(caller), host));
       const found = hosts.find(({ mac }) => mac === params.mac);
       if (!found)
-        throw new Refused(404, "There is no host with this MAC address. See GET /v1/network.");
+        throw new Refused(
+          404,
+          itemGone("There is no host with this MAC address. See GET /v1/network."),
+        );
       return found;
     },
   }),
@@ -101,7 +105,7 @@ export const networkOperations: readonly Operation<Network>[] = [
       const stored = labelTable.get(context.replica, mac);
       const { name, watched } = mergePatch(stored, body) as Partial<HostLabel>;
       if (name === undefined && watched) {
-        throw new Refused(409, "A watched host needs a name. Name it, or stop watching it.");
+        throw new Refused(409, refusal("watched-needs-name"));
       }
 
       const label = name === undefined ? undefined : { name, ...(watched && { watched }) };

@@ -2,6 +2,7 @@
 // the answers to questions all apply these rules.
 
 import { type Audience, seesPeople } from "#base/problems/audience";
+import { refusal } from "#base/problems/refusals";
 import { audienceOf, type Caller } from "#feature/caller";
 import { Refused } from "#feature/operation";
 import type { HostDocument } from "./schemas.ts";
@@ -37,9 +38,5 @@ function isEquipment({ person, name, node_name: pi, device, router }: HostDocume
 export function checkSeesPeople(caller: Caller): void {
   if (seesPeople(audienceOf(caller))) return;
 
-  throw new Refused(
-    caller.bearer === undefined ? 401 : 403,
-    "In this office, only administrators can see people and hosts. Sign in, or use an API " +
-      'token with the role "admin".',
-  );
+  throw new Refused(caller.bearer === undefined ? 401 : 403, refusal("people-private"));
 }

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
+import { refusalMessage } from "#base/problems/refusals";
 import { described, list, nodeId, optionalField, time, wholeNumber, word } from "#feature/fields";
 
 const PERSON_BYTES_MAX = 64;
@@ -12,14 +13,14 @@ export const personName = v.pipe(
   v.string(),
   v.check(
     (text) => PERSON_PATTERN.test(text) && utf8(text).length <= PERSON_BYTES_MAX,
-    `Use only letters, digits and spaces in the name, up to a length of ${PERSON_BYTES_MAX} bytes.`,
+    refusalMessage("person-name", { max: PERSON_BYTES_MAX }),
   ),
   v.metadata({ pattern: PERSON_PATTERN.source, maxLength: PERSON_BYTES_MAX }),
 );
 
 export const phoneCode = v.pipe(
   v.string(),
-  v.regex(/^\d{8}$/, "Enter a code of 8 digits."),
+  v.regex(/^\d{8}$/, refusalMessage("person-code")),
   v.description("The code that lets you register another personal device under the same name."),
   v.examples(["40719283"]),
 );
@@ -31,10 +32,7 @@ export const hostLabelBody = v.pipe(
   v.strictObject({
     name: v.pipe(
       v.string(),
-      v.check(
-        (text) => /^[^\p{C}\s][^\p{C}]*$/u.test(text),
-        "The name must be a single line that starts with a visible character.",
-      ),
+      v.check((text) => /^[^\p{C}\s][^\p{C}]*$/u.test(text), refusalMessage("host-name-invalid")),
       v.minLength(1),
       v.maxLength(
         HOST_NAME_LENGTH_MAX,

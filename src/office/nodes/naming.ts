@@ -6,6 +6,7 @@
 
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
+import { refusal } from "#base/problems/refusals";
 import type { Service } from "#base/service";
 import { SECOND_MS } from "#base/time/time";
 import { Refused } from "#feature/operation";
@@ -80,11 +81,7 @@ export class Naming implements NodeNaming, Service {
     for (const { key: node, value } of piTable.writtenBy(changes)) {
       const name = value?.name;
       if (name === undefined || this.findReachableNamesakes(name, node).length === 0) continue;
-      throw new Refused(
-        409,
-        `Another running Pi is already called "${name}". Choose a different name, or shut ` +
-          "down that Pi.",
-      );
+      throw new Refused(409, refusal("pi-name-taken", { name }));
     }
   }
 

@@ -3,6 +3,7 @@
 // joined, and `overview` renames and moves them, because that can create a room.
 
 import * as v from "valibot";
+import { itemGone } from "#base/problems/refusals";
 import { described, list, textParameter } from "#feature/fields";
 import type { Call, Operation } from "#feature/operation";
 import { operation, Refused } from "#feature/operation";
@@ -60,7 +61,9 @@ export function knownNode(text: string, nodes: NodeList): NodeView {
 
   throw new Refused(
     404,
-    "There is no Pi with this ID or name, or several Pis share the name. See GET /v1/nodes.",
+    itemGone(
+      "There is no Pi with this ID or name, or several Pis share the name. See GET /v1/nodes.",
+    ),
   );
 }
 

@@ -2,6 +2,7 @@
 
 import type { Change } from "#base/change";
 import { parseNodeId } from "#base/id";
+import { refusal } from "#base/problems/refusals";
 import { type InputMistake, mistakeLine, reason } from "#base/settings/mistake";
 import {
   isMapping,
@@ -87,7 +88,7 @@ export function importChanges(
     ...deviceChanges(context, mappingOf(devices), mistakes),
     ...roomChanges(mappingOf(rooms)),
   ];
-  if (mistakes.length > 0) throw refusal(422, mistakes.map(inputMistake));
+  if (mistakes.length > 0) throw refuseFile(422, mistakes.map(inputMistake));
 
   const wanted = resolveRoomKeys(context, written).map(withKeyOfNewRoom);
   const listed = new Set(wanted.map(({ key }) => key));
@@ -316,13 +317,13 @@ export function rethrowWithKeysOfFile(error: unknown): never {
     ...mistake,
     place: findKeysInFile(mistake.place) ?? mistake.place,
   }));
-  throw refusal(error.status, mistakes);
+  throw refuseFile(error.status, mistakes);
 }
 
-function refusal(status: number, mistakes: readonly InputMistake[]): Refused {
+function refuseFile(status: number, mistakes: readonly InputMistake[]): Refused {
   const [first = ""] = mistakes.map(mistakeLine);
-  const detail = `The file contains errors, so nothing was changed. The first error is: ${first}`;
-  return new Refused(status, detail, mistakes.slice(0, MISTAKES_MAX));
+  const why = refusal("file-invalid", { error: first });
+  return new Refused(status, why, mistakes.slice(0, MISTAKES_MAX));
 }
 
 function inputMistake({ keys, message, isUnknownKey: _, ...why }: ConfigMistake): InputMistake {

@@ -2,6 +2,7 @@
 // device can name a new room, which is then added too.
 
 import * as v from "valibot";
+import { refusal } from "#base/problems/refusals";
 import { mappingOf, mergePatch, type Values } from "#base/settings/values";
 import { newId } from "#base/text/readable-id";
 import { described, textParameter } from "#feature/fields";
@@ -66,7 +67,7 @@ export const deviceWriteOperations: readonly Operation[] = [
       // The field is called `device_id`, because some platforms have a setting called `id`.
       const { device_id: id = newId(call.body.name, random, isTaken), ...given } = call.body;
       if (officeDevices(replica).has(id)) {
-        throw new Refused(409, `A device with the ID "${id}" already exists. Choose another ID.`);
+        throw new Refused(409, refusal("device-id-taken", { id }));
       }
       return saveDevice(call, id, given);
     },
@@ -125,7 +126,7 @@ async function saveDevice({ caller, context }: Call, id: string, given: Values) 
   const { replica, use, self } = context;
   const { password, ...settings } = given;
   if (RESERVED_DEVICE_IDS.includes(id)) {
-    throw new Refused(422, `The ID "${id}" is reserved. Choose another ID.`);
+    throw new Refused(422, refusal("device-id-reserved", { id }));
   }
   if ("pi" in settings) {
     const detail = 'Use the field "node" instead of "pi".';

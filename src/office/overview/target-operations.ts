@@ -1,6 +1,7 @@
 // The API operations that get, set and clear a room's target, such as its temperature.
 
 import * as v from "valibot";
+import { itemGone } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { FeatureContext } from "#feature/feature";
@@ -94,7 +95,7 @@ function describeTarget(
   const target = use(roomsFeature).targets.get(room, kind);
   const view = rooms.get(room);
   const title = view?.label ?? view?.name ?? nameOfRoomKey(room);
-  if (target === undefined) throw new Refused(404, `${title} has no ${kind} target.`);
+  if (target === undefined) throw new Refused(404, itemGone(`${title} has no ${kind} target.`));
   const { preset: _, ...document } = target;
 
   const thermostat = kind === "temperature" ? use(thermostatsFeature).of(room) : undefined;

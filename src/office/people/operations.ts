@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import { isPrivateMac } from "#base/mac";
 import { seesPeople } from "#base/problems/audience";
+import { refusal } from "#base/problems/refusals";
 import { visibleJson } from "#base/text/visible-text";
 import { audienceOf, type Caller, type CallingHost } from "#feature/caller";
 import { list, textParameter } from "#feature/fields";
@@ -19,7 +20,6 @@ import { findBuilding } from "../rooms/place-of-request.ts";
 import { phoneChange, removalChanges, renameChanges } from "./changes.ts";
 import { cookieFor, findOtherAddresses, formerRegistration } from "./cookie.ts";
 import type { People } from "./people.ts";
-import { SHARED_MAC } from "./people.ts";
 import { isSamePerson, phonesOf } from "./phones.ts";
 import { personFor } from "./privacy.ts";
 import {
@@ -34,16 +34,6 @@ import {
 
 const person = textParameter("Ana", PERSON_PATTERN.source);
 const personHostParams = v.object({ person, mac: macParameter });
-
-const NOT_SEEN =
-  "No Pi can see your phone or laptop. Connect it to the same network as the Pis, turn off " +
-  "any VPN, and try again.";
-const NO_PI =
-  "There is no Pi on your network, so Watercooler can't detect when you are in. Connect to " +
-  "the same network as the Pis, or ask an administrator to set up your router as a reporter.";
-const TOO_FAR =
-  "This Pi is on a different network, so it can't verify your phone or laptop. Open the " +
-  "dashboard in the browser that you registered with, or use a Pi on your own network.";
 
 const OWN_HOST_ANSWERS = {
   403: "The personal device is in a different subnet from this Pi, and didn't send its cookie.",
@@ -88,10 +78,7 @@ export const peopleOperations: readonly Operation<People>[] = [
 
       const found = people.list().find((listed) => isSamePerson(listed.person, params.person));
       if (found === undefined)
-        throw new Refused(
-          404,
-          `No one is registered as "${params.person}". Check the spelling of the name.`,
-        );
+        throw new Refused(404, refusal("person-unknown", { name: params.person }));
       return personFor(audienceOf(caller), found);
     },
   }),
@@ -185,7 +172,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     answers: OWN_HOST_ANSWERS,
     run: async ({ caller, context: { replica } }, people) => {
       if (caller.ip !== undefined && !(await people.isCovered(caller.ip))) {
-        throw new Refused(422, NO_PI);
+        throw new Refused(422, refusal("phone-without-pi"));
       }
 
       const { mac, ip, owner } = await requireCallingHost(caller, people);
@@ -223,9 +210,7 @@ export const peopleOperations: readonly Operation<People>[] = [
     run: async ({ caller, context }) => {
       const host = await caller.host();
       if (host === undefined) {
-        const fix =
-          "Send the request from that phone or laptop, directly to a Pi on the same network.";
-        throw new Refused(404, `This Pi can't identify your phone or laptop. ${fix}`);
+        throw new Refused(404, refusal("phone-unidentified"));
       }
 
       if (host.owner === undefined) return;
@@ -265,29 +250,28 @@ async function checkMayLookUp(caller: Caller, name: string): Promise<void> {
 /** Returns a person's hosts with their codes. Throws `Refused` if there is no such person. */
 function registrationsOf(replica: Replica, name: string): readonly RegistrationDocument[] {
   const phones = phonesOf(replica, name);
-  if (phones.length === 0)
-    throw new Refused(404, `No one is registered as "${name}". Check the spelling of the name.`);
+  if (phones.length === 0) throw new Refused(404, refusal("person-unknown", { name }));
   return phones.map(({ key: mac, value: { code } }) => ({ mac, ...(code && { code }) }));
 }
 
 /** Returns the caller's host. Throws `Refused` if it is unknown or has a shared MAC address. */
 async function requireCallingHost(caller: Caller, people: People): Promise<CallingHost> {
   const host = await caller.host();
-  if (host !== undefined && people.network.isShared(host.mac)) throw new Refused(409, SHARED_MAC);
+  if (host !== undefined && people.network.isShared(host.mac))
+    throw new Refused(409, refusal("mac-shared"));
   if (host !== undefined) return host;
 
   if (caller.from === "maybe-proxy") {
-    throw new Refused(
-      404,
-      "A proxy might be hiding your phone or laptop. Send the request directly to a Pi, " +
-        "using HTTP/1.1.",
-    );
+    throw new Refused(404, refusal("phone-behind-proxy"));
   }
   if (caller.ip === undefined) {
-    throw new Refused(404, "Send this request from your own phone or laptop, not from the Pi.");
+    throw new Refused(404, refusal("phone-is-pi"));
   }
 
   const isFar = caller.from === "office" && !(await people.network.isNear(caller.ip));
-  if (isFar && people.caller(caller.ip) !== undefined) throw new Refused(403, TOO_FAR);
-  throw (await people.isCovered(caller.ip)) ? new Refused(404, NOT_SEEN) : new Refused(422, NO_PI);
+  if (isFar && people.caller(caller.ip) !== undefined)
+    throw new Refused(403, refusal("phone-too-far"));
+  throw (await people.isCovered(caller.ip))
+    ? new Refused(404, refusal("phone-not-seen"))
+    : new Refused(422, refusal("phone-without-pi"));
 }

@@ -3,6 +3,7 @@
 
 import type { Change } from "#base/change";
 import { isInSubnet, isIpv4 } from "#base/ip";
+import { refusal } from "#base/problems/refusals";
 import { setNewest } from "#base/set-newest";
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { CallingHost, RequestSender } from "#feature/caller";
@@ -22,9 +23,6 @@ import type { NameRequests } from "./requests.ts";
 import type { PersonDocument } from "./schemas.ts";
 
 /** The error message for an attempt to register a shared MAC address. */
-export const SHARED_MAC =
-  "Several hosts share this MAC address, which can happen behind a Wi-Fi repeater or a " +
-  "router. Connect your phone directly to the office Wi-Fi, then register it.";
 
 /** A host that registers from another subnet has this long to fetch its cookie. */
 const NEWCOMER_MS = 2 * MINUTE_MS;
@@ -60,7 +58,7 @@ export class People {
 
     for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
       const isNew = value !== undefined && !ownersByMac(replica).has(mac);
-      if (isNew && this.network.isShared(mac)) throw new Refused(409, SHARED_MAC);
+      if (isNew && this.network.isShared(mac)) throw new Refused(409, refusal("mac-shared"));
     }
   }
 

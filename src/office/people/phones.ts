@@ -2,6 +2,7 @@
 // for any such device, including a laptop.
 
 import type { Change } from "#base/change";
+import { refusal } from "#base/problems/refusals";
 import { Refused } from "#feature/operation";
 import { permission, type Requester } from "#feature/permission";
 import type { Replica } from "#mesh/protocol/replica/replica";
@@ -41,11 +42,7 @@ export function checkPhones(
       mac !== requesterMac &&
       !isSamePerson(owner, owners.get(requesterMac))
     ) {
-      throw new Refused(
-        403,
-        "This isn't the phone or laptop that you are using. Make the change from that phone " +
-          "or laptop, or sign in as an administrator.",
-      );
+      throw new Refused(403, refusal("phone-not-yours"));
     }
 
     if (value === undefined || isSamePerson(owner, value.person)) continue;
@@ -54,15 +51,11 @@ export function checkPhones(
     if (others.length === 0) continue;
 
     if (owner !== undefined) {
-      throw new Refused(
-        409,
-        `Someone else is already registered as "${person}". Choose another name.`,
-      );
+      throw new Refused(409, refusal("person-name-taken", { name: person }));
     }
 
     if (isAdministrator || (code && others.some((phone) => phone.value.code === code))) continue;
-    const fix = "enter the code shown on your registered phone, or ask an administrator for help.";
-    throw new Refused(409, `The name "${person}" is already taken. If it is yours, ${fix}`);
+    throw new Refused(409, refusal("person-needs-code", { name: person }));
   }
 }
 
@@ -78,8 +71,7 @@ export function checkWatches(replica: Replica, changes: readonly Change[]): void
     const label = labels.findLast(({ key }) => key === mac) ?? labelTable.row(replica, mac);
     if (value === undefined || phone?.value === undefined || !label?.value?.watched) continue;
 
-    const fix = "Either stop watching the host, or remove it from its owner first.";
-    throw new Refused(409, `A personal device can't be watched. ${fix}`);
+    throw new Refused(409, refusal("personal-device-watched"));
   }
 }
 

@@ -1,6 +1,7 @@
 // Lets someone who doesn't have their code ask an administrator to register a host under their
 // existing name.
 
+import { refusal } from "#base/problems/refusals";
 import type { Service } from "#base/service";
 import { DAY_MS, MINUTE_MS } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -30,13 +31,10 @@ export class NameRequests implements Service {
     const { context } = this;
     const [registered] = phonesOf(context.replica, person);
     if (registered === undefined) {
-      throw new Refused(
-        404,
-        `No one is registered as "${person}", so you can register under this name yourself.`,
-      );
+      throw new Refused(404, refusal("person-name-free", { name: person }));
     }
     if (!this.limit.take(1, context.clock.monotonicMs())) {
-      throw new Refused(429, "There have been too many requests. Try again in a minute.");
+      throw new Refused(429, refusal("too-many-requests"));
     }
 
     orRefuse(requestTable.set(context, mac, { sameOwnerAs: registered.key }));

@@ -13,6 +13,7 @@ import * as v from "valibot";
 import { toHex, utf8 } from "#base/bytes/bytes";
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
+import { refusal } from "#base/problems/refusals";
 import { isName } from "#base/readings/reading";
 import { pause } from "#base/time/deadline";
 import { DAY_MS, type Millis } from "#base/time/time";
@@ -233,8 +234,7 @@ export class DayCache {
   /** Lets other work run. Throws `Refused` if this Pi is shutting down. */
   async giveWay(): Promise<void> {
     await pause(this.context.timers, 0);
-    if (this.isStopped)
-      throw new Refused(503, "This Pi is shutting down. Try again in a moment, or use another Pi.");
+    if (this.isStopped) throw new Refused(503, refusal("pi-stopping"));
   }
 }
 

@@ -3,6 +3,7 @@
 // each date. Every day is judged by the settings that applied at the time.
 
 import { groupBy } from "#base/group-by";
+import { refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { endOfDay, type Week } from "#base/time/week";
@@ -86,10 +87,7 @@ export class ReportJob {
     // Refuse older periods. Their days aren't kept, so anyone could make this Pi compute and write
     // them again and again.
     if (!period || period.fromMs > nowMs || period.fromMs < nowMs - REPORT_DAYS * DAY_MS) {
-      throw new Refused(
-        400,
-        `Choose a week or month that started within the last ${REPORT_DAYS} days.`,
-      );
+      throw new Refused(400, refusal("report-too-old", { days: REPORT_DAYS }));
     }
 
     const knownRooms = context.use(roomsFeature).known();

@@ -1,5 +1,6 @@
 // Finds the rooms that a request selects with the parameters `room`, `floor` and `building`.
 
+import { refusal } from "#base/problems/refusals";
 import { roomKey } from "#base/text/room-name";
 import type { PlaceQuery } from "#feature/feature";
 import { Refused } from "#feature/operation";
@@ -38,17 +39,11 @@ function resolveFloor(text: string, rooms: readonly KnownRoom[]): string {
   const keys = floorsCalled(text, rooms);
   const [key] = keys;
   if (key === undefined) {
-    throw new Refused(
-      404,
-      "There are no rooms on this floor. Choose a floor from the list of rooms.",
-    );
+    throw new Refused(404, refusal("floor-empty"));
   }
   if (keys.length > 1) {
     const listed = keys.map((candidate) => `"${candidate}"`).join(", ");
-    throw new Refused(
-      409,
-      `Several buildings have a floor with this name. Use one of these: ${listed}.`,
-    );
+    throw new Refused(409, refusal("floor-filter-ambiguous", { floors: listed }));
   }
   return key;
 }
@@ -59,11 +54,8 @@ export function findBuilding(name: string, rooms: readonly KnownRoom[]): string 
   if (found !== undefined) return found;
 
   const buildings = buildingsIn(rooms);
-  const advice =
-    buildings.length === 0
-      ? "Assign your rooms to a building first."
-      : `The office has these buildings: ${buildings.join(", ")}.`;
-  throw new Refused(404, `There are no rooms in a building called "${name}". ${advice}`);
+  if (buildings.length === 0) throw new Refused(404, refusal("no-buildings", { name }));
+  throw new Refused(404, refusal("building-unknown", { name, buildings: buildings.join(", ") }));
 }
 
 export function buildingCalled(name: string, rooms: readonly KnownRoom[]): string | undefined {

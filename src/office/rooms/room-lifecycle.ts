@@ -6,6 +6,7 @@
 // is hidden.
 
 import type { Change } from "#base/change";
+import { refusal } from "#base/problems/refusals";
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { NodeContext } from "#mesh/node-context";
@@ -98,11 +99,11 @@ export function checkEmpty(room: string, rooms: KnownRooms): void {
 
   const named = inside.slice(0, NAMED_MAX);
   const names = named.map(({ name }) => `"${name}"`).join(", ");
-  const more = inside.length > NAMED_MAX ? " and more" : "";
-  const them = inside.length === 1 ? "it" : "them";
+  const more = inside.length > NAMED_MAX ? ", …" : "";
+  const code = inside.length === 1 ? "room-has-item" : "room-has-items";
   throw new Refused(
     409,
-    `"${rooms.nameOf(room)}" still contains ${names}${more}. Move or remove ${them} first.`,
+    refusal(code, { room: rooms.nameOf(room), names: names + more }),
     named.map(({ table, id, name }) => ({ place: [table, id], detail: name })),
   );
 }
@@ -116,11 +117,13 @@ export function checkNameIsFree(wanted: KnownRoom, rooms: readonly KnownRoom[]):
   if (holder === undefined) return;
 
   const name = wanted.name ?? nameOfRoomKey(wanted.room);
-  const detail =
-    `The name "${name}" already refers to the room "${labelOf(holder)}". Choose another ` +
-    "name, or put the two rooms on different floors or in different buildings. Their keys " +
-    `are ${wanted.room} and ${holder.room}.`;
-  throw new Refused(409, detail, [{ place: ["room", wanted.room, "name"], detail }]);
+  const why = refusal("room-name-taken", {
+    name,
+    room: labelOf(holder),
+    key: wanted.room,
+    other: holder.room,
+  });
+  throw new Refused(409, why, [{ place: ["room", wanted.room, "name"], detail: why.text }]);
 }
 
 /**
@@ -177,10 +180,7 @@ export function findOrAddRoom(text: string, rooms: KnownRooms): RoomChanges {
 export function checkNotDeleted(text: string, rooms: Pick<KnownRooms, "isDeleted">): void {
   if (!rooms.isDeleted(text)) return;
 
-  throw new Refused(
-    404,
-    `The room "${text}" has been deleted. Add it again, or choose another room.`,
-  );
+  throw new Refused(404, refusal("room-deleted", { name: text }));
 }
 
 /** Returns the changes that delete a room. Its name and floor are kept for past reports. */

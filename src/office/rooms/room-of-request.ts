@@ -1,6 +1,7 @@
 // Finds the room that an API request refers to. These functions are meant for operations, so they
 // report failures by throwing `Refused`.
 
+import { refusal } from "#base/problems/refusals";
 import { isRoomName, ROOM_NAME_LENGTH_MAX } from "#base/text/room-name";
 import { wordsOf } from "#base/text/words";
 import { Refused } from "#feature/operation";
@@ -38,7 +39,8 @@ export function knownRoom(text: string, rooms: Pick<Rooms, "known" | "isDeleted"
       ? "The office has no rooms yet."
       : `The office has these rooms: ${listed.join(", ")}${more}.`;
   const guess = similar === "" ? known : `Did you mean ${similar}?`;
-  throw new Refused(404, `There is no room called "${text}". ${guess}`);
+  const why = refusal("room-unknown", { name: text });
+  throw new Refused(404, { ...why, text: `${why.text} ${guess}` });
 }
 
 /** Returns a room's key, which is easy to type, or its label if the name differs from the key. */
@@ -73,19 +75,13 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
 
   checkNameIsUnambiguous(text, known);
   if (!isRoomName(text)) {
-    const rule =
-      `a single line of up to ${ROOM_NAME_LENGTH_MAX} characters, with at least one letter ` +
-      "or digit";
-    throw new Refused(400, `A room name must be ${rule}.`);
+    throw new Refused(400, refusal("room-name-invalid", { max: ROOM_NAME_LENGTH_MAX }));
   }
 
   const { name, ...place } = parseNameAndPlace(text, known);
   const key = newRoomKey(name, place, rooms);
   if (goneRooms(rooms.context.replica).has(key)) {
-    throw new Refused(
-      404,
-      `The room "${text}" has been deleted. Add it again, or choose another room.`,
-    );
+    throw new Refused(404, refusal("room-deleted", { name: text }));
   }
   if (name !== text) checkNameIsFree({ room: key, name, ...place }, known);
   if (key !== text) rooms.directory.name(key, { name, ...place });

@@ -3,6 +3,7 @@
 
 import * as v from "valibot";
 import { oncePer } from "#base/once-per";
+import { refusalMessage } from "#base/problems/refusals";
 import { fitsKind, measurementSchema, VALUE_RULE } from "#base/readings/measurement";
 import { nameOfRoomKey, PLACE_LENGTH_MAX, PLACE_PATTERN } from "#base/text/room-name";
 import { visibleJson } from "#base/text/visible-text";
@@ -285,13 +286,13 @@ export const roomSchema = v.object({
 });
 export type RoomDocument = v.InferOutput<typeof roomSchema>;
 
-const PLACE_RULE =
-  `The name of a floor or building must be a single line ` +
-  `of up to ${PLACE_LENGTH_MAX} characters.`;
 export const floorOrBuilding = v.pipe(
   v.string(),
-  v.maxLength(PLACE_LENGTH_MAX, PLACE_RULE),
-  v.check((text) => PLACE_PATTERN.test(text), PLACE_RULE),
+  v.maxLength(PLACE_LENGTH_MAX, refusalMessage("place-name", { max: PLACE_LENGTH_MAX })),
+  v.check(
+    (text) => PLACE_PATTERN.test(text),
+    refusalMessage("place-name", { max: PLACE_LENGTH_MAX }),
+  ),
 );
 
 const newRoom = v.strictObject({

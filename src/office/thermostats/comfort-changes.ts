@@ -1,6 +1,7 @@
 // Checks that edits to a comfort range keep each lower limit below its upper limit.
 
 import type { Change } from "#base/change";
+import { refusal } from "#base/problems/refusals";
 import { mistakeLine, reason } from "#base/settings/mistake";
 import {
   type ComfortSettings,
@@ -49,10 +50,8 @@ function checkOrder(row: readonly string[], before: ComfortSettings, after: Comf
     if (edited === undefined || after[low] < after[high]) continue;
 
     const place = ["comfort_range", edited];
-    const detail =
-      `The lower limit (${after[low]}) must be below the upper limit (${after[high]}). ` +
-      "Change one of them.";
-    const mistake = { place: [...row, ...place], detail, ...reason("crossed-limits") };
-    throw new Refused(422, mistakeLine({ place, detail }), [mistake]);
+    const why = refusal("limits-crossed", { low: String(after[low]), high: String(after[high]) });
+    const mistake = { place: [...row, ...place], detail: why.text, ...reason("crossed-limits") };
+    throw new Refused(422, { ...why, text: mistakeLine({ place, detail: why.text }) }, [mistake]);
   }
 }

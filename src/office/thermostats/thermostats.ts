@@ -2,6 +2,7 @@
 // `aim.ts`, builds the thermostat documents, and applies the changes that arrive over MQTT.
 
 import { Formats } from "#base/language/formats";
+import { refusal, refusedWrite } from "#base/problems/refusals";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 import { CLOCK_SET_S, DAY_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -116,18 +117,15 @@ export class Thermostats {
     const equipment = equipmentByRoom(this.context.replica).get(room);
     const roomName = () => this.context.use(roomsFeature).nameOf(room);
     if (equipment === undefined) {
-      const detail =
-        `${roomName()} has no thermostat. ` +
-        "Add a heater or an air conditioner to the room first.";
-      return err({ status: 404, detail });
+      const why = refusal("no-thermostat", { room: roomName() });
+      return err(refusedWrite(404, why));
     }
 
     const modes = modesOf(equipment);
     if (mode === undefined || modes.includes(mode)) return ok(undefined);
-    const detail =
-      `${roomName()} has no devices that support the mode "${mode}". ` +
-      `Choose ${modes.join(" or ")}.`;
-    return err({ status: 422, detail });
+
+    const code = modes.includes("heat") ? "room-cannot-cool" : "room-cannot-heat";
+    return err(refusedWrite(422, refusal(code, { room: roomName() })));
   }
 
   /**

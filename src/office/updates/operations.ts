@@ -1,5 +1,6 @@
 // The API operations that show, start, resume and cancel a rollout, and that restart a Pi.
 
+import { refusal } from "#base/problems/refusals";
 import { newId } from "#base/text/readable-id";
 import { meets } from "#feature/caller";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -52,7 +53,7 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     run: async ({ caller }, running) => {
       const changes = resumeChanges(running.document());
       if (changes.length === 0) {
-        throw new Refused(409, "The rollout hasn't been stopped, so there is nothing to resume.");
+        throw new Refused(409, refusal("rollout-not-stopped"));
       }
 
       await caller.change(changes);
@@ -70,7 +71,7 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
     run: ({ caller }, running) => {
       const document = running.document();
       const version = rolloutVersion(document);
-      if (version === null) throw new Refused(404, "There is no rollout to cancel.");
+      if (version === null) throw new Refused(404, refusal("no-rollout"));
 
       return caller.change(cancelChanges(document, version));
     },
@@ -89,10 +90,7 @@ export const updateOperations: readonly Operation<RunningUpdates>[] = [
       const { id, name } = knownNode(params.node, context.use(nodesFeature));
       const change = restartChange({ id, boot: updates.reportOf(id)?.boot ?? null });
       if (change === undefined) {
-        const reason =
-          "because Watercooler wasn't installed on it from the package. Restart it manually " +
-          "instead";
-        throw new Refused(409, `${name} can't be restarted from here, ${reason}.`);
+        throw new Refused(409, refusal("restart-unsupported", { name }));
       }
 
       return caller.change([change]);

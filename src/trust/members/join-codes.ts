@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
+import { itemGone, refusal } from "#base/problems/refusals";
 import { DAY_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
 import { instant, list, textParameter } from "#feature/fields";
@@ -84,10 +85,8 @@ export function checkKeptIds(changes: readonly Change[], replica: Replica): void
     });
     if (wrong === undefined) continue;
 
-    const detail =
-      `This administrator didn't create an API token or join code with the ID "${wrong}", so ` +
-      "nothing was removed. Correct the list of IDs to keep, and try again.";
-    throw new Refused(422, detail);
+    const why = refusal("kept-item-unknown", { id: wrong });
+    throw new Refused(422, why);
   }
 }
 
@@ -121,8 +120,8 @@ export const joinCodeOperations: readonly Operation[] = [
       const nowMs = officeNowMs(context);
       const { uses = 1, expires_at: expiresMs = nowMs + DAY_MS } = body;
       if (expiresMs <= nowMs) {
-        const detail = "The expiry date is in the past. Choose a later date, or leave it out.";
-        throw new Refused(422, detail, [{ place: ["expires_at"], detail }]);
+        const why = refusal("expiry-past");
+        throw new Refused(422, why, [{ place: ["expires_at"], detail: why.text }]);
       }
 
       const id = newId(context);
@@ -163,7 +162,7 @@ export const joinCodeOperations: readonly Operation[] = [
 
 function knownCode(replica: Replica, id: string): CodeRow {
   const found = joinCodeTable.row(replica, id);
-  if (found === undefined) throw new Refused(404, `${UNKNOWN} See GET /v1/join-codes.`);
+  if (found === undefined) throw new Refused(404, itemGone(`${UNKNOWN} See GET /v1/join-codes.`));
   return found;
 }
 

@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
+import { itemGone, refusal } from "#base/problems/refusals";
 import type { FeatureContext } from "#feature/feature";
 import { EXAMPLE_KEY, list, optionalField, textParameter, yesOrNo } from "#feature/fields";
 import { type Operation, operation, Refused } from "#feature/operation";
@@ -117,7 +118,7 @@ export const memberOperations: readonly Operation[] = [
       const old = knownMember(context, params.node);
       const successor = query.successor && knownMember(context, query.successor).id;
       if (successor === old.id) {
-        throw new Refused(422, "A Pi can't replace itself. Choose another Pi as its successor.");
+        throw new Refused(422, refusal("own-successor"));
       }
 
       // We copy the Pi's surviving values before removing it, so that the copies reach the other
@@ -193,17 +194,14 @@ function listJoinedNodes(context: FeatureContext): NodeList {
 function knownMember(context: FeatureContext, text: string): Member {
   const { id } = knownNode(text, listJoinedNodes(context));
   const found = membersOf(context).find((member) => member.id === id);
-  if (found === undefined) throw new Refused(404, NO_SUCH_NODE);
+  if (found === undefined) throw new Refused(404, itemGone(NO_SUCH_NODE));
   return found;
 }
 
 /** Throws `Refused` unless a connected Pi can pass on this Pi's own removal. */
 function checkOthersRemain({ mesh, replica }: FeatureContext): void {
   if (mesh.peers.some((peer) => replica.state(peer) !== undefined)) return;
-  throw new Refused(
-    409,
-    "This is the last connected Pi, so it can't be removed. Add or reconnect another Pi first.",
-  );
+  throw new Refused(409, refusal("last-pi"));
 }
 
 /** Returns the change that removes a Pi. It lists the Pis that it admitted, which stay members. */

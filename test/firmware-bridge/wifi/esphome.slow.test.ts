@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import test, { type TestContext } from "node:test";
+import { diagnose } from "#base/problems/diagnoses";
 import { HOUR_MS } from "#base/time/time";
 import { systemTimers as timers } from "#base/time/timers";
 import type { Measurement } from "#firmware-bridge/sensors/polled-sensor";
@@ -154,7 +155,7 @@ test("an encrypted device is offered with the details from its announcement", as
 test("a device whose entities have no names is listed with the reason", async (context) => {
   const { answers, probe } = await serve(context);
   answers[11] = [...frame(17, key(2, 1)), ...frame(19)];
-  assert.match(JSON.stringify(await probe()), /^\[\{"name":"desk has no [^"]+"\}\]$/);
+  assert.deepEqual(await probe(), [{ name: diagnose("found-unusable", { name: "desk" }) }]);
 });
 
 test("a probe gives up on a list of entities that is too long", async (context) => {

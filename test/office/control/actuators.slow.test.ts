@@ -152,7 +152,11 @@ test("people see on every node why a heater is on, and switch it only with permi
   await waitForState("on", tooCold(19.9));
 
   // A thermostat that is off says so, and its mode is exported and imported with the settings.
-  assertFailed(await cli("thermostats", "set", "lab", "mode", "cool"), 1, /Choose off or heat/);
+  assertFailed(
+    await cli("thermostats", "set", "lab", "mode", "cool"),
+    1,
+    /Set the mode to "heat" or "off"/,
+  );
   const asVisitor = { method: "PATCH", body: '{"mode":"off"}', headers };
   assert.equal((await fetch(`${hall.api}/v1/thermostats/lab`, asVisitor)).status, 401);
   await set("lab", "mode", "off");

@@ -71,9 +71,6 @@ sensors:
     await assert.rejects(hoursWith({ from }), { status: 400 }, from);
   }
 
-  await assert.rejects(
-    hoursWith({ kind: "cooling" }),
-    /Lab has no devices that support the mode "cool"/,
-  );
+  await assert.rejects(hoursWith({ kind: "cooling" }), /Lab has no device that can cool/);
   await assert.rejects(hoursWith({ comfort: 70 }), /70 °C is out of range/);
 });

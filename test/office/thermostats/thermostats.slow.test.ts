@@ -181,7 +181,7 @@ test("a thermostat stays off after a restart, keeps its target, and protects aga
   assert.match(await at(8), /^off/);
 
   assert.equal((await set({ mode: "heat" })).target, 12);
-  await assert.rejects(set({ mode: "cool" }), /has no devices that support the mode "cool"/);
+  await assert.rejects(set({ mode: "cool" }), /has no device that can cool/);
 });
 
 test("an open window pauses a heater despite a manual override, and the events say why", async (context) => {

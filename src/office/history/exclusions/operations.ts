@@ -2,6 +2,7 @@
 // in a period as wrong. The readings stay stored, so deleting the exclusion brings them back.
 
 import * as v from "valibot";
+import { itemGone, refusal } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import { isCalled } from "#base/text/readable-id";
 import type { Millis } from "#base/time/time";
@@ -71,7 +72,7 @@ export const exclusionOperations: readonly Operation<History>[] = [
       if (!exclusionTable.rows(context.replica).some(({ key }) => key === id)) {
         throw new Refused(
           404,
-          "There is no exclusion with this ID. Use an ID from the list of exclusions.",
+          itemGone("There is no exclusion with this ID. Use an ID from the list of exclusions."),
         );
       }
       await caller.change([exclusionTable.change(id)]);
@@ -106,7 +107,9 @@ function resolveDeviceId(text: string, { replica }: FeatureContext, history: His
     removed.length > 0 ? `, or use the ID of a removed device: ${removed.join(", ")}` : "";
   throw new Refused(
     404,
-    `There is no device called "${text}". Choose one from the list of devices${suggestion}.`,
+    itemGone(
+      `There is no device called "${text}". Choose one from the list of devices${suggestion}.`,
+    ),
   );
 }
 
@@ -119,7 +122,7 @@ function checkKind(device: string, kind: Kind, history: History): void {
   if (kinds.size === 0 || kinds.has(kind)) return;
 
   const known = [...kinds].sort().join(", ");
-  throw new Refused(422, `This device has no ${kind} readings. Choose one of these: ${known}.`);
+  throw new Refused(422, refusal("device-lacks-kind", { kind, known }));
 }
 
 /**
@@ -135,18 +138,15 @@ function parsePastPeriod(
   const parseTime = (bound: "from" | "to", text: string): Millis => {
     const atMs = parseBound(bound, text, zone, nowMs);
     if (atMs !== undefined && atMs >= 0) return atMs;
-    const examples = '"2026-11-21 08:00", "08:00" for today, or "-2h" for two hours ago';
-    throw new Refused(422, `"${text}" is not a valid time. Enter a time such as ${examples}.`);
+    throw new Refused(422, refusal("time-invalid", { text }));
   };
 
   const fromMs = parseTime("from", from);
   const toMs = to === undefined ? nowMs : parseTime("to", to);
   if (Math.max(fromMs, toMs) > nowMs) {
-    const now = `It is now ${zonedText(zone, nowMs)} in the office (${zone}).`;
-    const advice = "Choose an earlier time, or leave the end empty to exclude readings until now.";
-    throw new Refused(422, `Only past readings can be excluded. ${now} ${advice}`);
+    throw new Refused(422, refusal("exclusion-future", { time: zonedText(zone, nowMs), zone }));
   }
-  if (fromMs >= toMs) throw new Refused(422, "The start of the period must be before its end.");
+  if (fromMs >= toMs) throw new Refused(422, refusal("period-reversed"));
   return { fromMs, toMs, zone };
 }
 

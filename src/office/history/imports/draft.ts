@@ -1,16 +1,13 @@
 // Collects the readings of an import in this Pi's history file, before the import is published.
 
+import { refusal } from "#base/problems/refusals";
 import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
-import { explainWriteFailure } from "#mesh/tables/table";
+import { describeWriteFailure } from "#mesh/tables/table";
 import { newId, officeNowMs } from "../../access/credentials.ts";
 import type { StoredImport } from "../tables.ts";
 import type { BlockStore } from "./block-store.ts";
 import { type PastReadings, packBlocks } from "./blocks.ts";
-
-const NO_SPACE =
-  "This Pi's history has no space for more past readings. Undo an import that you no longer " +
-  "need, or import a shorter period.";
 
 /** An import in progress. Its blocks take effect when `row` is written to `importTable`. */
 export class ImportDraft {
@@ -37,7 +34,7 @@ export class ImportDraft {
     if (!saved.ok) {
       throw new Refused(
         507,
-        saved.error === "full" ? NO_SPACE : explainWriteFailure(saved.error).detail,
+        saved.error === "full" ? refusal("history-full") : describeWriteFailure(saved.error),
       );
     }
 

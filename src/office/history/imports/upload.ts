@@ -1,6 +1,7 @@
 // The readings of a file arrive in many requests, and only take effect together at the end.
 
 import { toHex } from "#base/bytes/bytes";
+import { refusal } from "#base/problems/refusals";
 import { isPlausible, unitOf } from "#base/readings/kind";
 import { idStem } from "#base/text/readable-id";
 import { hashOf } from "#base/text/room-name";
@@ -70,7 +71,7 @@ export class ImportUpload {
     const digest = sha256Of(context, this.hashes.toSorted().join());
     if (draft.row.readings === 0) return { outcome: "nothing-to-import" };
     if (store.file.countBlocks(draft.id) !== draft.row.blocks) {
-      throw new Refused(409, "This Pi no longer has the uploaded readings. Import the file again.");
+      throw new Refused(409, refusal("upload-lost"));
     }
 
     // An earlier import of the file is incomplete if its Pi failed before others had a copy, and it
@@ -106,7 +107,7 @@ function checkValues({ kind, offsets_s, values }: UploadedReadings): void {
   if (impossible === undefined) return;
   throw new Refused(
     422,
-    `${impossible} is not a possible ${kind} value. Use the unit ${unitOf(kind)}.`,
+    refusal("import-value-impossible", { value: impossible, kind, unit: unitOf(kind) }),
   );
 }
 

@@ -179,7 +179,7 @@ export class Sightings implements Service {
   /** Returns what is known of a reporter, if anything. Throws `Refused` if it may not report. */
   private admit(key: string): Reporter | undefined {
     if (this.settings.neighbours.record === "none") {
-      const fix = "An administrator can change the setting neighbours.record.";
+      const fix = 'An administrator can change "Hosts to record" in the settings.';
       throw new Refused(409, `This office does not record hosts. ${fix}`);
     }
 

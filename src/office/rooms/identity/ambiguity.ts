@@ -1,6 +1,7 @@
 // Several rooms can have the same name. A request that uses such a name is refused, so that it
 // can't affect the wrong room.
 
+import { mistakeAt, refusal } from "#base/problems/refusals";
 import { Refused } from "#feature/operation";
 import { roomsCalled } from "../find-room.ts";
 import type { KnownRoom } from "../views.ts";
@@ -24,11 +25,9 @@ export function checkNameIsUnambiguous(
   const labels = namesakeLabels(rooms);
   const listed = found.slice(0, LISTED_MAX).map((room) => {
     const label = labels.get(room) ?? rooms.find((known) => known.room === room)?.name ?? room;
-    return `"${label}" with the key ${room}`;
+    return `"${label}" (${room})`;
   });
-  const more = found.length > LISTED_MAX ? "; and more" : "";
-  const detail =
-    `Several rooms are called "${text}": ${listed.join("; ")}${more}. ` +
-    "Add the building or floor to the name, or use the key of the room.";
-  throw new Refused(409, detail, place && [{ place, detail }]);
+  const more = found.length > LISTED_MAX ? "; …" : "";
+  const why = refusal("room-ambiguous", { name: text, rooms: listed.join("; ") + more });
+  throw new Refused(409, why, place && [mistakeAt(place, why)]);
 }

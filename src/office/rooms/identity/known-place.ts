@@ -1,5 +1,7 @@
 // Checks a floor or building in a request against those that the office's rooms are in.
 
+import type { CodedDiagnosis } from "#base/problems/diagnosis";
+import { refusal } from "#base/problems/refusals";
 import { Refused } from "#feature/operation";
 import type { KnownRoom } from "../views.ts";
 import { isSamePart } from "./namesakes.ts";
@@ -25,19 +27,16 @@ export function knownPlace({ floor, building }: Place, rooms: readonly KnownRoom
       (!floor || isSamePart(room.floor, floor)) &&
       (building === undefined || isSamePart(room.building, building)),
   );
-  const refusal = (detail: string) =>
-    new Refused(422, detail, [{ place: [floor ? "floor" : "building"], detail }]);
+  const refuse = (why: CodedDiagnosis) =>
+    new Refused(422, why, [{ place: [floor ? "floor" : "building"], detail: why.text }]);
 
   const [first] = found;
   if (first === undefined) {
-    const known = listPlaces(rooms);
-    const advice = known ? `Choose one of these: ${known}.` : "Assign a room to it first.";
-    throw refusal(`There are no rooms on this floor or in this building. ${advice}`);
+    const places = listPlaces(rooms);
+    throw refuse(places ? refusal("place-unknown", { places }) : refusal("no-places"));
   }
   if (found.some((room) => !isSamePart(room.building, first.building))) {
-    throw refusal(
-      `Several buildings have a floor with this name: ${listPlaces(found)}. Specify the building too.`,
-    );
+    throw refuse(refusal("floor-ambiguous", { places: listPlaces(found) }));
   }
   return { floor: floor ? first.floor : undefined, building: first.building };
 }
@@ -45,8 +44,8 @@ export function knownPlace({ floor, building }: Place, rooms: readonly KnownRoom
 function listPlaces(rooms: readonly KnownRoom[]): string {
   const places = rooms
     .filter(({ floor, building }) => floor ?? building)
-    .map(
-      ({ floor, building = "" }) => `${floor ? `floor "${floor}" of ` : ""}building "${building}"`,
+    .map(({ floor, building }) =>
+      floor && building ? `"${floor}" (${building})` : `"${floor || building}"`,
     );
   return [...new Set(places)].slice(0, LISTED_MAX).join(", ");
 }

@@ -1,5 +1,6 @@
 // Interprets the text that someone has entered for a room that doesn't exist yet.
 
+import { refusal } from "#base/problems/refusals";
 import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
 import type { KnownRoom } from "../views.ts";
@@ -36,8 +37,7 @@ export function parseNameAndPlace(
   });
   throw new Refused(
     422,
-    `"${rest.join(", ")}" is not a known building or floor. Did you mean ` +
-      `${listed.join(" or ")}? To use a new building or floor, add the room there first.`,
+    refusal("room-place-unknown", { place: rest.join(", "), rooms: listed.join(" / ") }),
   );
 }
 

@@ -2,6 +2,7 @@
 // later rename, or a second room of the same name, can't change which room is meant.
 
 import type { Change } from "#base/change";
+import { mistakeAt, refusal } from "#base/problems/refusals";
 import { isMapping } from "#base/settings/values";
 import { roomKey } from "#base/text/room-name";
 import { Refused } from "#feature/operation";
@@ -101,8 +102,6 @@ function storedKey(text: string, rooms: readonly KnownRoom[], place: readonly st
   const renamed = rooms.find(({ room }) => room === roomKey(text));
   if (renamed === undefined) return text;
 
-  const detail =
-    `The room "${text}" has been renamed. Use its new name, "${renamed.name}", or add a room ` +
-    `called "${text}" first.`;
-  throw new Refused(422, detail, [{ place, detail }]);
+  const why = refusal("room-renamed", { name: text, current: String(renamed.name) });
+  throw new Refused(422, why, [mistakeAt(place, why)]);
 }

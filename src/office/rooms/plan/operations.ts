@@ -2,6 +2,7 @@
 
 import { base64 } from "@scure/base";
 import * as v from "valibot";
+import { itemGone, refusal } from "#base/problems/refusals";
 import { newId } from "#base/text/readable-id";
 import { roomParameter } from "#feature/fields";
 import { Encoded, type Operation, operation, Refused } from "#feature/operation";
@@ -37,7 +38,8 @@ export const planOperations: readonly Operation<Rooms>[] = [
     answers: { 404: "The picture doesn't exist." },
     run: ({ params, context: { replica } }) => {
       const picture = planPictures(replica).find(({ id }) => id === params.id);
-      if (!picture) throw new Refused(404, "There is no picture with this ID. See GET /v1/plan.");
+      if (!picture)
+        throw new Refused(404, itemGone("There is no picture with this ID. See GET /v1/plan."));
       const headers = { "Cache-Control": "no-cache", "Content-Security-Policy": PICTURE_POLICY };
       return new Encoded(picture.type, pictureBytes(replica, picture), { headers });
     },
@@ -60,10 +62,7 @@ export const planOperations: readonly Operation<Rooms>[] = [
       const bytes = decodePicture(data);
       const slot = choosePictureSlot(planPictures(replica), floor, rooms.known().map(floorKey));
       if (slot === undefined) {
-        throw new Refused(
-          409,
-          `Only ${PICTURES_MAX} floors can have a picture. Delete another floor's picture first.`,
-        );
+        throw new Refused(409, refusal("too-many-pictures", { max: PICTURES_MAX }));
       }
 
       const picture = { slot, id: newId("plan", random), floor, type };
@@ -79,7 +78,8 @@ export const planOperations: readonly Operation<Rooms>[] = [
     answers: { 204: "The picture was deleted.", 404: "The picture doesn't exist." },
     run: ({ params, caller, context: { replica } }) => {
       const picture = planPictures(replica).find(({ id }) => id === params.id);
-      if (!picture) throw new Refused(404, "There is no picture with this ID. See GET /v1/plan.");
+      if (!picture)
+        throw new Refused(404, itemGone("There is no picture with this ID. See GET /v1/plan."));
 
       const parts = picturePartTable.rows(replica).filter(({ key }) => key.slot === picture.slot);
       return caller.change([
@@ -119,7 +119,7 @@ function decodePicture(data: string): Uint8Array {
   }
 
   if (bytes.length === 0 || bytes.length > PICTURE_BYTES_MAX) {
-    throw new Refused(422, `The picture must be between 1 and ${PICTURE_BYTES_MAX} bytes in size.`);
+    throw new Refused(422, refusal("picture-size", { max: PICTURE_BYTES_MAX }));
   }
   return bytes;
 }

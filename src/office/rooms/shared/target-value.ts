@@ -3,6 +3,7 @@
 import { type Degrees, fromCelsius } from "#base/language/degrees";
 import { LANGUAGE_CODES } from "#base/language/languages";
 import { textsIn } from "#base/language/translate";
+import { refusal, refusedWrite } from "#base/problems/refusals";
 import { convertUnit } from "#base/readings/convert-unit";
 import { isBooleanKind, KINDS, type Kind, targetRange, UNITS, unitOf } from "#base/readings/kind";
 import { err, ok, type Result } from "#base/result";
@@ -39,9 +40,8 @@ export function parseTarget(
   const value = Number.isNaN(given) ? undefined : convertUnit(kind, given, intendedUnit);
   if (value !== undefined) return checkTargetRange(kind, value, degrees);
 
-  return unreadable(
-    `"${written}" is not a valid ${kind} target. Use a value ${rangeText(kind, degrees)}.`,
-  );
+  const values = { text: String(written), kind, ...describeRange(kind, degrees) };
+  return err(refusedWrite(400, refusal("target-invalid", values)));
 }
 
 /** Returns the value, or a refusal with 422 if no room could reach it. */
@@ -55,13 +55,11 @@ export function checkTargetRange(
 
   // If the number would be valid in °F, suggest adding that unit.
   const degC = kind === "temperature" ? (convertUnit(kind, value, "F") ?? min - 1) : min - 1;
-  const hint =
-    degrees === "C" && degC >= min && degC <= max ? `, or write ${value}F for Fahrenheit` : "";
+  const isFahrenheit = degrees === "C" && degC >= min && degC <= max;
 
+  const code = isFahrenheit ? "target-perhaps-fahrenheit" : "target-out-of-range";
   const wanted = toDisplayUnit(kind, value, degrees).join(" ").trim();
-  const detail =
-    `A target of ${wanted} is out of range. ` + `Use a value ${rangeText(kind, degrees)}${hint}.`;
-  return err({ status: 422, detail });
+  return err(refusedWrite(422, refusal(code, { wanted, value, ...describeRange(kind, degrees) })));
 }
 
 function parseYesOrNo(word: string): boolean | undefined {
@@ -71,10 +69,10 @@ function parseYesOrNo(word: string): boolean | undefined {
   return ["false", "off", ...inAllLanguages("no")].includes(word) ? false : undefined;
 }
 
-function rangeText(kind: Kind, degrees: Degrees): string {
+function describeRange(kind: Kind, degrees: Degrees) {
   const { min, max } = targetRange(kind);
   const [lowest] = toDisplayUnit(kind, min, degrees);
-  return `from ${lowest} to ${toDisplayUnit(kind, max, degrees).join(" ")}`.trim();
+  return { min: lowest, max: toDisplayUnit(kind, max, degrees).join(" ").trim() };
 }
 
 function toDisplayUnit(

@@ -1,6 +1,7 @@
 // Looks up what people have chosen for a room's thermostat: its mode, its comfort temperatures and
 // today's target. None of this depends on sensor readings.
 
+import { refusal, refusedWrite } from "#base/problems/refusals";
 import type { Kind } from "#base/readings/kind";
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
@@ -78,8 +79,8 @@ export class ThermostatChoices {
     const isRight = nowMs < CLOCK_SET_S * SECOND_MS || (this.isToday(ownMs) && !isAhead);
     if (isRight) return ok(undefined);
 
-    const detail = "This Pi's clock is wrong. Set the target through another Pi.";
-    return err({ status: 503, detail });
+    const why = refusal("clock-wrong");
+    return err(refusedWrite(503, why));
   }
 
   /** Whether a mode has been chosen for a room, even if that mode is "off". */

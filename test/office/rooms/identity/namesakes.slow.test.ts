@@ -13,7 +13,7 @@ import { MemoryOffice, type MemoryPi } from "../../../support/memory-office.ts";
 
 const HEATER = { platform: "simulated_switch", name: "Heater", kind: "heating" };
 const RULE = { kind: "co2", above: 900, say: "Open a window." };
-const AMBIGUOUS = { status: 409, message: /"Kitchen \(Boston\)" with the key kitchen-boston/ };
+const AMBIGUOUS = { status: 409, message: /"Kitchen \(Boston\)" \(kitchen-boston\)/ };
 
 const addPi = (office: MemoryOffice, name: string, node: object) =>
   office.add(name, "", JSON.stringify({ node: { name, ...node } }));
