@@ -265,7 +265,7 @@ test("a request to unplug a Pi is refused while the demo is starting", async (co
       ),
     );
 
-    const response = await fetch(`${api}/demo/pis/meeting-room-pi/power`, {
+    const response = await fetch(`${api}/demo/nodes/meeting-room-pi/power`, {
       method: "PUT",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ plugged_in: false }),
