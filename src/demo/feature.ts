@@ -14,7 +14,7 @@ import { CHIP_ADDRESSES } from "#firmware-bridge/emulated/description";
 import { devicesFeature } from "#office/devices/feature";
 import type { Devices } from "#office/devices/served-devices";
 import { nodesFeature } from "#office/nodes/feature";
-import { knownNode, NO_SUCH_NODE, nodeParams } from "#office/nodes/operations";
+import { findNode, NO_SUCH_NODE, nodeParams } from "#office/nodes/operations";
 import { targetBody } from "#office/rooms/schemas";
 import type { DemoChannel } from "./demo-channel.ts";
 import * as schemas from "./schemas.ts";
@@ -75,7 +75,8 @@ const operations: readonly Operation<DemoChannel>[] = [
       ...NOT_READY,
     },
     run: ({ params, body, context }, demo) => {
-      const { id } = knownNode(params.node, context.use(nodesFeature));
+      // The demo refuses an unknown Pi itself, because only it knows whether it is still starting.
+      const id = findNode(params.node, context.use(nodesFeature))?.id ?? params.node;
       return demo.ask({ node: id, isPluggedIn: body.plugged_in });
     },
   }),
