@@ -94,7 +94,10 @@ export const deviceSettings = {
   ),
 };
 
-/** The validated settings of any one platform, without those in `deviceSettings`. */
+/**
+ * A union with the validated settings of each platform in `All`. Each member combines the `Common`
+ * settings with the platform's `Own`, which take priority. `deviceSettings` isn't included.
+ */
 type Checked<All, Common> = {
   [P in keyof All]: All[P] extends { readonly settings: infer Own }
     ? Omit<Common, keyof Own> & Own extends infer E extends v.ObjectEntries
@@ -102,6 +105,8 @@ type Checked<All, Common> = {
       : never
     : never;
 }[keyof All];
+
+// `T extends unknown` applies the type to each member of a union separately.
 type CompletedSensors<T> = T extends unknown ? Completed<T> : never;
 type CompletedActuators<T> = T extends unknown ? CompletedActuator<T> : never;
 

@@ -1,19 +1,29 @@
 // Type declarations for the optional hardware packages, which don't include their own.
 
 declare module "i2c-bus" {
-  interface Done {
+  interface ReadResult {
     readonly bytesRead: number;
     readonly buffer: Uint8Array;
   }
   export interface PromisifiedBus {
-    i2cRead(address: number, length: number, buffer: Uint8Array): Promise<Done>;
+    i2cRead(address: number, length: number, buffer: Uint8Array): Promise<ReadResult>;
     i2cWrite(address: number, length: number, buffer: Uint8Array): Promise<unknown>;
     receiveByte(address: number): Promise<number>;
     writeQuick(address: number, bit: 0 | 1): Promise<void>;
     readByte(address: number, register: number): Promise<number>;
-    readI2cBlock(a: number, register: number, length: number, buffer: Uint8Array): Promise<Done>;
+    readI2cBlock(
+      address: number,
+      register: number,
+      length: number,
+      buffer: Uint8Array,
+    ): Promise<ReadResult>;
     writeByte(address: number, register: number, value: number): Promise<void>;
-    writeI2cBlock(a: number, register: number, length: number, b: Uint8Array): Promise<unknown>;
+    writeI2cBlock(
+      address: number,
+      register: number,
+      length: number,
+      buffer: Uint8Array,
+    ): Promise<unknown>;
     close(): Promise<void>;
   }
   const module: { openPromisified(bus: number): Promise<PromisifiedBus> };

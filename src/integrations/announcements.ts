@@ -11,6 +11,9 @@ import type { Millis } from "#base/time/time";
 import type { Content } from "./notifier.ts";
 import { RECORD_ID_MAX, REPLACED_MAX, TOPIC_BYTES_MAX, TOPICS_BYTES_MAX } from "./tables.ts";
 
+/** The space that we allow for encoding a topic, in addition to its text. */
+const TOPIC_OVERHEAD_BYTES = 2;
+
 /** A row of `announcedTable`. */
 export interface AnnouncementRecord {
   readonly id: number;
@@ -20,6 +23,7 @@ export interface AnnouncementRecord {
 }
 
 export interface RecordOfPi extends AnnouncementRecord {
+  /** The Pi that wrote the record. */
   readonly by: NodeId;
 }
 
@@ -65,7 +69,9 @@ export function chooseAnnouncer(
   records: readonly RecordOfPi[],
   candidates: readonly NodeId[],
 ): NodeId | undefined {
-  const writers = currentRecords(records).flatMap(({ by }) => (candidates.includes(by) ? by : []));
+  const writers = currentRecords(records)
+    .map(({ by }) => by)
+    .filter((writer) => candidates.includes(writer));
   return (writers.length > 0 ? writers : candidates).toSorted()[0];
 }
 
@@ -92,7 +98,7 @@ export function selectTopicsThatFit(
   announced: readonly string[],
   wanted: readonly string[],
 ): readonly string[] {
-  const sizeOf = (topic: string) => utf8(topic).length + 2;
+  const sizeOf = (topic: string) => utf8(topic).length + TOPIC_OVERHEAD_BYTES;
   let bytes = announced.reduce((sum, topic) => sum + sizeOf(topic), 0);
   return wanted.filter((topic) => {
     bytes += sizeOf(topic);

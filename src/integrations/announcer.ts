@@ -67,13 +67,13 @@ const POLL_MS: Readonly<Record<JobType, Millis>> = {
 /** The delivery state of a job's current message. */
 interface Pending {
   /** Identifies the message by its job, and by the topics that it begins and ends. */
-  readonly topics: string;
+  readonly messageKey: string;
   /** When this node first wanted to send the message. This is not used for scheduling. */
   readonly atWallMs: Millis;
   state: "waiting" | "sending" | "sent";
   failures: number;
   /** When to try again. */
-  nextMs: Millis;
+  nextAttemptMs: Millis;
   /** Until this time, the message is held back for as long as this Pi seems to be cut off. */
   cutOffUntilMs?: Millis;
 }
@@ -85,7 +85,7 @@ interface Job {
   /** The times of the delivery attempts in the last minute. */
   readonly sentMs: Millis[];
   /** When to poll the source next, on the monotonic clock. */
-  pollMs: Millis;
+  nextPollMs: Millis;
   pending?: Pending | undefined;
 }
 
@@ -95,6 +95,7 @@ interface Destination {
   readonly recipient: string | undefined;
   readonly jobs: readonly Job[];
   readonly attempts: Attempts;
+  /** Whether this node has tried to deliver an alert or a report here. */
   isUsed: boolean;
   /** When this node learned the destination's id. A chat only has an id after signing in. */
   knownSinceMs?: Millis;
@@ -119,7 +120,7 @@ export class Announcer implements Service {
       recipient,
       jobs: [...new Set(notifier.events)].map((type) => {
         const source = this.createSource(type, notifier);
-        return { type, source, sentMs: [], pollMs: -Infinity };
+        return { type, source, sentMs: [], nextPollMs: -Infinity };
       }),
       attempts: new Attempts(context.clock),
       isUsed: false,
@@ -132,9 +133,9 @@ export class Announcer implements Service {
 
   /** Returns the IDs of this node's destinations, and of those that it fails to send to. */
   destinations(): { readonly configured: readonly string[]; readonly failing: readonly string[] } {
-    const failing = this.allDestinations.flatMap((destination) =>
-      destination.attempts.isFailing() ? destination.notifier : [],
-    );
+    const failing = this.allDestinations
+      .filter(({ attempts }) => attempts.isFailing())
+      .map(({ notifier }) => notifier);
     return { configured: idsOf(this.notifiers), failing: idsOf(failing) };
   }
 
@@ -146,7 +147,9 @@ export class Announcer implements Service {
 
   faults(): readonly Fault[] {
     return this.notifiers.flatMap((notifier) => {
-      const failed = this.allDestinations.find((to) => to.notifier === notifier && isHeldUp(to));
+      const failed = this.allDestinations.find(
+        (destination) => destination.notifier === notifier && isHeldUp(destination),
+      );
       const reason = failed?.attempts.reason;
       if (reason === undefined) return [];
       return fault("destination-failing", { destination: notifier.name, reason });
@@ -181,31 +184,31 @@ export class Announcer implements Service {
     const content = () => ({ type: "test", text: TEST_TEXT }) as const;
     return (
       notifier &&
-      this.deliver({ notifier, recipient: undefined }, content, { topics: "test", atWallMs })
+      this.deliver({ notifier, recipient: undefined }, content, { messageKey: "test", atWallMs })
     );
   }
 
   private update(): void {
     const { records, readiness, clock } = this.context;
-    for (const to of this.allDestinations) {
-      if (to.notifier.id() !== undefined) to.knownSinceMs ??= clock.monotonicMs();
+    for (const destination of this.allDestinations) {
+      if (destination.notifier.id() !== undefined) destination.knownSinceMs ??= clock.monotonicMs();
     }
 
     if (!readiness.isReady()) return;
 
     this.problems = {};
     const keys: string[] = [];
-    for (const to of this.allDestinations) {
-      const destinationId = to.notifier.id();
+    for (const destination of this.allDestinations) {
+      const destinationId = destination.notifier.id();
       if (destinationId === undefined) continue;
 
-      for (const job of to.jobs) {
-        const key = this.keyOf(to, job);
+      for (const job of destination.jobs) {
+        const key = this.keyOf(destination, job);
         keys.push(key);
-        if (clock.monotonicMs() < job.pollMs || job.pending?.state === "sending") continue;
+        if (clock.monotonicMs() < job.nextPollMs || job.pending?.state === "sending") continue;
 
-        job.pollMs = nextMultiple(clock.monotonicMs(), POLL_MS[job.type]);
-        this.poll(to, job, key, destinationId);
+        job.nextPollMs = nextMultiple(clock.monotonicMs(), POLL_MS[job.type]);
+        this.poll(destination, job, key, destinationId);
       }
     }
 
@@ -238,10 +241,12 @@ export class Announcer implements Service {
   }
 
   /** Updates a job's source, and sends its next message if this Pi is the announcer. */
-  private poll(to: Destination, job: Job, key: string, destinationId: string): void {
+  private poll(destination: Destination, job: Job, key: string, destinationId: string): void {
     const { records, clock } = this.context;
     const announcements = records.announcements(key);
     const nowMs = clock.monotonicMs();
+
+    // Delete this Pi's record once another record has superseded it.
     const ownRecord = announcements.find(({ by }) => by === records.self);
     if (ownRecord && !currentRecords(announcements).includes(ownRecord))
       records.deleteAnnouncement(key);
@@ -262,24 +267,28 @@ export class Announcer implements Service {
       return;
     }
 
-    const topics = JSON.stringify([key, news.begun, news.ended]);
-    if (job.pending?.topics !== topics) {
+    const messageKey = JSON.stringify([key, news.begun, news.ended]);
+    if (job.pending?.messageKey !== messageKey) {
       const atWallMs = Math.round(clock.wallMs());
-      job.pending = { topics, atWallMs, state: "waiting", failures: 0, nextMs: nowMs };
+      job.pending = { messageKey, atWallMs, state: "waiting", failures: 0, nextAttemptMs: nowMs };
     }
 
     const { pending, sentMs } = job;
+
+    // Only the attempts of the last minute count towards the rate limit.
     while ((sentMs[0] ?? nowMs) < nowMs - MINUTE_MS) sentMs.shift();
-    if (pending.state !== "waiting" || pending.nextMs > nowMs) return;
-    if (nowMs - (to.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
+
+    // Hold the message back until it is due, and while any of the limits applies.
+    if (pending.state !== "waiting" || pending.nextAttemptMs > nowMs) return;
+    if (nowMs - (destination.knownSinceMs ?? nowMs) < NEW_DESTINATION_MS) return;
     const isCutOff = (pending.cutOffUntilMs ?? nowMs) > nowMs;
     if (isCutOff && this.context.services.nodes.isInSmallerPart()) return;
     if (sentMs.length >= PER_MINUTE_MAX) return;
 
     sentMs.push(nowMs);
     pending.state = "sending";
-    void this.deliver(to, news.content, pending).then((delivery) => {
-      this.handleDelivery(to, job, pending, delivery);
+    void this.deliver(destination, news.content, pending).then((delivery) => {
+      this.handleDelivery(destination, job, pending, delivery);
       if (delivery.outcome === "delivered") this.record(key, news);
     });
   }
@@ -287,10 +296,10 @@ export class Announcer implements Service {
   private async deliver(
     { notifier, recipient }: Pick<Destination, "notifier" | "recipient">,
     content: () => Content | Promise<Content>,
-    { topics, atWallMs }: Pick<Pending, "topics" | "atWallMs">,
+    { messageKey, atWallMs }: Pick<Pending, "messageKey" | "atWallMs">,
   ): Promise<Delivery> {
     const { records, services } = this.context;
-    const id = `${records.idOf(topics)}-${atWallMs}`;
+    const id = `${records.idOf(messageKey)}-${atWallMs}`;
     const { id: node, name: nodeName } = services.node.view();
     try {
       return await notifier.send({ ...(await content()), id, node, nodeName, atWallMs, recipient });
@@ -300,28 +309,33 @@ export class Announcer implements Service {
   }
 
   /** Records the outcome of a delivery, and schedules a retry if it failed. */
-  private handleDelivery(to: Destination, job: Job, pending: Pending, delivery: Delivery): void {
+  private handleDelivery(
+    destination: Destination,
+    job: Job,
+    pending: Pending,
+    delivery: Delivery,
+  ): void {
     const { counters, random, services, clock } = this.context;
-    to.isUsed = true;
+    destination.isUsed = true;
     counters.add("watercooler_notifications_total", delivery.outcome);
 
     // Mark the message as sent, so that it isn't repeated even if the record can't be written.
     pending.state = delivery.outcome === "delivered" ? "sent" : "waiting";
-    if (delivery.outcome === "delivered") return to.attempts.succeed();
+    if (delivery.outcome === "delivered") return destination.attempts.succeed();
 
-    to.attempts.fail(delivery);
+    destination.attempts.fail(delivery);
     pending.failures += 1;
     const requestedDelayMs = delivery.outcome === "later" ? (delivery.afterMs ?? 0) : REFUSED_MS;
     const backoffMs = pauseMs(pending.failures, random.next());
-    pending.nextMs = clock.monotonicMs() + Math.max(requestedDelayMs, backoffMs);
+    pending.nextAttemptMs = clock.monotonicMs() + Math.max(requestedDelayMs, backoffMs);
 
-    const isSilent = delivery.outcome === "later" && !delivery.isAnswer;
+    const isUnanswered = delivery.outcome === "later" && !delivery.isAnswer;
     const isCutOff =
-      isSilent && pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();
+      isUnanswered && pending.failures >= CUT_OFF_FAILURES && services.nodes.isInSmallerPart();
     const canWait = job.type === "warning" || job.type === "report";
     if (isCutOff && canWait) pending.cutOffUntilMs = clock.monotonicMs() + CUT_OFF_MS;
     counters.warn(
-      `sending a notification to ${to.notifier.name} failed`,
+      `sending a notification to ${destination.notifier.name} failed`,
       englishOf(delivery.reason),
     );
   }

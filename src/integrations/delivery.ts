@@ -38,6 +38,8 @@ export const REFUSED_MS = 10 * MINUTE_MS;
 const FAILING_MS = MINUTE_MS;
 /** The longest pause that another system can ask for. */
 const AFTER_MS_MAX = 60 * MINUTE_MS;
+/** The HTTP statuses Request Timeout, Too Early and Too Many Requests. */
+const TEMPORARY_STATUSES: readonly number[] = [408, 425, 429];
 
 /**
  * Returns the delay before the next attempt, after a number of consecutive failures. `jitter` is a
@@ -45,6 +47,8 @@ const AFTER_MS_MAX = 60 * MINUTE_MS;
  */
 export function pauseMs(failures: number, jitter: number): Millis {
   const doubled = PAUSE_MS_MIN * 2 ** Math.min(Math.max(0, failures - 1), DOUBLINGS_MAX);
+
+  // Vary the delay by up to 25% in either direction.
   return Math.min(PAUSE_MS_MAX, doubled) * (0.75 + jitter / 2);
 }
 
@@ -60,20 +64,20 @@ export class Attempts {
   failures = 0;
   /** Whether the last attempt succeeded. It is false before the first attempt. */
   hasSucceeded = false;
-  private last: { readonly failure: Failure; readonly atMs: Millis } | undefined;
+  private lastFailure: { readonly failure: Failure; readonly atMs: Millis } | undefined;
   private failingSinceMs: Millis = 0;
 
   constructor(private readonly clock: Clock) {}
 
   succeed(): void {
     this.hasSucceeded = true;
-    this.last = undefined;
+    this.lastFailure = undefined;
     this.failures = 0;
   }
 
   /** Records a failure so that it is reported, without making another node take over. */
   note(failure: Failure): void {
-    this.last = { failure, atMs: this.clock.monotonicMs() };
+    this.lastFailure = { failure, atMs: this.clock.monotonicMs() };
   }
 
   fail(failure: Failure): void {
@@ -88,8 +92,11 @@ export class Attempts {
   /** Whether another node should take over. This expires, so that this node can try again. */
   isFailing(): boolean {
     const nowMs = this.clock.monotonicMs();
-    if (!this.last || this.failures === 0 || nowMs - this.last.atMs >= REFUSED_MS) return false;
-    return this.last.failure.outcome === "refused" || nowMs - this.failingSinceMs >= FAILING_MS;
+    if (!this.lastFailure || this.failures === 0 || nowMs - this.lastFailure.atMs >= REFUSED_MS)
+      return false;
+    return (
+      this.lastFailure.failure.outcome === "refused" || nowMs - this.failingSinceMs >= FAILING_MS
+    );
   }
 
   /**
@@ -97,7 +104,7 @@ export class Attempts {
    * while the node has work waiting, because otherwise no further attempt would clear it.
    */
   get reason(): Diagnosis | undefined {
-    return this.last?.failure.reason;
+    return this.lastFailure?.failure.reason;
   }
 
   /** Returns the status text `working`, followed by the last attempt's error if there is one. */
@@ -123,7 +130,7 @@ export function deliveryOf({ status, headers }: HttpReply): Delivery {
   const reason = `HTTP ${status}`;
   if (status >= 200 && status < 300) return { outcome: "delivered", answer: reason };
 
-  if (status !== 408 && status !== 425 && status !== 429 && status < 500) {
+  if (!TEMPORARY_STATUSES.includes(status) && status < 500) {
     return { outcome: "refused", reason };
   }
 

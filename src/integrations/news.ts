@@ -47,12 +47,15 @@ export function reportNews(context: IntegrationContext): NewsSource {
   };
 
   const next: NewsSource["next"] = (announced, nowMs) => {
+    // Forget the oldest reports. News without `content` updates the record, but sends nothing.
     if (announced.length > REPORTS_MAX)
       return { begun: [], ended: announced.slice(0, -REPORTS_MAX) };
 
+    // Wait until the clock has been set.
     const wallMs = officeWallMs(context);
     if (wallMs < CLOCK_SET_S * SECOND_MS) return undefined;
 
+    // `localMs` is already shifted to the office's time zone, so it is read as UTC.
     const localMs = localDate(office.zone(), wallMs).getTime();
     const { weekday, minute } = localTime("UTC", localMs);
     const dateOf = (day: number) => localTime("UTC", localMs + (day - weekday) * DAY_MS).date;
@@ -61,16 +64,18 @@ export function reportNews(context: IntegrationContext): NewsSource {
     // The other Pis may be behind a network partition, and may have sent the report. Give them a
     // day to come back with their record.
     const dueMs = REPORT_MS + (nodes.isInSmallerPart() ? DAY_MS : 0);
-    if (announced.includes(monday) || weekday * DAY_MS + minute * MINUTE_MS < dueMs)
-      return undefined;
+    const sinceMondayMs = weekday * DAY_MS + minute * MINUTE_MS;
+    if (announced.includes(monday) || sinceMondayMs < dueMs) return undefined;
 
-    // A new destination may belong to a new office, so skip the report of the past week.
+    // A new destination may belong to a new office, so mark the past week's report as sent. At the
+    // weekend, do the same for next Monday's report.
     if (announced.length === 0) {
       return { begun: weekday < SATURDAY ? [monday] : [monday, dateOf(7)], ended: [] };
     }
 
     // Wait a little, because after a power cut, the other Pis and the correct time arrive late.
-    if (nowMs - (due.update([monday], nowMs).get(monday) ?? nowMs) < LASTING_MS) return undefined;
+    const dueSinceMs = due.update([monday], nowMs).get(monday) ?? nowMs;
+    if (nowMs - dueSinceMs < LASTING_MS) return undefined;
     return { begun: [monday], ended: [], content };
   };
   return { next };

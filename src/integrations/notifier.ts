@@ -81,6 +81,7 @@ export function textOf({ room, roomName, text }: Content): string {
  * because a webhook can lead to any of them.
  */
 export function sanitiseLine(line: string): string {
+  // The second replacement adds a space, which gives `@ all`, `< b>` and `[text] (link)`.
   return visibleText(line)
     .replace(/\w+:\/\/\S+/g, "(address)")
     .replace(/[@<](?! )|\](?=\()/g, "$& ");

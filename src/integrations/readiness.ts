@@ -10,12 +10,14 @@ import type { MeshStatus } from "#office/nodes/mesh-status";
  * connected within 3.5 s.
  */
 const START_MS = 5 * SECOND_MS;
+/** How long a node waits for those records after its first connection. */
 const CONNECTED_MS = 3 * SECOND_MS;
 /** After this time, a node acts even without a neighbour. The others count as offline by then. */
 const ALONE_MS = 30 * SECOND_MS;
 
 export interface ReadinessContext {
   readonly clock: Clock;
+  /** `known` counts the office's nodes. A clone is a copy of another node, and never acts. */
   readonly records: { readonly isClone: boolean; readonly known: number };
   readonly services: {
     readonly status: Pick<MeshStatus, "view">;
@@ -36,8 +38,9 @@ export class Readiness {
   isReady(): boolean {
     const { records, services, clock } = this.context;
     const nowMs = clock.monotonicMs();
-    // Skip the view once a neighbour has connected, because its digest of all entries is expensive.
-    if (this.connectedMs === undefined && services.status.view().active.length > 0) {
+
+    // Stop checking after the first connection, because the status view is expensive to compute.
+    if (this.connectedMs === undefined && this.hasNeighbour()) {
       this.connectedMs = nowMs;
     }
 
@@ -45,11 +48,17 @@ export class Readiness {
 
     // A node that is away from the office, such as a laptop in a café, can still reach Slack. It
     // must not report that all Pis are offline.
-    if (records.known > 1 && services.networks.isAway()) {
-      return services.status.view().active.length > 0;
+    const hasOtherNodes = records.known > 1;
+    if (hasOtherNodes && services.networks.isAway()) {
+      return this.hasNeighbour();
     }
 
-    if (records.known < 2 || nowMs - this.startedMs >= ALONE_MS) return true;
+    if (!hasOtherNodes || nowMs - this.startedMs >= ALONE_MS) return true;
     return this.connectedMs !== undefined && nowMs - this.connectedMs >= CONNECTED_MS;
+  }
+
+  /** Whether this node is connected to at least one other node. */
+  private hasNeighbour(): boolean {
+    return this.context.services.status.view().active.length > 0;
   }
 }

@@ -1,6 +1,9 @@
 // Reads and writes the replicated records with which nodes divide the work of the integrations: the
 // systems that each node can reach, the topics that it has announced, and the chat questions that
 // it has claimed.
+//
+// A "system" is an outside service, such as Slack. Each node has a single row in `systemsTable`,
+// whose key is `ONLY`.
 
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -61,8 +64,8 @@ export class IntegrationRecords {
   /** Returns the nodes that this node considers online, including itself. */
   online(): readonly NodeId[] {
     const { replica, self, clock } = this.context;
-    const silent = new Set(silentNodes(replica, self, clock.monotonicMs()));
-    return [...replica.origins()].map(({ origin }) => origin).filter((id) => !silent.has(id));
+    const offline = new Set(silentNodes(replica, self, clock.monotonicMs()));
+    return [...replica.origins()].map(({ origin }) => origin).filter((id) => !offline.has(id));
   }
 
   /**

@@ -1,5 +1,8 @@
 // The tables with which Pis divide the work of the integrations, so that only one Pi does each
 // task. The IDs are hashes, so they reveal neither a question nor a destination's address.
+//
+// In a field such as `text(1, ID_LENGTH_MAX)`, the first argument is the field's number in the
+// encoded record, and the second is its maximum length or value.
 
 import { many, nested, optional, record, text, uint } from "#base/bytes/tlv";
 import { diagnosisField } from "#base/problems/diagnosis-schema";
@@ -50,7 +53,8 @@ export const announcedTable = singleWriterTable({
     topics: many(text(3, TOPIC_BYTES_MAX), TOPICS_BYTES_MAX / 2),
   }),
   durability: "durable",
-  // Copy the records of a Pi that is removed, or its announcements would all be sent again.
+  // Copy the records of a Pi that is removed, or its announcements would all be sent again. Skip
+  // deleted records, and those for which this Pi has a record of its own.
   kept: (replica, self, removed) =>
     removed.flatMap(({ key, value }) =>
       value === undefined || replica.get(self, key)?.entry.value ? [] : { key, value },

@@ -16,6 +16,10 @@ import {
 
 const JOBS = ["cooling", "heating"] as const;
 const MODE_FOR = { cooling: "cool", heating: "heat" } as const;
+/**
+ * Classifies the modes that a unit reports. In a "regulating" mode, the unit follows its setpoint.
+ * A "wrong" mode is one that our next command has to change.
+ */
 const MODES = new Map<string | undefined, ValveStatus["mode"]>([
   ["off", "off"],
   ["cool", "regulating"],
@@ -80,11 +84,14 @@ export function airConditioner(
 
   // Many boards advertise finer steps than their unit accepts. Unless we notice that and switch to
   // whole degrees, the command is repeated forever, and the unit beeps each time.
-  let roundings = 0;
+  let roundedCommandCount = 0;
   const reach = async (): Promise<ClimateEntity> => {
     const entity = await link.reach();
-    if ((activeSetpoint(entity) ?? 0) % 1 !== 0) roundings = 0;
-    return roundings < ROUNDINGS_MAX ? entity : { ...entity, scale: { ...entity.scale, step: 1 } };
+    const hasFractionalSetpoint = (activeSetpoint(entity) ?? 0) % 1 !== 0;
+    if (hasFractionalSetpoint) roundedCommandCount = 0;
+    return roundedCommandCount < ROUNDINGS_MAX
+      ? entity
+      : { ...entity, scale: { ...entity.scale, step: 1 } };
   };
 
   return {
@@ -98,7 +105,7 @@ export function airConditioner(
         throw new DiagnosisError(diagnose("unit-cannot-heat"));
       }
       await entity.send(buildCommand(entity, job, degC));
-      if (isRounded(entity, degC)) roundings++;
+      if (isRounded(entity, degC)) roundedCommandCount++;
     },
     turnOff: async () => (await link.reach()).send({ mode: "off", setpoints: [] }),
     close: async () => link.close(),
@@ -153,17 +160,20 @@ function isDoing(entity: ClimateEntity, job: ClimateJob): boolean | undefined {
 function buildCommand(entity: ClimateEntity, job: ClimateJob, wanted: number): UnitCommand {
   const { scale, setpoints, hasRange } = entity;
   const degC = nearestSetpoint(scale, wanted);
-  const mode = entity.mode === MODE_FOR[job] ? undefined : { mode: MODE_FOR[job] };
-  if (mode && reportedSetpoint(setpoints[job]) === degC) return { ...mode, setpoints: [] };
+  const modeChange = entity.mode === MODE_FOR[job] ? undefined : { mode: MODE_FOR[job] };
+  if (modeChange && reportedSetpoint(setpoints[job]) === degC)
+    return { ...modeChange, setpoints: [] };
 
-  // If the other job's setpoint would be too close, move it out of the way first.
+  // If the other job's setpoint would be too close, move it out of the way first. The heating
+  // setpoint moves down, and the cooling setpoint moves up.
   const requested = [job, allowedSetpoint(scale, degC)] as const;
   const otherJob = job === "cooling" ? "heating" : "cooling";
-  const side = job === "cooling" ? -1 : 1;
-  const isInTheWay = hasRange && side * (Number(setpoints[otherJob]) - degC) < RANGE_MIN;
+  const direction = job === "cooling" ? -1 : 1;
+  const gapDegC = direction * (Number(setpoints[otherJob]) - degC);
+  const isInTheWay = hasRange && gapDegC < RANGE_MIN;
   const movedAside = [
     otherJob,
-    allowedSetpoint(scale, degC + side * Math.ceil(RANGE_MIN)),
+    allowedSetpoint(scale, degC + direction * Math.ceil(RANGE_MIN)),
   ] as const;
-  return { ...mode, setpoints: isInTheWay ? [movedAside, requested] : [requested] };
+  return { ...modeChange, setpoints: isInTheWay ? [movedAside, requested] : [requested] };
 }

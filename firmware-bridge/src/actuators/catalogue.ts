@@ -99,6 +99,7 @@ interface SafetyLimits {
 }
 
 type SafetyLimitKey = "max_run_time" | "min_run_time" | "min_off_time";
+/** An actuator's settings after `completeActuator` has filled in its safety limits. */
 export type CompletedActuator<T> = Omit<T, SafetyLimitKey> &
   SafetyLimits & {
     /** The id of the device. */
@@ -185,6 +186,7 @@ const plugSettings = {
   username: withDefault(text(1), "admin", "The username, if the device requires a login."),
 };
 
+/** Returns the parts of a catalogue entry that all ESPHome actuators share. */
 function esphomeEntity(kind: ActuatorKind, example: string) {
   const entity = v.pipe(
     text(1),
@@ -198,11 +200,11 @@ function esphomeEntity(kind: ActuatorKind, example: string) {
   return { isInNetwork: true as const, settings: { ...lanSettings, entity }, discoverable };
 }
 
-const PASSWORD_IN_URL =
+const OFF_URL_HELP =
   "The URL that switches the device off. If either URL needs a password or key, write " +
   "`{password}` in its place and set the device's password. Unlike the URLs, the " +
   "password is never shown or exported.";
-const SECONDS =
+const AUTO_OFF_HELP =
   "If the device has an auto-off timer, write `{seconds}` in place of the duration. " +
   "The device will then switch itself off if its Pi fails.";
 
@@ -297,9 +299,9 @@ export const ACTUATOR_PLATFORMS = {
     settings: {
       on_url: v.pipe(
         httpUrl("http://192.168.1.51/on?for={seconds}"),
-        v.description(`The URL that switches the device on. ${SECONDS}`),
+        v.description(`The URL that switches the device on. ${AUTO_OFF_HELP}`),
       ),
-      off_url: v.pipe(httpUrl("http://192.168.1.51/off"), v.description(PASSWORD_IN_URL)),
+      off_url: v.pipe(httpUrl("http://192.168.1.51/off"), v.description(OFF_URL_HELP)),
       expect: optional(
         text(1),
         "Text that the device's response must contain. If the text is missing, the request " +
@@ -321,7 +323,11 @@ export const ACTUATOR_PLATFORMS = {
         v.description("The topic to send commands to."),
         v.examples(["zigbee2mqtt/heater/set"]),
       ),
-      on_text: withDefault(text(1), "ON", `The message that switches the device on. ${SECONDS}`),
+      on_text: withDefault(
+        text(1),
+        "ON",
+        `The message that switches the device on. ${AUTO_OFF_HELP}`,
+      ),
       off_text: withDefault(text(1), "OFF", "The message that switches the device off."),
       state_topic: optional(
         mqttTopicName,

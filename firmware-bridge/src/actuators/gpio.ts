@@ -61,6 +61,7 @@ export class GpioActuator implements ActuatorDriver {
   }
 
   private levelOf(state: Switched): LineLevel {
-    return (state === "on") === this.config.inverted ? 0 : 1;
+    if (this.config.inverted) return state === "on" ? 0 : 1;
+    return state === "on" ? 1 : 0;
   }
 }

@@ -15,7 +15,10 @@ const TOLERANCE = 0.25;
 /** A space of this many microseconds ends a frame. Frames repeat while a button is held. */
 const GAP_MIN = 5_000;
 
-/** Returns a recording's alternating pulses and spaces in microseconds, ending with a pulse. */
+/**
+ * Returns a recording's alternating pulses and spaces in microseconds, without a final space. For
+ * example, `+9000 -4500 +560 -20000` becomes `[9000, 4500, 560]`.
+ */
 export function parseRecording(recording: string): readonly number[] {
   return (recording.replace(/ -\d+$/, "").match(/\d+/g) ?? []).map(Number);
 }
@@ -30,6 +33,8 @@ export function isSameButton(first: string, second: string): boolean {
 
   const recordings = [parseRecording(first), parseRecording(second)];
   const [shorter = [], longer = []] = recordings.sort((left, right) => left.length - right.length);
+
+  // Where the shorter recording ends, the longer one must either end too or start another frame.
   const endsAtGap = (longer[shorter.length] ?? GAP_MIN) >= GAP_MIN;
   return endsAtGap && shorter.every((length, index) => isClose(length, longer[index] ?? 0));
 }
@@ -50,6 +55,7 @@ export function codesTooLong(settings: unknown, excessBytes: number): InputMista
   return { place: ["on_code"], detail, ...reason("long-codes", { length, max }) };
 }
 
+/** Removes differences in case and leading zeros, so that `nec:0x00BF` becomes `nec:bf`. */
 function normaliseScancode(scancode: string): string {
   return scancode.toLowerCase().replace(/:0x0*/, ":");
 }

@@ -51,6 +51,8 @@ function parseStateWord(
   const normalise = (text: string) => text.trim().toLowerCase();
   const isOn = normalise(word) === normalise(deviceWords.on);
   const isOff = normalise(word) === normalise(deviceWords.off);
+
+  // If the word matches neither or both of the device's words, try the common words.
   if (isOn === isOff) return parseOnOff(normalise(word)) ?? "other";
   return isOn ? "on" : "off";
 }
@@ -59,6 +61,8 @@ function parseStateWord(
 function flattenFields(text: string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const objects = [parseJson(text)];
+
+  // Nested objects are appended to the list, so this loop visits them after their parents.
   for (const object of objects) {
     for (const [name, value] of Object.entries(mappingOf(object))) {
       if (IGNORED_FIELDS.includes(name)) continue;

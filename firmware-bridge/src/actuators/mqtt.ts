@@ -26,6 +26,7 @@ export class MqttActuator implements ActuatorDriver {
   readonly hasTimer: boolean;
   readonly read?: () => Promise<ActuatorStatus | undefined>;
   private readonly broker: DeviceBroker;
+  /** The last reported state. "other" means that it was neither on nor off. */
   private reported: Switched | "other" | undefined;
   private hasReportedSinceCommand = true;
 
@@ -34,10 +35,15 @@ export class MqttActuator implements ActuatorDriver {
     { openBroker }: Pick<ActuatorDeps, "openBroker">,
   ) {
     const { safe, on_text, off_text, state_topic: topic } = config;
+
+    // The device has a timer if the command that leaves the safe state contains `{seconds}`.
     this.hasTimer = hasSeconds(safe === "off" ? on_text : off_text);
     this.broker = openBroker({
       topics: () => new Set(topic ? [topic] : []),
-      hear: (message) => (!message || message.topic === topic) && this.handleReport(message?.text),
+      hear: (message) => {
+        // A call without a message means that the connection was lost.
+        if (!message || message.topic === topic) this.handleReport(message?.text);
+      },
     });
     if (!topic) return;
 

@@ -13,6 +13,8 @@ export interface SetpointScale {
 
 /** The range of plausible setpoints, in °C. */
 const PLAUSIBLE_SETPOINT = { min: 1, max: 50 };
+/** The range of a device that doesn't state its own, in °C. */
+const DEFAULT_RANGE = { min: 7, max: 35 };
 
 /**
  * Returns the closest setpoint that a device accepts, in the device's own unit. The default range
@@ -21,7 +23,11 @@ const PLAUSIBLE_SETPOINT = { min: 1, max: 50 };
 export function allowedSetpoint({ unit, min, max, step }: SetpointScale, degC: number): number {
   const inUnit = (value: number) => (unit === "F" ? value * 1.8 + 32 : value);
   const stepped = Math.round(inUnit(degC) / (step || 1)) * (step || 1);
-  return rounded(Math.min(Math.max(stepped, min ?? inUnit(7)), max ?? inUnit(35)), 2);
+  const clamped = Math.min(
+    Math.max(stepped, min ?? inUnit(DEFAULT_RANGE.min)),
+    max ?? inUnit(DEFAULT_RANGE.max),
+  );
+  return rounded(clamped, 2);
 }
 
 /** Converts a value from the device's unit to °C. Returns NaN if the unit is unknown. */

@@ -107,6 +107,7 @@ class DigestLogin {
 
   /** Returns the `Authorization` header for the next `POST /rpc`. The user is always "admin". */
   next(): string {
+    // A challenge looks like `Digest qop="auth", realm="shellyplus1-a8032a", nonce="60dc59c6"`.
     const [realm = "", nonce = "", opaque] = ["realm", "nonce", "opaque"].map(
       (name) => new RegExp(`\\b${name}="?([^",]*)`).exec(this.challenge)?.[1],
     );
@@ -122,7 +123,8 @@ class DigestLogin {
     const opaqueField = opaque === undefined ? "" : `, opaque="${opaque}"`;
     return (
       `Digest username="admin", realm="${realm}", nonce="${nonce}", uri="/rpc", ` +
-      `algorithm=SHA-256, qop=auth, nc=${count}, cnonce="${cnonce}", response="${response}"${opaqueField}`
+      `algorithm=SHA-256, qop=auth, nc=${count}, cnonce="${cnonce}", ` +
+      `response="${response}"${opaqueField}`
     );
   }
 }

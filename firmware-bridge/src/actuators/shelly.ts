@@ -20,7 +20,7 @@ import { addressTakenError, missingRelayError, type PlugConfig, reportedMac } fr
 import { ShellyClient } from "./shelly-client.ts";
 
 /** How often the plug's settings are read. */
-const SETTINGS_MS = 60 * SECOND_MS;
+const SETTINGS_INTERVAL_MS = 60 * SECOND_MS;
 const WATT_MINUTES_PER_KWH = 60_000;
 
 /** Maps a relay's `source` to the cause of its last change. Other values mean a network command. */
@@ -31,12 +31,16 @@ const CAUSES = new Map<string, ActuatorStatus["cause"]>([
   ["switch", "button"],
   ["input", "button"],
 ]);
-const FAULTS = new Map([
+/**
+ * Our names for the errors that make a plug "trip", which means switching off to protect itself.
+ */
+const TRIP_REASONS = new Map([
   ["overpower", "overload"],
   ["overcurrent", "overload"],
   ["overtemp", "overheating"],
 ]);
 
+/** An optional number. An invalid value is treated as missing. */
 const number = v.fallback(v.optional(v.number()), undefined);
 const source = v.optional(v.string());
 const gen1RelaySchema = v.object({
@@ -82,6 +86,7 @@ export class ShellyActuator implements ActuatorDriver {
   }
 
   async read(): Promise<ActuatorStatus> {
+    // `gen` is the generation, which a Gen1 plug leaves out.
     const { mac, gen } = await this.shelly.identify();
     const status = await (gen ? this.readGen2() : this.readGen1());
     // The IP address may have been given to another plug between the two requests.
@@ -91,7 +96,7 @@ export class ShellyActuator implements ActuatorDriver {
     if (nowMs >= this.powerOnSetting.validUntilMs) {
       this.powerOnSetting = {
         state: await this.readPowerOnState(gen),
-        validUntilMs: nowMs + SETTINGS_MS,
+        validUntilMs: nowMs + SETTINGS_INTERVAL_MS,
       };
     }
 
@@ -116,7 +121,9 @@ export class ShellyActuator implements ActuatorDriver {
 
     const timer = seconds === undefined ? "" : `&timer=${seconds}`;
     const relay = await this.shelly.get(`/relay/${id}?turn=${state}${timer}`, gen1RelaySchema);
-    if (timer !== "" && relay.ison === (state === "on") && !relay.has_timer) {
+    const shouldBeOn = state === "on";
+    const hasSwitched = relay.ison === shouldBeOn;
+    if (timer !== "" && hasSwitched && !relay.has_timer) {
       throw new DiagnosisError(diagnose("plug-no-timer"));
     }
   }
@@ -162,7 +169,7 @@ export class ShellyActuator implements ActuatorDriver {
       uptimeMs: sys.uptime * SECOND_MS,
       cause: relay.source ? (CAUSES.get(relay.source) ?? "command") : undefined,
       timerLeftMs: elapsedS < lengthS ? Math.round((lengthS - elapsedS) * SECOND_MS) : undefined,
-      tripped: relay.output || !trip ? undefined : (FAULTS.get(trip) ?? trip),
+      tripped: relay.output || !trip ? undefined : (TRIP_REASONS.get(trip) ?? trip),
       powerW: relay.apower,
       energyKwh: relay.aenergy?.total && relay.aenergy.total / 1_000,
     };

@@ -34,7 +34,7 @@ const TENTHS_MAX = 111;
 const SECONDS_OFFSET = 100;
 const PULSE_MAX = 64_900;
 /** How long the plug stays on after someone presses its button, unless a Pi renews the timer. */
-const PRESS_MS = 2 * MINUTE_MS;
+const BUTTON_RUN_MS = 2 * MINUTE_MS;
 /** With this `PowerOnState`, the timer switches on instead of off. */
 const INVERTED_TIMER = 5;
 
@@ -66,7 +66,7 @@ export class TasmotaActuator implements ActuatorDriver {
   }
 
   async read(): Promise<ActuatorStatus> {
-    const { isInverted: _, ...status } = await this.identify();
+    const { isTimerInverted: _, ...status } = await this.identify();
     if (status.state === "off") return { ...status, tripped: await this.detectOverload() };
 
     this.loadW = status.powerW ?? 0;
@@ -78,22 +78,23 @@ export class TasmotaActuator implements ActuatorDriver {
   }
 
   async switch(state: Switched, forMs: Millis): Promise<void> {
-    const { isInverted } = await this.identify();
-    const power = () => this.command(`Power${this.config.channel + 1} ${state}`, v.unknown());
+    const { isTimerInverted } = await this.identify();
+    const sendPowerCommand = () =>
+      this.command(`Power${this.config.channel + 1} ${state}`, v.unknown());
     if (state === "off") {
-      await power();
+      await sendPowerCommand();
       this.loadW = 0;
     }
 
     if (this.hasTimer) {
-      if (isInverted) throw new DiagnosisError(diagnose("plug-timer-inverted"));
+      if (isTimerInverted) throw new DiagnosisError(diagnose("plug-timer-inverted"));
       // Set the timer before switching on, so that the plug is never on without a timer.
-      const pulse = toPulseTime(wholeSeconds(state === "on" ? forMs : PRESS_MS));
-      const { Set: set } = (await this.pulseTime(` ${pulse}`)) ?? {};
-      if (set !== pulse) throw new DiagnosisError(diagnose("plug-no-timer"));
+      const pulse = toPulseTime(wholeSeconds(state === "on" ? forMs : BUTTON_RUN_MS));
+      const { Set: confirmedPulse } = (await this.pulseTime(` ${pulse}`)) ?? {};
+      if (confirmedPulse !== pulse) throw new DiagnosisError(diagnose("plug-no-timer"));
     }
 
-    if (state === "on") await power();
+    if (state === "on") await sendPowerCommand();
   }
 
   async close(): Promise<void> {}
@@ -135,7 +136,8 @@ export class TasmotaActuator implements ActuatorDriver {
       const { Power, Total } = StatusSNS?.ENERGY ?? {};
       const watts = [Power].flat()[channel];
       // Ignore a total that several meters share, because it doesn't belong to a single relay.
-      const total = Array.isArray(Power) === Array.isArray(Total) && [Total].flat()[channel];
+      const hasOwnTotal = Array.isArray(Power) === Array.isArray(Total);
+      const total = hasOwnTotal ? [Total].flat()[channel] : undefined;
 
       return {
         mac: StatusNET.Mac,
@@ -143,7 +145,7 @@ export class TasmotaActuator implements ActuatorDriver {
         uptimeMs: StatusSTS.UptimeSec && StatusSTS.UptimeSec * SECOND_MS,
         powerW: typeof watts === "number" ? watts : undefined,
         energyKwh: typeof total === "number" ? total : undefined,
-        isInverted: Status.PowerOnState === INVERTED_TIMER,
+        isTimerInverted: Status.PowerOnState === INVERTED_TIMER,
       };
     });
   }

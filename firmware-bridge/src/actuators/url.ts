@@ -23,6 +23,8 @@ export class UrlActuator implements ActuatorDriver {
 
   constructor(private readonly config: UrlActuatorConfig) {
     const { safe, on_url, off_url } = config;
+
+    // The device has a timer if the URL that leaves the safe state contains `{seconds}`.
     this.hasTimer = hasSeconds(safe === "off" ? on_url : off_url);
   }
 

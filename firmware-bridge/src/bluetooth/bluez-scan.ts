@@ -3,6 +3,9 @@
 // We scan passively by registering "advertisement monitors", which are lists of byte patterns.
 // BlueZ calls us over D-Bus whenever a packet matches. Each scan has its own D-Bus connection, and
 // closing that connection ends the scan. See docs/internals/devices.md for the quirks of BlueZ.
+//
+// In D-Bus, a "member" is a method or a signal, and a "signature" lists the types of its arguments.
+// For example, `s` is a string, `b` a boolean, `o` an object path, and `a{sv}` a dictionary.
 
 import { isDeepStrictEqual } from "node:util";
 import type { BusMessage } from "@homebridge/dbus-native";
@@ -26,6 +29,7 @@ const PATTERNS_MAX = 7;
 /** These limits protect against a flood of packets with forged addresses. */
 const SENDERS_MAX = 512;
 const PENDING_LOOKUPS_MAX = 32;
+/** Matches the long form of a 16-bit UUID, and captures its four digits, such as `fcd2`. */
 const SHORT_UUID = /^0000([0-9a-f]{4})-0000-1000-8000-00805f9b34fb$/;
 /**
  * The filter for active scans. Its pattern deliberately matches no device name, so that BlueZ only
@@ -60,9 +64,10 @@ export class BluezScan {
   /** The paths of new senders whose properties we are fetching. */
   private readonly pendingLookups = new Set<string>();
   /** The unique D-Bus name of BlueZ. Messages from other programs are ignored. */
-  private owner: string | undefined;
+  private bluezBusName: string | undefined;
   /** The D-Bus path of the adapter that `check` has chosen. */
   adapter = "";
+  /** Resolves the promise that `start` is waiting for. */
   private activate = () => {};
 
   constructor(
@@ -77,7 +82,7 @@ export class BluezScan {
   async check(): Promise<void> {
     await this.bus.subscribe(`sender='${DAEMON}',member='NameOwnerChanged',arg0='${BLUEZ}'`);
     const { sender, body } = await this.call("/", OBJECTS, "GetManagedObjects");
-    this.owner = sender;
+    this.bluezBusName = sender;
 
     const powered = v
       .parse(objectsSchema, body?.[0])
@@ -127,21 +132,28 @@ export class BluezScan {
 
   /** Handles a D-Bus message. Ends the scan if BlueZ exits, releases us or loses the adapter. */
   private receive(message: BusMessage): void {
-    const { sender, member, path = "", body: [first, second] = [] } = message;
-    if (this.owner === undefined) return;
-    if (sender === DAEMON && first === BLUEZ && second === this.owner) this.bus.close();
-    if (sender !== this.owner) return;
+    const { sender, member, path = "", body: [firstArgument, secondArgument] = [] } = message;
+    if (this.bluezBusName === undefined) return;
 
+    // When a program exits, the bus sends its public name and its former unique name.
+    const hasBluezExited =
+      sender === DAEMON && firstArgument === BLUEZ && secondArgument === this.bluezBusName;
+    if (hasBluezExited) this.bus.close();
+    if (sender !== this.bluezBusName) return;
+
+    // The arguments of `PropertiesChanged` are an interface and its changed properties. The first
+    // argument of `DeviceFound` and `InterfacesRemoved` is an object's path.
     if (member === "GetManagedObjects") this.bus.reply(message, describeMonitors());
     else if (member === "Activate") this.activate();
-    else if (member === "DeviceFound") this.onPacket(String(first));
-    else if (member === "PropertiesChanged" && first === DEVICE) this.onChange(path, second);
+    else if (member === "DeviceFound") this.onPacket(String(firstArgument));
+    else if (member === "PropertiesChanged" && firstArgument === DEVICE)
+      this.onChange(path, secondArgument);
     else if (member === "PropertiesChanged" && path === this.adapter) {
-      if (v.parse(variants, second).Powered === false) this.bus.close();
+      if (v.parse(variants, secondArgument).Powered === false) this.bus.close();
     } else if (member === "Release") this.bus.close();
     else if (member === "InterfacesRemoved") {
-      this.senders.delete(String(first));
-      if (first === this.adapter) this.bus.close();
+      this.senders.delete(String(firstArgument));
+      if (firstArgument === this.adapter) this.bus.close();
     }
   }
 

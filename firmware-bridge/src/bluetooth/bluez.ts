@@ -1,5 +1,7 @@
 // The Bluetooth radio of a real Pi. It keeps a `BluezScan` running for as long as there are
 // listeners, and restarts the scan if it fails or stops receiving packets.
+//
+// A scan normally only listens. During an "active window", it also asks the senders for more data.
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { CodedDiagnosis } from "#base/problems/diagnosis";
@@ -33,16 +35,19 @@ const SILENT_SCANS_UNTIL_RESET = 2;
 export class BluezRadio implements Radio {
   private readonly listeners = new Set<RadioListener>();
   /** One timer cancellation for each running `scanActively` window. Windows can overlap. */
-  private readonly windows = new Set<() => void>();
-  private windowMs: Millis | undefined;
+  private readonly activeWindows = new Set<() => void>();
+  /** The length of the last active window that was requested. */
+  private activeWindowMs: Millis | undefined;
   private scan: BluezScan | undefined;
   private problem: CodedDiagnosis | undefined;
   private isStarting = false;
+  /** How many intervals of `REPEAT_MS` have passed without a packet in this scan. */
   private silentRepeats = 0;
   /** The number of silent scans since the last packet. Undefined until a sensor is heard. */
   private silentScans: number | undefined;
   /** The D-Bus path of an adapter that has to be turned off and on before the next scan. */
   private adapterToReset: string | undefined;
+  /** Cancels the next retry or the next check for silence. */
   private cancel = () => {};
 
   constructor(
@@ -65,28 +70,28 @@ export class BluezRadio implements Radio {
       if (!this.listeners.delete(listener) || this.listeners.size > 0) return;
       this.endScan();
       this.problem = undefined;
-      this.windowMs = undefined;
+      this.activeWindowMs = undefined;
       this.silentScans = undefined;
     };
   }
 
   scanActively(forMs: Millis): void {
     if (this.listeners.size === 0) return;
-    this.windowMs = forMs;
+    this.activeWindowMs = forMs;
     if (this.scan === undefined) return;
 
-    if (this.windows.size === 0) this.scan.discovery("StartDiscovery");
+    if (this.activeWindows.size === 0) this.scan.discovery("StartDiscovery");
     const cancel = this.timers.set(forMs, () => {
-      this.windows.delete(cancel);
-      if (this.windows.size === 0) this.scan?.discovery("StopDiscovery");
+      this.activeWindows.delete(cancel);
+      if (this.activeWindows.size === 0) this.scan?.discovery("StopDiscovery");
     });
-    this.windows.add(cancel);
+    this.activeWindows.add(cancel);
   }
 
   /** Returns advice if this machine can't scan, or undefined if it can. Doesn't start a scan. */
   async examine(): Promise<string | undefined> {
     const scan = await this.open((opened) => opened.check());
-    if ("code" in scan) return scan.text;
+    if (isProblem(scan)) return scan.text;
     scan.bus.close();
   }
 
@@ -95,7 +100,7 @@ export class BluezRadio implements Radio {
     this.isStarting = true;
     const scan = await this.openScan();
     this.isStarting = false;
-    if ("code" in scan) return this.retry(scan);
+    if (isProblem(scan)) return this.retry(scan);
     if (this.listeners.size === 0) return scan.bus.close();
 
     this.scan = scan;
@@ -103,7 +108,7 @@ export class BluezRadio implements Radio {
     this.silentRepeats = 0;
     this.watchForSilence();
     // Repeat the last active scan, because BlueZ may have forgotten the scan responses.
-    if (this.windowMs !== undefined) this.scanActively(this.windowMs);
+    if (this.activeWindowMs !== undefined) this.scanActively(this.activeWindowMs);
 
     await scan.bus.ended;
     if (this.scan === scan) this.retry();
@@ -116,7 +121,7 @@ export class BluezRadio implements Radio {
 
     const scan = await this.open((opened) => opened.start());
     // We turned the adapter off ourselves, so the next attempt has to try to turn it on again.
-    const isStillOff = adapter !== undefined && "code" in scan && scan.code === "bluetooth-off";
+    const isStillOff = adapter !== undefined && isProblem(scan) && scan.code === "bluetooth-off";
     if (isStillOff) return diagnose("bluetooth-hangs");
 
     this.adapterToReset = undefined;
@@ -127,7 +132,7 @@ export class BluezRadio implements Radio {
   private async reset(adapter: string): Promise<void> {
     for (const power of ["off", "on"] as const) {
       const result = await this.open((opened) => opened.setPower(adapter, power));
-      if ("bus" in result) result.bus.close();
+      if (!isProblem(result)) result.bus.close();
     }
   }
 
@@ -174,11 +179,15 @@ export class BluezRadio implements Radio {
   }
 
   private endScan(): void {
-    for (const cancel of [this.cancel, ...this.windows]) cancel();
-    this.windows.clear();
+    for (const cancel of [this.cancel, ...this.activeWindows]) cancel();
+    this.activeWindows.clear();
     this.scan?.bus.close();
     this.scan = undefined;
   }
+}
+
+function isProblem(result: BluezScan | CodedDiagnosis): result is CodedDiagnosis {
+  return "code" in result;
 }
 
 /** Throws unless the machine has a Bluetooth adapter that isn't blocked by rfkill. */
@@ -187,6 +196,7 @@ async function requireAdapter(files: SensorFiles): Promise<void> {
   if (adapters.length === 0) throw new FaultError(deviceFault(diagnose("bluetooth-missing")));
 
   for (const folder of adapters.map((name) => `${ADAPTERS}/${name}`)) {
+    // rfkill is the Linux switch that turns radios off. Its state is 1 while a radio is allowed.
     const rfkill = (await files.list(folder)).find((name) => name.startsWith("rfkill"));
     if (rfkill === undefined || (await files.read(`${folder}/${rfkill}/state`)) === "1") return;
   }

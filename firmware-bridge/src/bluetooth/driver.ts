@@ -1,5 +1,9 @@
 // The driver for Bluetooth sensors. It receives one device's decoded advertisements from the shared
 // scanner, discards forged and replayed packets, and passes the measurements on.
+//
+// Encrypted packets have an increasing counter. A packet with a lower counter is either a replay,
+// or comes from a device that has restarted. "Ambient" kinds describe a room's air, light and
+// sound.
 
 import { isDeepStrictEqual } from "node:util";
 import { diagnose } from "#base/problems/diagnoses";
@@ -27,7 +31,7 @@ const RESTART_MS_MIN = 45 * SECOND_MS;
 /**
  * Some devices restart at a random count. A replayed packet this far behind would be months old.
  */
-const RECORDED_MAX = 1_000_000;
+const REPLAY_DISTANCE_MAX = 1_000_000;
 
 const KEY_PATTERN = /^[0-9a-f]{32}$/i;
 const FAULTS: Readonly<Record<NonNullable<Decoded["problem"]>, Fault>> = {
@@ -58,12 +62,13 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
   if (radio === undefined) throw new DiagnosisError(diagnose("bluetooth-missing"));
 
   const scanner = scannerOf(radio, deps);
-  const digits = config.password?.replace(/[\s:-]/g, "");
-  const key = digits === undefined ? undefined : Buffer.from(digits, "hex");
+  const keyHex = config.password?.replace(/[\s:-]/g, "");
+  const key = keyHex === undefined ? undefined : Buffer.from(keyHex, "hex");
 
-  let last: (Decoded & { readonly heardMs: Millis }) | undefined;
-  let previous: Decoded["values"] | undefined;
-  const silenceMs = () => SILENCE_MS.bluetooth[last?.sendsOnlyChanges ? "changes" : config.sends];
+  let lastAccepted: (Decoded & { readonly heardMs: Millis }) | undefined;
+  let previousValues: Decoded["values"] | undefined;
+  const silenceMs = () =>
+    SILENCE_MS.bluetooth[lastAccepted?.sendsOnlyChanges ? "changes" : config.sends];
 
   /** All ambient channels seen so far, because a sender may spread them over several packets. */
   const known = new Map<string, NamedChannel>();
@@ -87,14 +92,16 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
 
   /** Anyone can send an invalid or replayed packet, which must not disturb a device with a key. */
   function isForged({ problem, counter = 0 }: Decoded): boolean {
-    if (key === undefined || last === undefined) return false;
-    const quietMs = deps.clock.monotonicMs() - last.heardMs;
+    if (key === undefined || lastAccepted === undefined) return false;
+    const quietMs = deps.clock.monotonicMs() - lastAccepted.heardMs;
     if (quietMs > silenceMs()) return false;
 
-    const newest = last.counter ?? 0;
-    const isEarly = counter < Math.min(RESTART_COUNTER_MAX, newest / 2);
-    const hasRestarted = quietMs > RESTART_MS_MIN && (isEarly || newest - counter > RECORDED_MAX);
-    return problem !== undefined || (counter < newest && !hasRestarted);
+    const lastCounter = lastAccepted.counter ?? 0;
+    const isCounterNearZero = counter < Math.min(RESTART_COUNTER_MAX, lastCounter / 2);
+    const hasRestarted =
+      quietMs > RESTART_MS_MIN &&
+      (isCounterNearZero || lastCounter - counter > REPLAY_DISTANCE_MAX);
+    return problem !== undefined || (counter < lastCounter && !hasRestarted);
   }
 
   function hear(reception: Reception, decoded: Decoded, signal: number | undefined): void {
@@ -103,11 +110,11 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
     if (problem !== undefined) return reception.fail(FAULTS[problem]);
 
     // Between active scans, BlueZ adds the last scan response to each packet, however old it is.
-    const mayBeOld = needsScanResponse && isDeepStrictEqual(values, previous ?? values);
-    previous = values;
+    const mayBeOld = needsScanResponse && isDeepStrictEqual(values, previousValues ?? values);
+    previousValues = values;
     if (mayBeOld && !scanner.isActive) return;
 
-    last = { ...decoded, heardMs: deps.clock.monotonicMs() };
+    lastAccepted = { ...decoded, heardMs: deps.clock.monotonicMs() };
     reception.hear({ values: keepChosenChannels(values), battery, signal });
   }
 
@@ -119,7 +126,7 @@ export function bluetoothDriver(config: BluetoothConfig, deps: PlatformDeps): Wi
       radio.isSilentAfterReset ? deviceFault(diagnose("bluetooth-silent")) : undefined,
     choices: () => channels?.choices,
     listen(reception) {
-      if (digits !== undefined && !KEY_PATTERN.test(digits)) {
+      if (keyHex !== undefined && !KEY_PATTERN.test(keyHex)) {
         reception.fail(FAULTS["wrong-key"]);
         return () => {};
       }

@@ -32,7 +32,10 @@ const REPLY = 2;
 const ERROR = 3;
 export const DAEMON = "org.freedesktop.DBus";
 
-/** Parses a D-Bus dictionary of variants (values with a type tag) into a plain object. */
+/**
+ * Parses a D-Bus dictionary of variants (values with a type tag) into a plain object. For example,
+ * `[["Powered", [type, [true]]]]` becomes `{ Powered: true }`.
+ */
 export const variants = v.pipe(
   v.array(
     v.tuple([v.union([v.string(), v.number()]), v.tuple([v.unknown(), v.array(v.unknown())])]),
@@ -47,6 +50,7 @@ export class SystemBus {
   /** Resolves when the connection has ended, for any reason. */
   readonly ended: Promise<void>;
   private readonly connection: ReturnType<typeof createConnection>;
+  /** The callbacks of unanswered calls, by serial number. An empty reply makes a call fail. */
   private readonly waiting = new Map<number, (reply: BusMessage) => void>();
   private serial = 0;
 

@@ -46,6 +46,7 @@ export async function i2cBuses(files: SensorFiles): Promise<readonly I2cBusInfo[
 
 /** The boot configuration in Raspberry Pi OS 12 and later, followed by its older location. */
 const BOOT_CONFIGS = ["/boot/firmware/config.txt", "/boot/config.txt"];
+/** Matches a line of config.txt that turns I2C on, such as `dtparam=i2c_arm=on`. */
 const BUS_ON = /^\s*dtparam=(?:[^#]*,)?i2c(?:_arm|1)?(?:=on)?\s*(?:,|#|$)/m;
 
 /**
@@ -77,17 +78,18 @@ export function removeMultiplexerDuplicates<C extends { readonly address: number
   buses: readonly I2cBusInfo[],
   chips: ReadonlyMap<number, readonly C[]>,
 ): ReadonlyMap<number, readonly C[]> {
-  const has = (bus: number, address: number) =>
+  const respondsOn = (bus: number, address: number) =>
     chips.get(bus)?.some((chip) => chip.address === address) === true;
   const channelsOf = (bus: number) => buses.filter(({ parent }) => parent === bus);
   /** Whether the chip is on the bus itself, rather than on one of its channels. */
-  const isOn = (bus: number, address: number) =>
-    has(bus, address) && channelsOf(bus).every(({ number }) => has(number, address));
+  const isWiredTo = (bus: number, address: number) =>
+    respondsOn(bus, address) && channelsOf(bus).every(({ number }) => respondsOn(number, address));
 
   return new Map(
     buses.map(({ number, parent }) => {
       const attached = (chips.get(number) ?? []).filter(
-        ({ address }) => isOn(number, address) && !(parent !== undefined && isOn(parent, address)),
+        ({ address }) =>
+          isWiredTo(number, address) && !(parent !== undefined && isWiredTo(parent, address)),
       );
       return [number, attached];
     }),

@@ -149,6 +149,8 @@ function findRaw(bits: number, fits: (raw: number) => boolean): number {
   return raw;
 }
 
+// The following functions are the datasheet's formulas, with its names for the calibration values.
+// The "fine" temperature is in steps of 1/5120 °C, and is an input of the other two formulas.
 function fineTemperatureOf(raw: number): number {
   const [t1, t2, t3] = DIG_T;
   const difference = raw / 2 ** 14 - t1 / 2 ** 10;

@@ -20,7 +20,7 @@ const COMMAND = {
 /** In °C. This depends on the enclosure, and the factory settings don't compensate for it. */
 const SELF_HEATING = 2;
 const RESPONSE_MS: Millis = 3;
-/** Once a day, the chip stretches the clock for longer than a Pi waits. */
+/** Once a day, the chip pauses the bus ("clock stretching") for longer than a Pi waits. */
 const LONG_STRETCH_EVERY_MS: Millis = 86_400_000;
 
 /** An SCD30 with its factory settings. Its first measurement has 0 ppm of CO₂. */

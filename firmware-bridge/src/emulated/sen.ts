@@ -93,6 +93,10 @@ export class EmulatedSen implements EmulatedChip {
     return isIdle && (command === COMMAND.setAltitude || command === COMMAND.setSelfCalibration);
   }
 
+  /**
+   * Returns the words of a measurement: four dust values, humidity, temperature, VOC, NOx and, on a
+   * SEN66, CO₂. The factors are the steps per unit, such as 200 steps per °C.
+   */
   private takeMeasurement(nowMs: Millis): number[] {
     const runningMs = nowMs - (this.startedMs ?? refuse());
     const { pm25, humidity, temperature, voc, co2 } = this.air();

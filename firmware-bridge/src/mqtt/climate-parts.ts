@@ -1,5 +1,7 @@
 // Reads the mode, setpoints and other values of a discovered climate entity. The MQTT drivers for
 // valves and air conditioners share this code.
+//
+// A "channel" is one value of the entity, and its "role", such as "mode", says what it means.
 
 import { HOUR_MS } from "#base/time/time";
 import type { DiscoveryDeps } from "./discovery.ts";
@@ -34,7 +36,9 @@ export class ClimateParts {
     const report = channel && device?.reports.get(channel);
     const isOld =
       report && (report.isOld || this.clock.monotonicMs() > report.atMs + REPORT_MS_MAX);
-    return (!(isOld && device?.isZigbee) && report?.text) || undefined;
+    if (isOld && device?.isZigbee) return undefined;
+
+    return report?.text || undefined;
   }
 
   /** Returns a reported temperature in °C, or undefined if it is missing, stale or not a number. */

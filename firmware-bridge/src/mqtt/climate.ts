@@ -15,7 +15,7 @@ import type { Channel } from "./discovery-message.ts";
 import { DiscoveredLink } from "./link.ts";
 import type { ChannelReport } from "./mqtt-device.ts";
 
-const SETTABLE = ["mode", "cooling-setpoint", "heating-setpoint"] as const;
+const SETTABLE_ROLES = ["mode", "cooling-setpoint", "heating-setpoint"] as const;
 
 interface MqttClimateConfig {
   readonly discovery_id: string;
@@ -35,7 +35,8 @@ class MqttClimateLink implements ClimateLink {
    * someone may later choose the same value with the remote control.
    */
   private readonly obeyed = new WeakSet<ChannelReport>();
-  private last = { texts: [] as readonly (string | undefined)[], isCommanded: false };
+  /** The mode and setpoints after the last change, and whether commands caused that change. */
+  private lastChange = { texts: [] as readonly (string | undefined)[], isCommanded: false };
 
   constructor(
     private readonly config: MqttClimateConfig,
@@ -67,7 +68,7 @@ class MqttClimateLink implements ClimateLink {
       status: {
         temperature: parts.degC("own-temperature"),
         battery: link.device?.firstValue("battery"),
-        isByProgram: this.last.isCommanded,
+        isByProgram: this.lastChange.isCommanded,
         warning: isScheduled ? fault("valve-preset", { preset }) : undefined,
       },
       send: (command) => this.send(command),
@@ -91,11 +92,11 @@ class MqttClimateLink implements ClimateLink {
    * used the remote control.
    */
   private followCommands(): void {
-    const texts = SETTABLE.map((role) => this.parts.text(role));
-    const causes = SETTABLE.map((role) => this.findNewlyObeyed(role));
-    const changeCauses = causes.filter((_, index) => texts[index] !== this.last.texts[index]);
+    const texts = SETTABLE_ROLES.map((role) => this.parts.text(role));
+    const causes = SETTABLE_ROLES.map((role) => this.findNewlyObeyed(role));
+    const changeCauses = causes.filter((_, index) => texts[index] !== this.lastChange.texts[index]);
     if (changeCauses.length > 0)
-      this.last = { texts, isCommanded: !changeCauses.includes(undefined) };
+      this.lastChange = { texts, isCommanded: !changeCauses.includes(undefined) };
 
     for (const cause of causes) if (cause) this.obeyed.add(cause);
   }
@@ -104,6 +105,8 @@ class MqttClimateLink implements ClimateLink {
   private findNewlyObeyed(role: Channel["role"]): ChannelReport | undefined {
     const { device } = this.link;
     const topic = this.parts.channel(role)?.command;
+
+    // A "commanded" channel records the commands that anyone sends to the device.
     const channel = device?.withRole("commanded").find((candidate) => candidate.topic === topic);
     const command = channel && device?.reports.get(channel);
     if (command === undefined || command.isOld || this.obeyed.has(command)) return undefined;

@@ -34,8 +34,8 @@ export interface Channel extends SetpointScale {
   /** Why an "unknown" entity is unsupported, if we know more than that we can't read it. */
   readonly reason?: Diagnosis;
   /** The kind and id of an "unknown" entity that we would use if we could read it. */
-  readonly missed?: {
-    readonly what: EntityMeaning["kind"] | "climate";
+  readonly unreadable?: {
+    readonly kind: EntityMeaning["kind"] | "climate";
     readonly entity: string;
   };
   /** The state topic, which may have `+` wildcards. `path` locates the value in its JSON. */
@@ -64,7 +64,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** These limits are guesses, and are far above what real devices announce. */
 export const DISCOVERY_TEXT_MAX = 200;
-const PARTS_MAX = 200;
+const ENTITIES_MAX = 200;
+const MODES_MAX = 8;
+const AVAILABILITY_TOPICS_MAX = 4;
 const SAMPLE_LENGTH_MAX = 80;
 /** The modes that Home Assistant assumes if a climate entity lists none. */
 const DEFAULT_MODES = ["auto", "off", "cool", "heat", "dry", "fan_only"];
@@ -100,11 +102,14 @@ export function parseDiscovery(source: string, text: string): DiscoveryMessage {
   const fields = fieldsOf(parseJson(text));
 
   const device = fieldsOf(fields.device ?? fields.dev);
+
+  // Without an identifier, use the address of the first connection, such as `["mac", ADDRESS]`.
   const connection = listOf(device.connections ?? device.cns, 1)[0];
   const identifier = listOf(device.identifiers ?? device.ids, 1)[0] ?? fieldsOf(connection)[1];
   const id = textOf(identifier) || ids.join("/");
 
-  const parts = Object.entries(mappingOf(fields.components ?? fields.cmps)).slice(0, PARTS_MAX);
+  // A "device" message lists several entities. Any other message describes a single entity.
+  const parts = Object.entries(mappingOf(fields.components ?? fields.cmps)).slice(0, ENTITIES_MAX);
   const entities =
     component === "device"
       ? parts.map(([key, entityFields]) => new EntityConfig(key, fieldsOf(entityFields), fields))
@@ -161,7 +166,7 @@ class EntityConfig {
   /**
    * Returns a value's topic and JSON path, or undefined without a topic or a supported template.
    */
-  place(topic: string | undefined, ...templateKeys: readonly string[]) {
+  location(topic: string | undefined, ...templateKeys: readonly string[]) {
     const path = pathOfTemplate(this.field(...templateKeys) ?? "{{ value }}");
     return path && topic ? { topic, path } : undefined;
   }
@@ -187,7 +192,7 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
   const deviceClass = config.text("device_class", "dev_cla");
   const unit = config.text("unit_of_measurement", "unit_of_meas");
   const isDiagnostic = Boolean(config.text("entity_category", "ent_cat"));
-  const place = config.place(
+  const location = config.location(
     config.stateTopic("state_topic", "stat_t"),
     "value_template",
     "val_tpl",
@@ -201,36 +206,38 @@ function parseChannels(config: EntityConfig): readonly Channel[] {
 
   const meaning = interpretEntity({ component, name: entity, deviceClass, unit, isDiagnostic });
   // A sensor with `off_delay` is unsupported, because it never reports that motion has ended.
-  if (place && meaning && !config.field("off_delay", "off_dly")) {
-    const channel = { ...place, role: meaning.kind, entity, convert: meaning.convert };
+  if (location && meaning && !config.field("off_delay", "off_dly")) {
+    const channel = { ...location, role: meaning.kind, entity, convert: meaning.convert };
     return [component === "sensor" ? channel : { ...channel, states }];
   }
 
-  if (place && entity === "last_seen") return [{ ...place, role: "last-seen", entity }];
+  if (location && entity === "last_seen") return [{ ...location, role: "last-seen", entity }];
   if (isDiagnostic) return [];
 
   const command = config.topic("command_topic", "cmd_t");
   // Zigbee2MQTT also announces a device's options as switches. Their topics end in `/set/OPTION`.
   const isRelay = component === "switch" && command && !/\/set\/\w+$/.test(command);
-  if (place && isRelay && !config.field("command_template", "cmd_tpl")) {
-    return [{ ...place, role: "relay", entity, states, command, commands: [off, on] }];
+  if (location && isRelay && !config.field("command_template", "cmd_tpl")) {
+    return [{ ...location, role: "relay", entity, states, command, commands: [off, on] }];
   }
 
   const sample = entity || component;
   if (component === "climate") {
-    const missed = { what: "climate", entity } as const;
+    const unreadable = { kind: "climate", entity } as const;
     const mode = parseMode(config, entity);
     const found = mode.modes?.includes("cool")
       ? parseAirConditioner(config, mode)
       : parseValve(config, mode);
+
+    // A result with a `code` is the reason why the entity is unsupported.
     if (found !== undefined && !("code" in found)) return found;
-    return [{ ...unknownChannel(sample), missed, ...(found && { reason: found }) }];
+    return [{ ...unknownChannel(sample), unreadable, ...(found && { reason: found }) }];
   }
 
   // Try again without the unit, in case that was the only thing that we didn't understand.
-  const what = (meaning ?? interpretEntity({ component, name: entity, deviceClass, isDiagnostic }))
+  const kind = (meaning ?? interpretEntity({ component, name: entity, deviceClass, isDiagnostic }))
     ?.kind;
-  return [{ ...unknownChannel(sample), ...(what && { missed: { what, entity } }) }];
+  return [{ ...unknownChannel(sample), ...(kind && { unreadable: { kind, entity } }) }];
 }
 
 /** Returns a valve's channels, or undefined if it has no usable setpoint. */
@@ -278,11 +285,13 @@ function parseMode(config: EntityConfig, entity: string): Channel {
   // only assume the default modes if the entity has a fan.
   const unlisted = config.field("fan_mode_command_topic", "fan_mode_cmd_t") ? DEFAULT_MODES : [];
   return {
-    ...config.place(topic, "mode_state_template", "mode_stat_tpl"),
+    ...config.location(topic, "mode_state_template", "mode_stat_tpl"),
     role: "mode",
     entity,
     command: config.field("mode_command_template", "mode_cmd_tpl") ? undefined : command,
-    modes: listOf(config.field("modes") ?? unlisted, 8).flatMap((text) => textOf(text) ?? []),
+    modes: listOf(config.field("modes") ?? unlisted, MODES_MAX).flatMap(
+      (text) => textOf(text) ?? [],
+    ),
   };
 }
 
@@ -335,15 +344,15 @@ function parseReadOnly(
   { entity, convert = Number }: Channel,
 ): readonly Channel[] {
   const actionTopic = config.stateTopic("action_topic", "act_t");
-  const action = config.place(actionTopic, "action_template", "act_tpl");
+  const action = config.location(actionTopic, "action_template", "act_tpl");
   const temperatureTopic = config.stateTopic("current_temperature_topic", "curr_temp_t");
-  const temperature = config.place(
+  const temperature = config.location(
     temperatureTopic,
     "current_temperature_template",
     "curr_temp_tpl",
   );
   const presetTopic = config.stateTopic("preset_mode_state_topic", "pr_mode_stat_t");
-  const preset = config.place(presetTopic, "preset_mode_value_template", "pr_mode_val_tpl");
+  const preset = config.location(presetTopic, "preset_mode_value_template", "pr_mode_val_tpl");
   return [
     { ...preset, role: "preset", entity },
     { ...action, role: "action", entity },
@@ -364,10 +373,12 @@ function parseAvailability(entity: EntityConfig): readonly Channel[] {
     value_template: entity.field("availability_template", "avty_tpl"),
     payload_not_available: entity.field("payload_not_available", "pl_not_avail"),
   };
-  return listOf(entity.field("availability", "avty") ?? single, 4).flatMap((fields) => {
-    const config = new EntityConfig("", fieldsOf(fields), { "~": entity.field("~") });
-    const place = config.place(config.topic("topic", "t"), "value_template", "val_tpl");
-    const states = [config.text("payload_not_available", "pl_not_avail") ?? "offline"];
-    return place ? { ...place, role: "online", entity: "", states } : [];
-  });
+  return listOf(entity.field("availability", "avty") ?? single, AVAILABILITY_TOPICS_MAX).flatMap(
+    (fields) => {
+      const config = new EntityConfig("", fieldsOf(fields), { "~": entity.field("~") });
+      const location = config.location(config.topic("topic", "t"), "value_template", "val_tpl");
+      const states = [config.text("payload_not_available", "pl_not_avail") ?? "offline"];
+      return location ? { ...location, role: "online", entity: "", states } : [];
+    },
+  );
 }

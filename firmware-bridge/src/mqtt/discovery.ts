@@ -31,6 +31,7 @@ interface Routes {
   readonly topics: ReadonlySet<string>;
   /** The subscribed state topics that contain a `+` wildcard. */
   readonly wildcards: readonly string[];
+  /** The followers by device id. Those that follow all devices have the key `undefined`. */
   readonly followers: ReadonlyMap<string | undefined, readonly DiscoveryFollower[]>;
 }
 
@@ -64,12 +65,14 @@ export class MqttDiscovery {
   private readonly sources = new Map<string, MqttDevice>();
   /** The cached result of `routes`. It is cleared when the devices or followers change. */
   private knownRoutes: Routes | undefined;
+  /** The number of stored announcements plus their channels, which `SIZE_MAX` limits. */
   private size = 0;
   private url = "";
   private prefix = "";
   private readonly broker: DeviceBroker;
   /** The retained messages since the last check. */
   private retainedCount = 0;
+  /** Until this time, we assume that the broker is still sending its retained announcements. */
   private listingUntilMs = -Infinity;
   private cancelCheck: () => void;
 
@@ -184,7 +187,8 @@ export class MqttDiscovery {
         message.topic,
         ...wildcards.filter((filter) => matchesTopic(filter, message.topic)),
       ];
-      for (const device of new Set(topics.flatMap((topic) => [...(byTopic.get(topic) ?? [])]))) {
+      const recipients = new Set(topics.flatMap((topic) => [...(byTopic.get(topic) ?? [])]));
+      for (const device of recipients) {
         const channels = device.hear(message);
         for (const follower of followers.get(device.about.id) ?? [])
           follower.hear?.(device, channels);
@@ -194,15 +198,16 @@ export class MqttDiscovery {
 
   /** Replaces the channels of a discovery topic. An empty message removes them. */
   private handleAnnouncement({ topic, text }: BrokerText): void {
-    const former = this.sources.get(topic);
+    const previousDevice = this.sources.get(topic);
     const about = text === "" ? undefined : parseDiscovery(topic.slice(this.prefix.length), text);
     const isUsable = about !== undefined && about.channels.length > 0 && !SKIPPED.test(about.id);
     // Keep the cached routes if nothing changes. Rebuilding them visits every device, and the
     // announcements of Watercooler's own rooms arrive here too.
-    if (former === undefined && !isUsable) return;
+    if (previousDevice === undefined && !isUsable) return;
 
-    this.size -= former ? 1 + (former.sources.get(topic)?.length ?? 0) : 0;
-    former?.sources.delete(topic);
+    // Remove the topic's previous announcement and its channels.
+    if (previousDevice) this.size -= 1 + (previousDevice.sources.get(topic)?.length ?? 0);
+    previousDevice?.sources.delete(topic);
     this.sources.delete(topic);
 
     if (isUsable) {
@@ -218,8 +223,8 @@ export class MqttDiscovery {
       } else this.isFull = true;
     }
 
-    former?.update();
-    if (former?.sources.size === 0) this.devices.delete(former.about.id);
+    previousDevice?.update();
+    if (previousDevice?.sources.size === 0) this.devices.delete(previousDevice.about.id);
     this.knownRoutes = undefined;
   }
 }

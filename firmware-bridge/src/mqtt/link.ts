@@ -16,8 +16,9 @@ const WAIT_MS = 3 * SECOND_MS;
 const POLL_MS = 100;
 /** The minimum time between state requests, because each one uses Zigbee airtime. */
 const ASK_AGAIN_MS = 30 * SECOND_MS;
+/** Matches the end of a command topic, such as `/set` or `/set/system_mode`. */
 const SET_SUFFIX = /\/set(?:\/\w+)?$/;
-const MISSING = fault("device-unannounced");
+const NOT_ANNOUNCED = fault("device-unannounced");
 
 /** Finds the device by its id, so the link keeps working if the device's topics change. */
 export class DiscoveredLink {
@@ -43,7 +44,7 @@ export class DiscoveredLink {
   get fault(): Fault | undefined {
     const { device } = this;
     if (this.discovery.failure !== undefined) return this.discovery.failure;
-    if (device === undefined) return MISSING;
+    if (device === undefined) return NOT_ANNOUNCED;
     return device.isOffline ? fault("device-offline") : undefined;
   }
 
@@ -57,7 +58,8 @@ export class DiscoveredLink {
 
     const channel = find();
     const problem = this.fault;
-    if (channel === undefined || problem !== undefined) throw new FaultError(problem ?? MISSING);
+    if (channel === undefined || problem !== undefined)
+      throw new FaultError(problem ?? NOT_ANNOUNCED);
     return channel;
   }
 
@@ -74,15 +76,15 @@ export class DiscoveredLink {
    */
   async report(channel: Channel, maxAgeMs: Millis): Promise<ChannelReport | undefined> {
     const nowMs = this.deps.clock.monotonicMs();
-    const last = () => this.device?.reports.get(channel);
+    const lastReport = () => this.device?.reports.get(channel);
     const askedMs = () => this.askedMsOf(channel);
-    const isFresh = (report = last()) =>
+    const isFresh = (report = lastReport()) =>
       report?.isOld === false && report.atMs >= Math.max(askedMs(), nowMs - maxAgeMs);
     const canAsk = this.canAsk(channel);
 
     if (!isFresh()) await this.ask(channel);
     if (nowMs - askedMs() < WAIT_MS) await this.waitUntil(isFresh);
-    return canAsk && !isFresh() ? undefined : last();
+    return canAsk && !isFresh() ? undefined : lastReport();
   }
 
   /** Requests a Zigbee channel's state, unless a request or command was sent recently. */
@@ -91,6 +93,7 @@ export class DiscoveredLink {
     const isDue = this.deps.clock.monotonicMs() - this.askedMsOf(channel) >= ASK_AGAIN_MS;
     if (!isDue || !this.canAsk(channel)) return;
 
+    // For example, send `{"state":""}` to `zigbee2mqtt/heater/get`.
     const question = JSON.stringify({ [path[0] ?? "state"]: "" });
     await this.command({ ...channel, command: command.replace(SET_SUFFIX, "/get") }, question);
   }

@@ -40,10 +40,11 @@ export function matchesTopic(filter: string | undefined, topic: string): boolean
   );
 }
 
+/** Describes a channel in the form that `pickChannels` needs. */
 const namedChannel = oncePer((channel: Channel) => {
-  const { role, entity, missed } = channel;
-  const name = roomKey(missed?.entity ?? entity);
-  return { kind: missed?.what ?? role, name, isUnread: missed !== undefined, channel };
+  const { role, entity, unreadable } = channel;
+  const name = roomKey(unreadable?.entity ?? entity);
+  return { kind: unreadable?.kind ?? role, name, isUnread: unreadable !== undefined, channel };
 });
 
 export class MqttDevice {
@@ -108,7 +109,7 @@ export class MqttDevice {
   /** Whether it is a valve or air conditioner, even one that we don't understand. */
   get isClimate(): boolean {
     return this.channels.some(
-      ({ role, missed }) => role.endsWith("setpoint") || missed?.what === "climate",
+      ({ role, unreadable }) => role.endsWith("setpoint") || unreadable?.kind === "climate",
     );
   }
 
@@ -124,9 +125,9 @@ export class MqttDevice {
 
   /** Returns a relay's meter. With several relays, `power_l2` belongs to `switch_l2`, and so on. */
   meterOf({ entity }: Channel, role: "power" | "energy"): Channel | undefined {
-    const isOnly = this.withRole("relay").length === 1;
+    const hasOneRelay = this.withRole("relay").length === 1;
     const name = entity.replace(/^(?:switch|relay)/, role);
-    return this.withRole(role).find((meter) => isOnly || meter.entity === name);
+    return this.withRole(role).find((meter) => hasOneRelay || meter.entity === name);
   }
 
   /** Returns the first known value for a role, so `battery` is preferred to `battery_low`. */
@@ -143,6 +144,7 @@ export class MqttDevice {
     const { states, convert = Number } = channel;
     if (states === undefined) return convert(text.trim() === "" ? Number.NaN : Number(text));
 
+    // The position of the text in `states`, such as `["OFF", "ON"]`, is its numeric value.
     const state = states.findIndex((stateText) => stateText.toLowerCase() === text);
     return state < 0 ? Number.NaN : convert(state);
   }
@@ -157,20 +159,23 @@ export class MqttDevice {
     for (const channel of this.channels.filter((candidate) =>
       matchesTopic(candidate.topic, topic),
     )) {
+      // Follow the path into the JSON. An empty path means that the whole message is the value.
       const value = channel.path?.reduce((outer, key) => fieldsOf(outer)[key], json);
-      const found = channel.path?.length === 0 ? textOf(text || undefined) : textOf(value);
+      const newText = channel.path?.length === 0 ? textOf(text || undefined) : textOf(value);
       // Zigbee2MQTT sends null for values that a device hasn't reported yet, so null only counts if
       // the channel already has a report.
-      if (found !== undefined) texts.set(channel, found);
+      if (newText !== undefined) texts.set(channel, newText);
       else if (value === null && this.reports.has(channel)) texts.set(channel, "");
     }
 
+    // Store the reports, except for old ones that tell us nothing new.
     const isRepeat = this.isRepeat(texts);
-    for (const [channel, found] of texts) {
-      const before = this.reports.get(channel)?.text;
-      const isOld = isRetained || (isRepeat && found === (before ?? found));
-      if (isOld && found === before) texts.delete(channel);
-      else this.reports.set(channel, { text: found, atMs, isOld });
+    for (const [channel, newText] of texts) {
+      const previousText = this.reports.get(channel)?.text;
+      const hasChanged = previousText !== undefined && newText !== previousText;
+      const isOld = isRetained || (isRepeat && !hasChanged);
+      if (isOld && newText === previousText) texts.delete(channel);
+      else this.reports.set(channel, { text: newText, atMs, isOld });
     }
 
     if (this.isZigbee && !isRetained && topic.endsWith(BRIDGE)) {
@@ -186,13 +191,18 @@ export class MqttDevice {
     return [...texts.keys()];
   }
 
-  /** Valves, air conditioners and metering plugs don't measure the room's temperature. */
+  /**
+   * Picks one channel of each kind. It leaves out the temperature of valves, air conditioners and
+   * metering plugs, because they don't measure the room.
+   */
   private pick(chosen: ChosenChannels) {
     const has = (role: Channel["role"]) => this.withRole(role).length > 0;
-    const isWarm = this.isClimate || (has("relay") && has("power"));
+    const hasMisleadingThermometer = this.isClimate || (has("relay") && has("power"));
     const candidates = this.channels
       .map(namedChannel)
-      .filter(({ kind }) => kind !== "relay" && !(isWarm && kind === "temperature"));
+      .filter(
+        ({ kind }) => kind !== "relay" && !(hasMisleadingThermometer && kind === "temperature"),
+      );
     return pickChannels(candidates, chosen);
   }
 
@@ -201,11 +211,11 @@ export class MqttDevice {
    * Otherwise, we suspect all messages that arrive just after Zigbee2MQTT has started.
    */
   private isRepeat(texts: ReadonlyMap<Channel, string>): boolean {
-    const [channel, seen] = [...texts].find(([{ role }]) => role === "last-seen") ?? [];
-    if (!channel || !seen) return this.clock.monotonicMs() < this.repeatsEndMs;
+    const [channel, lastSeen] = [...texts].find(([{ role }]) => role === "last-seen") ?? [];
+    if (!channel || !lastSeen) return this.clock.monotonicMs() < this.repeatsEndMs;
 
-    const before = this.reports.get(channel)?.text;
-    if (before !== undefined) return seen === before;
-    return this.clock.wallMs() - (Number(seen) || Date.parse(seen)) > LAST_SEEN_MS_MAX;
+    const previousText = this.reports.get(channel)?.text;
+    if (previousText !== undefined) return lastSeen === previousText;
+    return this.clock.wallMs() - (Number(lastSeen) || Date.parse(lastSeen)) > LAST_SEEN_MS_MAX;
   }
 }

@@ -1,5 +1,8 @@
 // Turns an MQTT device into "offers", which are the entries in the list of discovered devices. One
 // physical device can have several offers, such as one for each relay.
+//
+// In an offer, `what` describes the device to the user, and `where` says where it was found. A
+// "part" is the name that tells the offers of one device apart, such as `switch_l2`.
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Diagnosis } from "#base/problems/diagnosis";
@@ -16,19 +19,22 @@ type OwnSettings = Readonly<Record<string, string | ChosenChannels>>;
 const truncate = (text: string) => text.slice(0, DEVICE_NAME_LENGTH_MAX);
 
 /**
- * Lists the parts of a device that can be added: each relay or climate entity, and its sensors
- * unless they are meters. A result without settings describes a part that isn't supported.
+ * Lists what can be added from a device: each relay, valve and air conditioner, and its sensors. A
+ * device that has a relay gets no sensor offer if it only measures power and energy. A result
+ * without settings describes something that isn't supported.
  */
 export function offersOf(device: MqttDevice) {
   const { id, name, model } = device.about;
   const title = model === "" ? truncate(name) : `${truncate(name)} (${truncate(model)})`;
-  // Zigbee2MQTT names a new device by its address.
+
+  // Zigbee2MQTT names a new device by its address, such as `0x00124b0012345678`. In that case, we
+  // suggest the model as the name.
   const possibleNames = [name.replace(/^0x\w{16}$/, ""), model].map((text) =>
     truncate(text).trim(),
   );
   const where = visibleText(`MQTT ${id.slice(-DEVICE_NAME_LENGTH_MAX)}`);
 
-  const offer = (
+  const buildOffer = (
     settings: OwnSettings,
     channels: readonly (Channel | undefined)[],
     part?: string,
@@ -36,12 +42,7 @@ export function offersOf(device: MqttDevice) {
     what: visibleText(part === undefined ? title : `${title}, ${part}`),
     where,
     settings: { ...settings, name: possibleNames.find(isRoomName) ?? "Device", discovery_id: id },
-    values: channels.flatMap((channel) => {
-      const value = device.valueOf(channel) ?? Number.NaN;
-      return channel && isKind(channel.role) && Number.isFinite(value)
-        ? { kind: channel.role, value }
-        : [];
-    }),
+    values: listCurrentValues(device, channels),
   });
 
   // A valve's or air conditioner's switches are really options, and its window contact is only a
@@ -50,46 +51,63 @@ export function offersOf(device: MqttDevice) {
   const offers = relays.map((relay) => {
     const settings = { platform: "mqtt_switch", kind: "switch", entity: relay.entity };
     const part = relays.length > 1 ? relay.entity : undefined;
-    return offer(settings, [relay, device.meterOf(relay, "power")], part);
+    return buildOffer(settings, [relay, device.meterOf(relay, "power")], part);
   });
 
   for (const { entity } of device.withRole("setpoint")) {
-    offers.push(offer({ platform: "mqtt_valve", kind: "heating", entity }, []));
+    offers.push(buildOffer({ platform: "mqtt_valve", kind: "heating", entity }, []));
   }
 
-  const units = device.withRole("cooling-setpoint");
-  for (const { entity } of units) {
-    const part = units.length > 1 ? entity : undefined;
-    offers.push(offer({ platform: "mqtt_climate", kind: "cooling", entity }, [], part));
+  const airConditioners = device.withRole("cooling-setpoint");
+  for (const { entity } of airConditioners) {
+    const part = airConditioners.length > 1 ? entity : undefined;
+    offers.push(buildOffer({ platform: "mqtt_climate", kind: "cooling", entity }, [], part));
   }
 
-  for (const { part, channels } of device.isClimate ? [] : splitIntoProbes(device.choices())) {
+  const probes = device.isClimate ? [] : splitIntoProbes(device.choices());
+  for (const { part, channels } of probes) {
     const sensors = device.sensors(channels);
     const isMeter = ({ role }: Channel) => role === "power" || role === "energy";
-    if (sensors.every((sensor) => relays.length > 0 && isMeter(sensor))) continue;
+    const hasOnlyRelayMeters = relays.length > 0 && sensors.every(isMeter);
+    if (sensors.length === 0 || hasOnlyRelayMeters) continue;
 
     const contact = device.withRole("contact").length > 0 ? { mounted_on: "window" } : {};
     const settings = { platform: "mqtt_sensor", ...contact, ...(channels && { channels }) };
-    offers.push(offer(settings, sensors, part));
+    offers.push(buildOffer(settings, sensors, part));
   }
 
+  // Explain what is unsupported. An "unreadable" entity is one that we would use if we could read
+  // it, so it is worth mentioning even if the device has other offers.
   const unknown = device.withRole("unknown");
-  const missed =
-    unknown.find((channel) => channel.missed?.what === "climate") ??
-    unknown.find((channel) => channel.missed);
-  const shown = { name: visibleText(title) };
+  const unreadable =
+    unknown.find((channel) => channel.unreadable?.kind === "climate") ??
+    unknown.find((channel) => channel.unreadable);
+  const messageValues = { name: visibleText(title) };
   if (offers.length === 0) {
-    const channel = missed ?? unknown[0];
+    const channel = unreadable ?? unknown[0];
     const what =
       channel === undefined
-        ? diagnose("found-empty", shown)
-        : diagnose("found-unsupported", { ...shown, reason: explainUnknown(channel) });
+        ? diagnose("found-empty", messageValues)
+        : diagnose("found-unsupported", { ...messageValues, reason: explainUnknown(channel) });
     return [{ what, where }];
   }
-  if (missed === undefined) return offers;
+  if (unreadable === undefined) return offers;
 
-  const note = diagnose("found-partly-supported", { ...shown, reason: explainUnknown(missed) });
+  const note = diagnose("found-partly-supported", {
+    ...messageValues,
+    reason: explainUnknown(unreadable),
+  });
   return [...offers, { what: note, where }];
+}
+
+/** Returns the latest readings of these channels, leaving out those without a valid value. */
+function listCurrentValues(device: MqttDevice, channels: readonly (Channel | undefined)[]) {
+  return channels.flatMap((channel) => {
+    const value = device.valueOf(channel) ?? Number.NaN;
+    if (!channel || !isKind(channel.role) || !Number.isFinite(value)) return [];
+
+    return [{ kind: channel.role, value }];
+  });
 }
 
 function explainUnknown({ reason, entity }: Channel): Diagnosis {
@@ -104,14 +122,14 @@ function splitIntoProbes(
   choices: readonly ChannelChoice[],
 ): { part?: string; channels?: ChosenChannels }[] {
   const undecided = choices.filter(({ used }) => used === undefined);
-  const first = undecided.find(({ kind }) => kind === "temperature") ?? undecided[0];
-  const parts = first?.names.filter(isMeasurement) ?? [];
-  if (first === undefined || parts.length === 0) return [{}];
+  const splitBy = undecided.find(({ kind }) => kind === "temperature") ?? undecided[0];
+  const parts = splitBy?.names.filter(isMeasurement) ?? [];
+  if (splitBy === undefined || parts.length === 0) return [{}];
 
-  // `humidity_2` belongs to `temperature_2`.
+  // Give each probe its matching channels. For example, `humidity_2` belongs to `temperature_2`.
   return parts.map((part) => {
     const pairs = undecided.map(({ kind, names }) => {
-      const sibling = part.replace(first.kind, kind);
+      const sibling = part.replace(splitBy.kind, kind);
       return names.includes(sibling) ? [[kind, sibling]] : [];
     });
     return { part, channels: Object.fromEntries(pairs.flat()) };

@@ -22,10 +22,12 @@ export class Outage {
    * any, and the time at which the last values expire.
    */
   check(reception: Reception, problem: Fault | undefined, nowMs: Millis, expiresMs: Millis): void {
+    // The outage begins at the first check with a fault, and ends at the first check without one.
     const outageMs = nowMs - (this.beganMs ?? nowMs);
     this.beganMs = problem === undefined ? undefined : nowMs - outageMs;
     if (outageMs < OUTAGE_MS_MIN) return;
 
+    // A message without values confirms that the previous values are still valid.
     const isStillValid = outageMs < OUTAGE_MS_MAX && nowMs < expiresMs;
     if (problem === undefined && isStillValid) reception.hear({ values: [] });
     else reception.fail(problem ?? fault("sensor-awaited"));

@@ -1,5 +1,8 @@
 // The `mqtt_sensor` driver for discovered devices. Sensors whose topic is entered manually use
 // `topic-sensor.ts` instead.
+//
+// A report is "live" if the device has just sent it, and "old" if it comes from the broker's or
+// Zigbee2MQTT's cache. A "slow" kind changes gradually, like temperature and unlike motion.
 
 import { isKind, isSlowKind } from "#base/readings/kind";
 import { SILENCE_MS } from "#base/readings/validity";
@@ -22,10 +25,10 @@ export class MqttSensor implements WirelessDriver {
   private readonly outage = new Outage();
   private link: DiscoveredLink | undefined;
   private readonly times = new MeasuringTimes();
-  /** The channels from which `sensors`, `offered` and `silenceMs` were last derived. */
+  /** The channels from which `sensors`, `channelChoices` and `silenceMs` were last derived. */
   private announced: readonly Channel[] | undefined;
   private sensors: readonly Channel[] = [];
-  private offered: readonly ChannelChoice[] = [];
+  private channelChoices: readonly ChannelChoice[] = [];
 
   constructor(
     private readonly deps: DiscoveryDeps,
@@ -41,8 +44,8 @@ export class MqttSensor implements WirelessDriver {
     const device = this.link?.device;
     if (device === undefined) return undefined;
 
-    this.followChannels(device);
-    return this.offered;
+    this.refreshChannels(device);
+    return this.channelChoices;
   }
 
   listen(reception: Reception): () => void {
@@ -58,7 +61,7 @@ export class MqttSensor implements WirelessDriver {
   }
 
   private hear(reception: Reception, device: MqttDevice, channels: readonly Channel[]): void {
-    this.followChannels(device);
+    this.refreshChannels(device);
     const { sensors } = this;
     const isPeriodic = hasPeriodicValues(sensors);
     this.times.note(device, channels);
@@ -89,30 +92,34 @@ export class MqttSensor implements WirelessDriver {
 
     const battery = device.firstValue("battery");
     const signal = device.firstValue("signal");
-    if (values.length === 0 && (isPeriodic || !device.withRole("battery").some(isUsable))) return;
+    if (values.length === 0) {
+      // For a device that only reports changes, a battery report shows that it is still alive.
+      const isSignOfLife = !isPeriodic && device.withRole("battery").some(isUsable);
+      if (!isSignOfLife) return;
+    }
 
     this.heardMs = this.deps.clock.monotonicMs();
     this.outage.end();
     reception.hear({ values, battery, signal });
   }
 
-  private followChannels(device: MqttDevice): void {
+  private refreshChannels(device: MqttDevice): void {
     if (device.channels === this.announced) return;
     this.announced = device.channels;
 
     const sensors = device.sensors(this.chosen);
     this.sensors = sensors;
-    this.offered = device.choices(this.chosen);
+    this.channelChoices = device.choices(this.chosen);
     this.silenceMs = SILENCE_MS.mqtt[hasPeriodicValues(sensors) ? "regularly" : "changes"];
     this.hasOnlySlowKinds = sensors.every(({ role }) => !isKind(role) || isSlowKind(role));
   }
 
-  private check(reception: Reception, { fault: found, device }: DiscoveredLink): void {
+  private check(reception: Reception, { fault: linkFault, device }: DiscoveredLink): void {
     const nowMs = this.deps.clock.monotonicMs();
-    if (device) this.followChannels(device);
+    if (device) this.refreshChannels(device);
     // A window can stay closed for weeks, so reconfirm its state hourly while the device is online.
     if (nowMs - this.heardMs > HOUR_MS && device?.isOnline) this.hear(reception, device, []);
-    this.outage.check(reception, found, nowMs, this.heardMs + this.silenceMs);
+    this.outage.check(reception, linkFault, nowMs, this.heardMs + this.silenceMs);
   }
 }
 

@@ -37,7 +37,7 @@ export const entitySettings = {
   entity: v.pipe(
     text(1),
     v.description(
-      "The entity to control. This is the part of the discovery topic just before " + "`/config`.",
+      "The entity to control. This is the part of the discovery topic just before `/config`.",
     ),
     v.examples(["switch", "switch_l2", "climate"]),
   ),

@@ -24,9 +24,9 @@ export class MqttSwitch implements ActuatorDriver {
   /**
    * The report that preceded our last change of state. `read` ignores it until a new one arrives.
    */
-  private outdated: ChannelReport | undefined;
+  private outdatedReport: ChannelReport | undefined;
   /** Tracks the power of a Zigbee plug for as long as it is reported to be off. */
-  private rest: { readonly sinceMs: Millis; watts: number; isDrawing: boolean } | undefined;
+  private whileOff: { readonly sinceMs: Millis; watts: number; isDrawing: boolean } | undefined;
 
   constructor(
     private readonly config: { readonly discovery_id: string; readonly entity: string },
@@ -39,18 +39,20 @@ export class MqttSwitch implements ActuatorDriver {
     const relay = await this.link.channel("relay", this.config.entity);
     const report = await this.link.report(relay, REPORT_MS_MAX);
     const { device } = this.link;
+
+    // The value is 1 for on, 0 for off, and NaN for any other state.
     const value = report && device?.valueOf(relay);
-    this.hasOtherState = report !== this.outdated && Number.isNaN(value);
-    if (report === this.outdated || (value !== 0 && value !== 1)) return undefined;
+    this.hasOtherState = report !== this.outdatedReport && Number.isNaN(value);
+    if (report === this.outdatedReport || (value !== 0 && value !== 1)) return undefined;
 
     const [watts, energyKwh] = (["power", "energy"] as const).map((role) => {
       const measured = device?.valueOf(device.meterOf(relay, role));
       return Number.isFinite(measured) ? measured : undefined;
     });
 
-    if (value === 1) this.rest = undefined;
-    const isResting = value === 0 && device?.isZigbee && watts !== undefined;
-    const powerW = isResting ? await this.estimatePowerWhileOff(relay, watts) : watts;
+    if (value === 1) this.whileOff = undefined;
+    const needsPowerEstimate = value === 0 && device?.isZigbee && watts !== undefined;
+    const powerW = needsPowerEstimate ? await this.estimatePowerWhileOff(relay, watts) : watts;
     return { state: value === 1 ? "on" : "off", powerW, energyKwh };
   }
 
@@ -58,7 +60,7 @@ export class MqttSwitch implements ActuatorDriver {
     const relay = await this.link.channel("relay", this.config.entity);
     const value = state === "on" ? 1 : 0;
     const { device } = this.link;
-    if (device?.valueOf(relay) !== value) this.outdated = device?.reports.get(relay);
+    if (device?.valueOf(relay) !== value) this.outdatedReport = device?.reports.get(relay);
     await this.link.command(relay, relay.commands?.[value] ?? "");
   }
 
@@ -73,13 +75,13 @@ export class MqttSwitch implements ActuatorDriver {
    */
   private async estimatePowerWhileOff(relay: Channel, watts: number): Promise<number> {
     const nowMs = this.deps.clock.monotonicMs();
-    this.rest ??= { sinceMs: nowMs, watts, isDrawing: false };
-    const { rest } = this;
-    const hasRisen = watts > Math.max(rest.watts, LOAD_WATTS_MIN);
-    rest.watts = watts;
+    this.whileOff ??= { sinceMs: nowMs, watts, isDrawing: false };
+    const { whileOff } = this;
+    const hasRisen = watts > Math.max(whileOff.watts, LOAD_WATTS_MIN);
+    whileOff.watts = watts;
 
     if (hasRisen) await this.link.ask(relay);
-    if (hasRisen && nowMs - rest.sinceMs > METER_LAG_MS) rest.isDrawing = true;
-    return rest.isDrawing ? watts : 0;
+    if (hasRisen && nowMs - whileOff.sinceMs > METER_LAG_MS) whileOff.isDrawing = true;
+    return whileOff.isDrawing ? watts : 0;
   }
 }

@@ -1,11 +1,14 @@
 // Extracts the JSON path from a Home Assistant template. For example, `{{ value_json.air.co2 }}`
 // becomes `["air", "co2"]`. Templates are untrusted Jinja programs, so we never execute them, and
 // only recognise a few common forms.
+//
+// A "guard" is a condition around the value, such as `{% if value_json.co2 is defined %}`.
 
 /** This limit is a guess. It exceeds the longest template that Zigbee2MQTT generates. */
 const LENGTH_MAX = 400;
 /** `{{ value }}`, or a path such as `{{ value_json.air["co2"] }}`, without spaces. */
 const TEMPLATE = /^\{\{value(?:_json((?:\.\w+|\[(?:\d+|"[\w.-]+"|'[\w.-]+')\])+))?\}\}$/;
+/** Matches each key of a path, such as `air` and `co2` in `.air["co2"]`. */
 const KEYS = /(?<=["'])[\w.-]+|\w+/g;
 /** The parts that we ignore: spaces outside of keys, and filters that barely change a number. */
 const NEEDLESS = /\| *(?:is_defined|float|round\(\d\))| (?![\w -]*["']\])/g;
@@ -19,6 +22,7 @@ const INLINE = /^\{\{ (\S+) if \(([^()]+)\)(?: else '\w*')? \}\}$/;
 const CHECK = /^(\S+)(?: is defined| is not none| in \[[^\]]*\]|\|length)$/;
 /** Matches an if, elif, else or endif tag, and any constant that replaces the value there. */
 const BRANCH = /\{% (?:(?:el)?if \(([^%()]+)\)|else) %\}(?:[\d.]+(?=\{%))?|\{% endif %\}/g;
+/** Matches a comparison with a limit, such as `|int > 16`. */
 const LIMIT = /\|int [<>]=? [\d.]+/g;
 
 /**
@@ -28,6 +32,7 @@ const LIMIT = /\|int [<>]=? [\d.]+/g;
 export function pathOfTemplate(template: unknown): readonly string[] | undefined {
   if (typeof template !== "string" || template.length > LENGTH_MAX) return undefined;
 
+  // Rewrite an inline guard as a block, and then separate the guard from the value inside it.
   const guarded = template.replace(INLINE, "{% if $2 %}{{ $1 }}{% endif %}");
   const [, condition, inner = template] = GUARDED.exec(guarded) ?? [];
   const path = plainPath(inner.replace(ACTION, "{{$1}}"));
@@ -46,12 +51,16 @@ export function pathOfTemplate(template: unknown): readonly string[] | undefined
 export function pathOfSetpoint(template: unknown): readonly string[] | undefined {
   if (typeof template !== "string" || template.length > LENGTH_MAX) return undefined;
 
+  // Merge all branches into one guard, in which each comparison only checks for presence. For
+  // example, `{% if (value_json.t|int > 16) %}{{ value_json.t }}{% else %}16{% endif %}` becomes
+  // `{% if value_json.t is defined %}{{ value_json.t }}{% endif %}`.
   const checks = [...template.matchAll(BRANCH)].flatMap(([, check]) => check ?? []);
   const condition = checks.join(" and ").replace(LIMIT, " is defined");
   const unlimited = `{% if ${condition} %}${template.replace(BRANCH, "")}{% endif %}`;
   return pathOfTemplate(template) ?? pathOfTemplate(unlimited);
 }
 
+/** Returns the keys in a template without a guard, such as `{{ value_json.air.co2 | float }}`. */
 function plainPath(template: string): readonly string[] | undefined {
   const found = TEMPLATE.exec(template.replace(NEEDLESS, ""));
   return found ? (found[1]?.match(KEYS) ?? []) : undefined;

@@ -15,9 +15,9 @@ import { DiscoveredLink } from "./link.ts";
  */
 const MODES = ["heat", "auto"];
 /** The preset in which a valve stays open. */
-const OPEN = "on";
+const OPEN_PRESET = "on";
 /** This preset opens the valve too, but ends by itself. */
-const BOOST = "boost";
+const BOOST_PRESET = "boost";
 
 interface MqttValveConfig {
   readonly discovery_id: string;
@@ -43,7 +43,7 @@ export class MqttValve implements ValveDriver {
     const degC = this.parts.degC("setpoint") ?? 0;
     const temperature = this.parts.degC("own-temperature");
     const action = this.parts.text("action");
-    const isColder = temperature === undefined ? undefined : temperature < degC;
+    const isBelowSetpoint = temperature === undefined ? undefined : temperature < degC;
 
     const mode = this.classifyMode();
     const preset = this.parts.text("preset") ?? "";
@@ -52,11 +52,12 @@ export class MqttValve implements ValveDriver {
 
     return {
       setpoint: reportedSetpoint(degC),
-      mode: mode === "regulating" && [OPEN, BOOST].includes(preset) ? "unknown" : mode,
+      mode:
+        mode === "regulating" && [OPEN_PRESET, BOOST_PRESET].includes(preset) ? "unknown" : mode,
       isByProgram: mode !== "off" && (isScheduled || isCommanded),
       warning: this.findWarning(mode, preset),
       temperature,
-      isHeating: action?.startsWith("heat") ?? (mode !== "off" && isColder),
+      isHeating: action?.startsWith("heat") ?? (mode !== "off" && isBelowSetpoint),
       battery: device?.firstValue("battery"),
       nearest: (wanted) => nearestSetpoint(channel, wanted),
     };
@@ -86,6 +87,10 @@ export class MqttValve implements ValveDriver {
     return this.parts.text("mode") ?? (channel?.modes?.length === 1 ? channel.modes[0] : undefined);
   }
 
+  /**
+   * Tells whether the valve follows its setpoint in its current mode. "wrong" is a mode that `set`
+   * will correct, and "unknown" is a mode that a person has to check.
+   */
   private classifyMode(): ValveStatus["mode"] {
     const channel = this.parts.channel("mode");
     const text = this.modeText();
@@ -114,7 +119,8 @@ export class MqttValve implements ValveDriver {
     if (mode === "off") return canSetMode ? undefined : fault("valve-off");
     if (mode === "wrong") return undefined;
     if (mode === "unknown") return fault("valve-mode-unknown");
-    if (SCHEDULES.includes(preset) || preset === OPEN) return fault("valve-preset", { preset });
+    if (SCHEDULES.includes(preset) || preset === OPEN_PRESET)
+      return fault("valve-preset", { preset });
     return this.isAutoInDoubt(preset) ? fault("valve-mode-auto") : undefined;
   }
 }

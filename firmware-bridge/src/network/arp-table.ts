@@ -29,9 +29,11 @@ export type ReadNeighbours = () => Promise<readonly Neighbour[]>;
  */
 export function parseHostIp(text: string): string | undefined {
   const ip = canonicalAddress(text);
+
+  // `::` is unspecified, `::1` is loopback, and addresses that start with `ff` are multicast.
   if (isIPv6(ip)) return /^(?:::1?$|ff)/.test(ip) ? undefined : ip;
 
-  const first = Number.parseInt(ip, 10);
+  const firstByte = Number.parseInt(ip, 10);
   // 0/8 is "this network", 127/8 loopback, 224/4 multicast, 240/4 reserved and broadcast.
-  return !isIPv4(ip) || first === 0 || first === 127 || first >= 224 ? undefined : ip;
+  return !isIPv4(ip) || firstByte === 0 || firstByte === 127 || firstByte >= 224 ? undefined : ip;
 }

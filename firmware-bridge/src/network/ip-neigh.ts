@@ -63,6 +63,10 @@ export function parseIpNeigh(answer: unknown, interfaces: InterfaceList): Neighb
   return entries.flatMap((entry) => parseEntry(entry, interfaces) ?? []);
 }
 
+/**
+ * Validates one entry. `dst` is the IP address, `dev` the interface, `lladdr` the MAC address, and
+ * `confirmed` the number of seconds since the host last responded.
+ */
 function parseEntry(entry: unknown, interfaces: InterfaceList): Neighbour | undefined {
   if (typeof entry !== "object" || entry === null) return undefined;
 

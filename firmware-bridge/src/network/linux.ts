@@ -89,18 +89,23 @@ function listenToMdns(
   onError: (error: Error) => void,
 ): () => void {
   const sockets: Socket[] = [];
-  const open = (group: string, bound: string, through: string, failed: typeof onError) => {
+  const open = (
+    group: string,
+    bindAddress: string,
+    interfaceAddress: string,
+    onSocketError: typeof onError,
+  ) => {
     const socket = createSocket({ type: isIPv4(group) ? "udp4" : "udp6", reuseAddr: true }).unref();
     sockets.push(socket);
-    socket.on("error", failed);
+    socket.on("error", onSocketError);
     socket.on("message", (_, { address }) => onSender(canonicalAddress(address)));
 
     // Bind to the multicast address, so that we don't take unicast responses away from Avahi.
-    socket.bind(MDNS_PORT, bound, () => {
+    socket.bind(MDNS_PORT, bindAddress, () => {
       try {
-        socket.addMembership(group, through);
+        socket.addMembership(group, interfaceAddress);
       } catch (error) {
-        failed(error as Error);
+        onSocketError(error as Error);
       }
     });
   };

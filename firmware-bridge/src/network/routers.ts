@@ -20,12 +20,15 @@ export async function readGateways(): Promise<readonly string[]> {
   const ipv4Routes = await read("/proc/net/route");
   const ipv6Routes = await read("/proc/net/ipv6_route");
 
+  // A default route begins like `eth0 00000000 0101A8C0`, in which the router is 192.168.1.1.
   const ipv4 = [...ipv4Routes.matchAll(/^\S+\s+00000000\s+([0-9A-F]{8})\s/gm)].map(
     ([, gateway = ""]) =>
       // The address is in the machine's byte order, which is little-endian on all Pis.
       [...Buffer.from(gateway, "hex")].reverse().join("."),
   );
+
   // The columns are destination, its prefix length, source, its prefix length, and next hop.
+  // Addresses have no colons there, so we insert one between each group of four digits.
   const ipv6 = [...ipv6Routes.matchAll(/^0{32} 00 \S+ \S+ ([0-9a-f]{32}) /gm)].flatMap(
     ([, gateway = ""]) => parseHostIp(gateway.replace(/.{4}(?!$)/g, "$&:")) ?? [],
   );
@@ -43,7 +46,8 @@ export async function readArpEntry(ip: string, name: string): Promise<string | u
 /** The columns of /proc/net/arp are address, type, flags, MAC address, mask and interface. */
 export function macInArpTable(table: string, ip: string, name: string): string | undefined {
   const row = rowsOf(table).find(
-    (cells) => cells[0] === ip && cells[5] === name && Number(cells[2]) & ARP_COMPLETE,
+    ([address, , flags, , , interfaceName]) =>
+      address === ip && interfaceName === name && Number(flags) & ARP_COMPLETE,
   );
   return parseMac(row?.[3] ?? "");
 }

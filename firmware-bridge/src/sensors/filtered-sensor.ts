@@ -7,6 +7,10 @@
 // Each "channel" has its own state. A channel is one kind of reading from one sensor key, such as
 // the temperature of one probe. If a channel fails or goes silent, its last value is reported again
 // and marked as stale.
+//
+// A "heartbeat" is a repeated report of an unchanged value. The "spike gate" rejects a sudden jump
+// until a second measurement confirms it. An "echo" is a retransmission of that jump, which
+// confirms nothing. A "passage" is a person who passes a door counter.
 
 import { isDeepStrictEqual } from "node:util";
 import { diagnose } from "#base/problems/diagnoses";
@@ -124,7 +128,7 @@ export class FilteredSensor implements Sensor {
   private readonly offsets = new Map<string, number>();
   private readonly refused = new Map<string, number>();
   /** When a reading was last refused because there are too many channels. */
-  private overfullMs = Number.NEGATIVE_INFINITY;
+  private limitExceededMs = Number.NEGATIVE_INFINITY;
   protected emit: ((reading: Reading) => void) | undefined;
 
   constructor(
@@ -164,6 +168,7 @@ export class FilteredSensor implements Sensor {
     return this.driver.status?.();
   }
 
+  /** Whether a channel's last value, which is `ageMs` old, is still valid. */
   holds(name: ChannelName, ageMs: Millis): boolean {
     const channel = this.channels.get(keyOf(name));
     const status = this.status();
@@ -175,6 +180,7 @@ export class FilteredSensor implements Sensor {
       return isUnheard && ageMs <= wirelessHoldMs(name.kind, status.silenceMs);
     }
 
+    // Only wireless devices have a status. Any other value is valid for two update intervals.
     const quietMs = this.deps.clock.monotonicMs() - channel.heardMs;
     if (status === undefined) return quietMs <= channel.last.everyMs * 2;
     return status.isAlive && quietMs <= wirelessHoldMs(name.kind, status.silenceMs);
@@ -224,18 +230,18 @@ export class FilteredSensor implements Sensor {
       return true;
 
     this.countRefusal("too many sensors");
-    this.overfullMs = this.deps.clock.monotonicMs();
+    this.limitExceededMs = this.deps.clock.monotonicMs();
     return false;
   }
 
   /** Checks the calibrated value, because a filter such as `multiply` may convert its unit. */
   protected whyImpossible({ kind, value }: Reading): string | undefined {
-    return whyImpossible(kind, calibrated(this.specsOf(kind), value))?.text;
+    return whyImpossible(kind, calibrated(this.filtersOf(kind), value))?.text;
   }
 
   /** Returns a past reading with the calibration and the usual interval of its channel. */
   protected applyCalibration(reading: Reading): Reading {
-    const value = this.withOffset(reading, calibrated(this.specsOf(reading.kind), reading.value));
+    const value = this.withOffset(reading, calibrated(this.filtersOf(reading.kind), reading.value));
     const everyMs = this.channels.get(keyOf(reading))?.validity.everyMs ?? reading.everyMs;
     return { ...reading, value, everyMs };
   }
@@ -256,7 +262,7 @@ export class FilteredSensor implements Sensor {
     channel.last = reading;
     channel.heardMs = nowMs;
 
-    const corrected = calibrated(this.specsOf(kind), value);
+    const corrected = calibrated(this.filtersOf(kind), value);
     if (!isPlausible(kind, corrected)) {
       return this.refuse(
         channel,
@@ -323,7 +329,7 @@ export class FilteredSensor implements Sensor {
     // Reset the filters, so that values from before a fault or silence don't affect a median.
     if (channel.isStale) channel.chain = undefined;
     channel.isStale = false;
-    channel.chain ??= createFilterChain(this.specsOf(kind), reading.everyMs || JITTER_MS);
+    channel.chain ??= createFilterChain(this.filtersOf(kind), reading.everyMs || JITTER_MS);
     // Passages bypass the filters, because even a repeated value changes the room's count.
     this.handleFilterOutput(
       channel,
@@ -342,7 +348,7 @@ export class FilteredSensor implements Sensor {
       : this.deps.recall?.(reading);
 
     const rhythm = rhythmAfter(reading, previous);
-    const heartbeatMs = heartbeatOf(this.specsOf(reading.kind));
+    const heartbeatMs = heartbeatOf(this.filtersOf(reading.kind));
     channel.rhythm = rhythm;
     channel.validity = sentValidity(reading, { rhythm, before: previous?.value }, heartbeatMs);
     this.awaited.delete(keyOf(reading));
@@ -368,7 +374,7 @@ export class FilteredSensor implements Sensor {
 
   private findValueFault(): Fault | undefined {
     const nowMs = this.deps.clock.monotonicMs();
-    if (nowMs - this.overfullMs < HOUR_MS) {
+    if (nowMs - this.limitExceededMs < HOUR_MS) {
       return fault("sensor-value-failing", { detail: TOO_MANY });
     }
 
@@ -376,11 +382,11 @@ export class FilteredSensor implements Sensor {
     const channels = [...this.channels.values()];
     const isRecent = ({ heardMs, validity }: Channel) =>
       nowMs - heardMs <= (status?.silenceMs ?? validity.validMs);
-    const found = channels.find(
+    const valueFault = channels.find(
       (channel) => channel.fault !== undefined && isRecent(channel),
     )?.fault;
     // A wireless driver detects silence by itself.
-    if (found !== undefined || status !== undefined) return found;
+    if (valueFault !== undefined || status !== undefined) return valueFault;
     return detectSilence([...channels, ...this.awaited.values()], nowMs);
   }
 
@@ -396,14 +402,15 @@ export class FilteredSensor implements Sensor {
     const hasFailed = this.deps.guard === "wireless" && Number.isNaN(channel.last.value);
     if (channel.refusals < REFUSALS_UNTIL_FAULT && !hasFailed) return;
 
+    // The sensor key is `DEVICE.PART`, or just `DEVICE` if the device has no parts.
     const part = channel.last.sensor.slice(this.name.length + 1);
     const reason = hasFailed ? diagnose("value-failed", { kind: channel.last.kind }) : why;
     const detail = part === "" ? reason : diagnose("value-of-part", { part, reason });
     this.fail(channel, fault("sensor-value-failing", { detail }));
   }
 
-  private fail(channel: Channel, found: Fault): void {
-    channel.fault = found;
+  private fail(channel: Channel, valueFault: Fault): void {
+    channel.fault = valueFault;
     channel.cancelTimer?.();
     this.expire(channel);
   }
@@ -453,7 +460,7 @@ export class FilteredSensor implements Sensor {
     const value = this.withOffset(channel.last, filtered);
     channel.reported = { filtered, value, measuredMs };
 
-    const heartbeatMs = heartbeatOf(this.specsOf(channel.last.kind));
+    const heartbeatMs = heartbeatOf(this.filtersOf(channel.last.kind));
     const everyMs = channel.isStale ? 0 : Math.max(channel.validity.everyMs, heartbeatMs);
     const ageMs = Math.round(nowMs - measuredMs);
     const sending = describeSending(channel, measuredMs);
@@ -466,6 +473,8 @@ export class FilteredSensor implements Sensor {
     const { min, max } = KINDS[name.kind];
     const value = name.kind === "humidity" ? this.roomHumidity(name.sensor, filtered) : filtered;
     const sum = rounded(value + (this.offsets.get(keyOf(name)) ?? 0), DECIMALS);
+
+    // `|| 0` turns -0 into 0.
     return Math.min(max, Math.max(min, sum)) || 0;
   }
 
@@ -475,12 +484,12 @@ export class FilteredSensor implements Sensor {
     const measured = this.channels.get(key)?.raw;
     if (measured === undefined) return humidity;
 
-    const room = calibrated(this.specsOf("temperature"), measured) + (this.offsets.get(key) ?? 0);
+    const room = calibrated(this.filtersOf("temperature"), measured) + (this.offsets.get(key) ?? 0);
     return humidityAt(humidity, measured, room);
   }
 
   /** Returns a kind's filters. By default, only changes pass, unless the sensor is wireless. */
-  private specsOf(kind: Kind): readonly FilterSpec[] {
+  private filtersOf(kind: Kind): readonly FilterSpec[] {
     const usual = this.deps.guard === "wireless" ? [] : [{ delta: KINDS[kind].deadband }];
     return this.filters[kind] ?? usual;
   }
@@ -491,7 +500,7 @@ export class FilteredSensor implements Sensor {
       last: reading,
       heardMs: 0,
       measuredMs: 0,
-      validity: periodicValidity(reading, heartbeatOf(this.specsOf(kind))),
+      validity: periodicValidity(reading, heartbeatOf(this.filtersOf(kind))),
       spikeGate: createSpikeGate(kind, this.deps.guard ?? "program"),
       isStuck: createStuckDetector(kind),
       isStale: false,

@@ -113,6 +113,7 @@ const NAMES = {
   window: "windowMs",
 } as const;
 
+/** Renames the keys of `T` according to `NAMES`, and drops the keys that are kinds of reading. */
 type Renamed<T> = {
   readonly [K in keyof T as K extends Kind
     ? never

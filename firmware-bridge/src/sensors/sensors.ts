@@ -26,12 +26,14 @@ export async function createSensor(config: SensorConfig, deps: CreateDeps): Prom
   const { filters, leftOut = [] } = config;
   const filterDeps = { ...deps, leftOut };
 
+  // Only a `WirelessDriver` has `listen`. `guard` selects which faults its values are checked for.
   if ("listen" in driver) {
     const { WirelessSensor } = await import("../wireless/wireless-sensor.ts");
     const sensor = new WirelessSensor(config.platform, driver, config, deps);
     return new FilteredSensor(sensor, filters, { ...filterDeps, guard: "wireless" });
   }
 
+  // A driver without `start` is a `PolledDriver`. Its platform has no `reach` if it is wired.
   if (!("start" in driver)) {
     const { PolledSensor } = await import("./polled-sensor.ts");
     const sensor = new PolledSensor(config.platform, driver, config, deps);
@@ -43,6 +45,6 @@ export async function createSensor(config: SensorConfig, deps: CreateDeps): Prom
   // it responds to the request.
   if (driver instanceof FilteredSensor) return driver;
 
-  const pace = driver.isProgram && { isProgram: driver.isProgram };
-  return new FilteredSensor(driver, filters, { ...filterDeps, ...pace });
+  const programOption = driver.isProgram && { isProgram: driver.isProgram };
+  return new FilteredSensor(driver, filters, { ...filterDeps, ...programOption });
 }

@@ -107,7 +107,7 @@ export class SerialDriver implements Sensor {
 
   private async tryOpen(): Promise<void> {
     const lines = new TextLines();
-    let isFirst = true;
+    let isFirstLine = true;
     let lostReason: Diagnosis | undefined;
 
     try {
@@ -116,9 +116,9 @@ export class SerialDriver implements Sensor {
           for (const event of lines.feed(bytes)) {
             // The port may have opened in the middle of a line, turning "Outdoor temp: 3" into
             // "temp: 3". Skip the first line, unless it is complete JSON.
-            if (!isFirst || (event.text.startsWith("{") && parseJson(event.text)))
+            if (!isFirstLine || (event.text.startsWith("{") && parseJson(event.text)))
               this.handle(event);
-            isFirst = false;
+            isFirstLine = false;
           }
         },
         closed: (reason) => {
@@ -190,6 +190,7 @@ export class SerialDriver implements Sensor {
     for (const reading of line.readings) this.report(reading);
   }
 
+  /** Handles a line that couldn't be turned into readings. */
   private refuse(error: LineError, text: string): void {
     const { code, kind, diagnosis } = error;
     const nowMs = this.deps.clock.monotonicMs();
@@ -197,7 +198,7 @@ export class SerialDriver implements Sensor {
     if (isOtherText(error) && nowMs - (this.lastReadingMs ?? -Infinity) < REFUSED_MS) return;
 
     // Keep the most specific problem. An error in a value matters more than an unknown greeting.
-    const rank = Number(code !== "line-no-readings") + Number(!isOtherText(error));
+    const rank = rankBySpecificity(error);
     if (this.problem === undefined || rank > this.problemRank) {
       this.problem = undefined;
       this.problemRank = rank;
@@ -213,6 +214,7 @@ export class SerialDriver implements Sensor {
     this.emit?.({ ...reading, simulated: simulated ?? false, ...(people && { isPassage: true }) });
   }
 
+  /** Logs an unusable line, and counts it against the sensor's health. */
   private skip(reason: Diagnosis, text: string): void {
     if (BOOT_LINE.test(text)) return;
 
@@ -228,4 +230,12 @@ export class SerialDriver implements Sensor {
         : diagnose("serial-bad-line", { reason, line });
     this.lineHealth.fails(this.problem);
   }
+}
+
+/** Rates how much an error says about what is wrong, from 0 (least) to 2 (most). */
+function rankBySpecificity(error: LineError): number {
+  let rank = 0;
+  if (error.code !== "line-no-readings") rank += 1;
+  if (!isOtherText(error)) rank += 1;
+  return rank;
 }

@@ -1,6 +1,8 @@
 // A simple model of a room that produces believable readings without hardware. `SimulatedRoom`
 // derives the air, light and noise from the number of people, and `SimulatedOffice` makes people
 // come and go. The `simulated` platform reports the results.
+//
+// The numbers in the formulas are only meant to make the readings look plausible.
 
 import type { Random } from "#base/random";
 import { jittered } from "#base/random";
@@ -51,6 +53,7 @@ interface RoomTraits {
   readonly co2PerPersonPpm: number;
 }
 
+/** A running actuator or an open door, either of which can change the air in the room. */
 type Influence = ActuatorKind | "open-door";
 
 /** How much each influence changes the temperature if it lasts long enough. */
@@ -67,8 +70,10 @@ const CO2_SHARES: Partial<Record<Influence, number>> = { ventilation: 0.4, "open
 export class SimulatedRoom {
   private people = 0;
   private co2 = CO2_OUTSIDE_PPM;
-  private heat = 0;
+  private bodyHeatDegC = 0;
+  /** How much heating and cooling have changed the temperature, in °C. */
   private influence = 0;
+  /** A slow random variation from -2 to 2, which affects the temperature and the humidity. */
   private drift = 0;
 
   constructor(
@@ -92,7 +97,7 @@ export class SimulatedRoom {
       (steadyInfluence - this.influence) * (1 - Math.exp(-spanMs / INFLUENCE_LAG_MS));
 
     const steadyHeat = people * HEAT_PER_PERSON_DEGC;
-    this.heat += (steadyHeat - this.heat) * (1 - Math.exp(-spanMs / HEAT_LAG_MS));
+    this.bodyHeatDegC += (steadyHeat - this.bodyHeatDegC) * (1 - Math.exp(-spanMs / HEAT_LAG_MS));
 
     const hours = spanMs / HOUR_MS;
     this.drift += -this.drift * Math.min(1, hours) + 0.5 * Math.sqrt(hours) * this.noise();
@@ -102,7 +107,7 @@ export class SimulatedRoom {
   /** Returns a noisy reading. `hour` is the local time, from 0 to 24. */
   measure(kind: SimulatedKind, hour: number): number {
     const noise = this.noise();
-    const busy = this.people > 0;
+    const isOccupied = this.people > 0;
     switch (kind) {
       case "temperature":
         return clampAndRound(this.temperature(hour) + 0.04 * noise, 10, 40, 2);
@@ -113,24 +118,31 @@ export class SimulatedRoom {
       case "co2":
         return clampAndRound(this.co2 + 6 * noise, 400, 5_000, 0);
       case "sound": {
-        const talk = busy ? 14 + 4 * Math.log2(this.people) + 3 * noise : noise;
+        const talk = isOccupied ? 14 + 4 * Math.log2(this.people) + 3 * noise : noise;
         return clampAndRound(33 + talk, 25, 95, 1);
       }
       case "light": {
-        const lamps = busy ? 320 : 0;
+        const lamps = isOccupied ? 320 : 0;
         return clampAndRound((350 * daylight(hour) + lamps + 2) * (1 + 0.02 * noise), 0, 5_000, 0);
       }
       case "motion":
         // People don't move all the time.
-        return busy && this.random.next() < 1 - 0.4 ** this.people ? 1 : 0;
+        return isOccupied && this.random.next() < 1 - 0.4 ** this.people ? 1 : 0;
       case "leak":
         return 0;
     }
   }
 
   private temperature(hour: number): number {
-    const day = 1.2 * Math.sin(((hour - 9) / 24) * 2 * Math.PI);
-    return 21.5 + this.traits.warmth + day + this.heat + this.influence + 0.3 * this.drift;
+    const dailySwingDegC = 1.2 * Math.sin(((hour - 9) / 24) * 2 * Math.PI);
+    return (
+      21.5 +
+      this.traits.warmth +
+      dailySwingDegC +
+      this.bodyHeatDegC +
+      this.influence +
+      0.3 * this.drift
+    );
   }
 
   /** Returns a roughly normally distributed number from -3 to 3 (Irwin-Hall distribution). */
@@ -166,13 +178,13 @@ export class SimulatedOffice {
 
   private step(spanMs: Millis, hour: number, elapsedMs: Millis): void {
     const active = this.activity(hour, elapsedMs);
-    const arrives = 1 - Math.exp((-spanMs / ABSENCE_MS) * active);
-    const leaves = 1 - Math.exp((-spanMs / STAY_MS) * (1.5 - active));
+    const arrivalChance = 1 - Math.exp((-spanMs / ABSENCE_MS) * active);
+    const departureChance = 1 - Math.exp((-spanMs / STAY_MS) * (1.5 - active));
 
     let change = 0;
     for (let seat = 0; seat < SEATS; seat++) {
       const taken = seat < this.people;
-      if (this.random.next() < (taken ? leaves : arrives)) change += taken ? -1 : 1;
+      if (this.random.next() < (taken ? departureChance : arrivalChance)) change += taken ? -1 : 1;
     }
     this.people += change;
     this.room.advance(spanMs, this.people);
@@ -181,9 +193,9 @@ export class SimulatedOffice {
   /** How busy the room is, from 0 to 1. */
   private activity(hour: number, elapsedMs: Millis): number {
     const turn = elapsedMs / SHORT_DAY_MS + this.phase;
-    const short = (1 + Math.sin(turn * 2 * Math.PI)) / 2;
-    const long = officeHours(hour);
-    return Math.max(SHORT_DAY_SHARE * short, long * (0.4 + 0.6 * short)) + 0.02;
+    const shortCycle = (1 + Math.sin(turn * 2 * Math.PI)) / 2;
+    const dailyCycle = officeHours(hour);
+    return Math.max(SHORT_DAY_SHARE * shortCycle, dailyCycle * (0.4 + 0.6 * shortCycle)) + 0.02;
   }
 }
 

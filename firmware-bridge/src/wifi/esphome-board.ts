@@ -22,9 +22,9 @@ import { addressTakenError } from "../actuators/plug.ts";
 
 // The library needs this function, and Node.js 20 lacks it.
 (Promise as { withResolvers?: unknown }).withResolvers ??= () => {
-  const ends = {};
-  const promise = new Promise((resolve, reject) => Object.assign(ends, { resolve, reject }));
-  return { ...ends, promise };
+  const resolvers = {};
+  const promise = new Promise((resolve, reject) => Object.assign(resolvers, { resolve, reject }));
+  return { ...resolvers, promise };
 };
 
 /** The timeout for connecting, and for a ping. */
@@ -76,6 +76,9 @@ export class Board {
   ): Promise<Board> {
     const abort = new AbortController();
     const frames = { count: 0 };
+
+    // The library calls this metrics hook for each frame (message), which lets us enforce our
+    // limit.
     const increment = (metric: string) => {
       if (metric !== "frames.received" || ++frames.count < FRAMES_MAX) return;
       abort.abort();
@@ -94,15 +97,19 @@ export class Board {
     });
 
     // Subtract state changes from the frame count, except for each entity's first state.
-    const keys = new Set<number>();
-    let changes = 0;
+    const reportedEntityKeys = new Set<number>();
+    let changesThisSecond = 0;
     const startSecond = () => {
-      changes = 0;
+      changesThisSecond = 0;
     };
     client.on("telemetry", ({ key }) => {
-      if (!keys.has(key)) return void keys.add(key);
-      if (changes === 0) timers.set(SECOND_MS, startSecond);
-      if (++changes <= CHANGES_PER_SECOND_MAX) frames.count--;
+      if (!reportedEntityKeys.has(key)) {
+        reportedEntityKeys.add(key);
+        return;
+      }
+
+      if (changesThisSecond === 0) timers.set(SECOND_MS, startSecond);
+      if (++changesThisSecond <= CHANGES_PER_SECOND_MAX) frames.count--;
     });
 
     const cancel = timers.set(TIMEOUT_MS, () => abort.abort());
@@ -148,6 +155,7 @@ export class Board {
     this.client.sendPing();
     const reason = () => diagnose("esphome-silent");
     await withDeadline(this.timers, TIMEOUT_MS, answer, reason);
+    // The response doesn't count towards `FRAMES_MAX`.
     this.frames.count--;
   }
 

@@ -14,8 +14,9 @@ import { type SetpointScale, toCelsius } from "../actuators/setpoint-scale.ts";
 import { rounded } from "../sensors/filters/filter-stages.ts";
 import type { Board } from "./esphome-board.ts";
 
-const RANGE = { cooling: "targetTemperatureHigh", heating: "targetTemperatureLow" } as const;
-const SINGLE = { cooling: "targetTemperature", heating: "targetTemperature" } as const;
+/** The names of the setpoint fields, for a unit with two setpoints and for a unit with one. */
+const RANGE_FIELDS = { cooling: "targetTemperatureHigh", heating: "targetTemperatureLow" } as const;
+const SINGLE_FIELDS = { cooling: "targetTemperature", heating: "targetTemperature" } as const;
 
 /** Returns the board's climate entities that can cool. */
 export function airConditionersOf(board: Board): readonly Described[] {
@@ -37,7 +38,7 @@ export function climateEntityOf(board: Board, objectId: string): ClimateEntity {
   const hasRange = Boolean(
     described.supportsTwoPointTargetTemperature || described.requiresTwoPointTargetTemperature,
   );
-  const fields = hasRange ? RANGE : SINGLE;
+  const fields = hasRange ? RANGE_FIELDS : SINGLE_FIELDS;
   const degC = (value: number | string | undefined) =>
     Number.isFinite(Number(value)) ? rounded(toCelsius(scale, Number(value)), 2) : undefined;
 

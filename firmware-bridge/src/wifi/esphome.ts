@@ -35,7 +35,7 @@ type StateListener = (board: Board, key: number) => void;
 /** An ESP chip only accepts a few connections, so all drivers for a board share one. */
 class SharedBoard {
   private static readonly instances = new Map<string, SharedBoard>();
-  private readonly users = new Set<StateListener>();
+  private readonly listeners = new Set<StateListener>();
   private readonly finder: PlugFinder;
   private board: Promise<Board> | undefined;
 
@@ -47,14 +47,14 @@ class SharedBoard {
   }
 
   /** Returns a handle to the shared connection, which ends when its last handle is closed. */
-  static open(config: LanConfig, deps: LanDeps, user: StateListener) {
+  static open(config: LanConfig, deps: LanDeps, listener: StateListener) {
     const key = JSON.stringify([config.mac, config.address, config.password]);
     const shared = SharedBoard.instances.get(key) ?? new SharedBoard(config, deps);
     SharedBoard.instances.set(key, shared);
-    shared.users.add(user);
+    shared.listeners.add(listener);
 
     const close = () => {
-      if (!shared.users.delete(user) || shared.users.size > 0) return;
+      if (!shared.listeners.delete(listener) || shared.listeners.size > 0) return;
       SharedBoard.instances.delete(key);
       shared.drop(shared.board);
     };
@@ -63,7 +63,7 @@ class SharedBoard {
 
   /** Connects if necessary, and checks that the device answers. */
   private async reach(): Promise<Board> {
-    if (this.users.size === 0) throw new DiagnosisError(diagnose("device-closed"));
+    if (this.listeners.size === 0) throw new DiagnosisError(diagnose("device-closed"));
 
     this.board ??= this.connect();
     const connecting = this.board;
@@ -81,11 +81,11 @@ class SharedBoard {
     const connecting = this.finder.find(async (address) => {
       const board = await Board.connect(address, this.config, this.deps.timers);
       board.client.on("disconnect", () => this.drop(connecting));
-      const notifyUsers = ({ key }: { readonly key: number }) => {
-        for (const user of this.users) user(board, key);
+      const notifyListeners = ({ key }: { readonly key: number }) => {
+        for (const listener of this.listeners) listener(board, key);
       };
-      board.client.on("binary_sensor", notifyUsers);
-      board.client.on("sensor", notifyUsers);
+      board.client.on("binary_sensor", notifyListeners);
+      board.client.on("sensor", notifyListeners);
       return board;
     });
     return connecting;
@@ -115,6 +115,9 @@ function pickSensors(board: Board, chosen: ChosenChannels = {}) {
   return { sensors: withNeededParts(picked), choices };
 }
 
+/**
+ * Collects the latest states of the given sensors. `ageOf` returns the age of an entity's state.
+ */
 function buildMessage(
   board: Board,
   { sensors, choices } = pickSensors(board),
@@ -171,6 +174,8 @@ export function esphomeSensor(config: BaseConfig & LanConfig, deps: LanDeps): Wi
     listen(reception) {
       link = SharedBoard.open(config, deps, (board, key) => {
         const entity = board.entities.find((candidate) => candidate.key === key);
+
+        // A numeric sensor waits for the next poll, while a binary sensor is reported immediately.
         if (entity?.type === "sensor") {
           measured.set(key, { state: board.stateOf(entity), atMs: deps.clock.monotonicMs() });
           return;
@@ -201,7 +206,12 @@ export function esphomeSwitch(
     const entity = board.switches().find(({ objectId }) => objectId === config.entity);
     if (entity === undefined)
       throw new DiagnosisError(diagnose("esphome-no-switch", { name: config.entity }));
-    const state = () => (["off", "on"] as const)[board.stateOf(entity) ?? -1];
+
+    const state = (): Switched | undefined => {
+      const value = board.stateOf(entity);
+      if (value === 0) return "off";
+      return value === 1 ? "on" : undefined;
+    };
     return { board, state };
   };
 
@@ -262,12 +272,12 @@ export async function probeEsphome(
   if (hasDeepSleep) return [describeSleepingDevice(name)];
 
   // Only offer the air conditioners. Such a board's other entities are options and thermometers.
-  const units = airConditionersOf(board).map((entity, _, entities) => ({
+  const airConditioners = airConditionersOf(board).map((entity, _, entities) => ({
     name: entities.length > 1 ? entity.name || name : name,
     settings: { platform: "esphome_climate", kind: "cooling", mac, entity: entity.objectId },
     needsPassword,
   }));
-  if (units.length > 0) return units.slice(0, ACTUATORS_MAX);
+  if (airConditioners.length > 0) return airConditioners.slice(0, ACTUATORS_MAX);
 
   const switches = board.switches().map((entity) => ({
     name: entity.name,

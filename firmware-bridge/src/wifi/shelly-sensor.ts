@@ -1,5 +1,8 @@
 // The driver for Shelly power meters and add-on thermometers, and the probe that discovers Shelly
 // devices. A relay's built-in meter is read by `actuators/shelly.ts` instead.
+//
+// A Shelly's status consists of "components", such as `switch:0` or `temperature:100`. `gen` is the
+// device's generation, which is undefined for the first generation (Gen1).
 
 import * as v from "valibot";
 import { diagnose } from "#base/problems/diagnoses";
@@ -37,10 +40,10 @@ const FIELDS: readonly (readonly [RegExp, string, Kind])[] = [
 ];
 const GEN1_LISTS = ["relays", "meters", "emeters", "ext_temperature", "ext_humidity"];
 const RELAYS_MAX = 4;
-/** More than a real device has. */
+/** The most values that we read from one device. Real devices have fewer. */
 const VALUES_MAX = 32;
 /** Matches meters that have no relay. A password-protected device only reveals its model. */
-const METERS = /EM|PlusPMMini|MiniPM/;
+const METER_MODELS = /EM|PlusPMMini|MiniPM/;
 
 type Status = Readonly<Record<string, unknown>>;
 
@@ -63,16 +66,20 @@ async function fetchStatus(shelly: ShellyClient, gen: number | undefined): Promi
 
 const fieldOf = (value: unknown, path: string) => valueAt(value, path.split("."));
 
+/**
+ * Returns the measurements in a status, and the channels that the user can choose from. A
+ * measurement's `part` is the number of its component, such as `100` for `temperature:100`.
+ */
 function extractValues(status: Status, chosen: ChosenChannels = {}) {
   const components = Object.keys(status).filter((name) => /^\w+:\d{1,3}$/.test(name));
   const measurements = FIELDS.flatMap(([type, field, kind]) =>
     components.flatMap((name) => {
       if (!type.test(name)) return [];
-      const sent = fieldOf(status[name], field);
+      const reported = fieldOf(status[name], field);
       // A failing sensor reports null, or `is_valid: false` on a first-generation device.
-      const isValid = typeof sent === "number" && fieldOf(status[name], "is_valid") !== false;
+      const isValid = typeof reported === "number" && fieldOf(status[name], "is_valid") !== false;
       const unit = kind === "energy" ? "Wh" : "";
-      const value = isValid ? convertUnit(kind, sent, unit) : undefined;
+      const value = isValid ? convertUnit(kind, reported, unit) : undefined;
       return { kind, value: value ?? Number.NaN, part: name.slice(name.indexOf(":") + 1) };
     }),
   );
@@ -115,9 +122,13 @@ export async function probeShelly(address: string, deps: LanDeps): Promise<reado
   if (info.sleep_mode || fieldOf(status, "sys.wakeup_period"))
     return [describeSleepingDevice(name)];
 
-  const lockedCount = needsPassword ? Number(info.num_outputs ?? !METERS.test(name)) : 0;
+  // Without the status of a locked device, rely on the number of relays that it states. If it
+  // states none, assume that a meter has no relay, and that any other model has one.
+  const isMeterModel = METER_MODELS.test(name);
+  const usualRelayCount = isMeterModel ? 0 : 1;
+  const assumedRelayCount = needsPassword ? Number(info.num_outputs ?? usualRelayCount) : 0;
   const channels = [...Array(RELAYS_MAX).keys()].filter(
-    (index) => index < lockedCount || status[`switch:${index}`] || status[`relays:${index}`],
+    (index) => index < assumedRelayCount || status[`switch:${index}`] || status[`relays:${index}`],
   );
   const relays = channels.map((channel) => {
     const read = (gen2Path: string, gen1Path: string) =>
@@ -134,7 +145,8 @@ export async function probeShelly(address: string, deps: LanDeps): Promise<reado
   });
 
   const { values, isEmpty } = extractValues(status);
-  if (needsPassword ? !METERS.test(name) : isEmpty) return relays;
+  const hasSensors = needsPassword ? isMeterModel : !isEmpty;
+  if (!hasSensors) return relays;
 
   const settings = { platform: "shelly_sensor", mac };
   return [...relays, { name: `${name}, sensors`, settings, values, needsPassword }];

@@ -95,9 +95,10 @@ function findMainChannel<T extends NamedChannel>(
   if (measured.length === 1) return measured[0];
 
   return measured.find(({ name }) => {
-    const start = AMBIENT[kind]?.exec(name)?.index;
+    const prefixLength = AMBIENT[kind]?.exec(name)?.index;
     return (
-      start !== undefined && measured.every((other) => other.name.startsWith(name.slice(0, start)))
+      prefixLength !== undefined &&
+      measured.every((other) => other.name.startsWith(name.slice(0, prefixLength)))
     );
   });
 }

@@ -58,6 +58,8 @@ export function interpretEntity(entity: DescribedEntity): EntityMeaning | undefi
     if (OPENINGS.includes(deviceClass)) return { kind: "contact", convert: (on) => 1 - on };
     if (deviceClass === "moisture" && !RAIN.test(name)) return { kind: "leak", convert: Number };
   }
+
+  // A binary battery sensor only says whether the battery is low, which we report as 0% or 100%.
   if (component === "binary_sensor" && deviceClass === "battery") {
     return { kind: "battery", convert: (isLow) => 100 * (1 - isLow) };
   }

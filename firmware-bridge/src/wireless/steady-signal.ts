@@ -23,12 +23,14 @@ export class SteadySignal {
     this.value ??= Math.round(sample);
     const difference = sample - this.value;
     const isNear = Math.abs(difference) < SIGNAL_STEP_DB;
-    if (isNear || difference * (this.drift?.sum ?? 0) < 0) this.drift = undefined;
+    const hasChangedDirection = difference * (this.drift?.sum ?? 0) < 0;
+    if (isNear || hasChangedDirection) this.drift = undefined;
     if (isNear) return;
 
     this.drift ??= { sinceMs: nowMs, sum: 0, count: 0 };
     this.drift.sum += difference;
-    if (++this.drift.count < SAMPLES_MIN || nowMs - this.drift.sinceMs < MINUTE_MS) return;
+    this.drift.count += 1;
+    if (this.drift.count < SAMPLES_MIN || nowMs - this.drift.sinceMs < MINUTE_MS) return;
 
     this.value += Math.round(this.drift.sum / this.drift.count);
     this.drift = undefined;

@@ -1,6 +1,9 @@
 // Runs the drivers of Bluetooth, MQTT and Wi-Fi sensors. A driver only passes on what it receives.
 // `WirelessSensor` turns those messages into readings, limits their rate, and detects when the
 // device has gone silent.
+//
+// A "slow" kind of reading changes gradually, like temperature. Other kinds, like motion, are
+// events.
 
 import { type Fault, fault } from "#base/problems/fault";
 import { isSlowKind } from "#base/readings/kind";
@@ -26,7 +29,7 @@ export interface Reception {
   /** Reports a message. One without values confirms that the previous values are still valid. */
   hear(message: DeviceMessage): void;
   /** Reports a fault, which lasts until the next message. */
-  fail(found: Fault): void;
+  fail(currentFault: Fault): void;
 }
 
 /** The driver of a device that sends by itself. */
@@ -61,7 +64,7 @@ const PATIENCE_MS = 15 * SECOND_MS;
  * device only needs one listening Pi.
  */
 const FREQUENT = { gapMs: 30 * SECOND_MS, forMs: MINUTE_MS };
-/** More than a device can have. */
+/** The most values that we track for one device. Real devices have fewer. */
 const VALUES_MAX = 256;
 
 export class WirelessSensor implements Sensor {
@@ -71,12 +74,15 @@ export class WirelessSensor implements Sensor {
   private cancelWait: (() => void) | undefined;
   /** The newest value of each channel, and whether it has yet to be reported. */
   private readonly values = new Map<string, { measurement: Measurement; isWaiting: boolean }>();
+  /**
+   * The current period of the rate limit. `cost` counts its messages, plus `EVENT_COST` per event.
+   */
   private period = { endsMs: Number.NEGATIVE_INFINITY, cost: 0 };
   private lastThrottledMs: Millis = Number.NEGATIVE_INFINITY;
   private heardMs: Millis = 0;
   /** For each value, its first and its last message since the last long gap. */
   private readonly streaks = new Map<string, { firstMs: Millis; lastMs: Millis }>();
-  private failure: { readonly found: Fault; readonly sinceMs: Millis } | undefined;
+  private failure: { readonly currentFault: Fault; readonly sinceMs: Millis } | undefined;
   private battery: number | undefined;
   private signal: number | undefined;
 
@@ -94,15 +100,15 @@ export class WirelessSensor implements Sensor {
     this.heardMs = this.nowMs();
     this.stopDriver = this.driver.listen({
       hear: (message) => this.hear(message),
-      fail: (found) => {
-        this.failure = { found, sinceMs: this.failure?.sinceMs ?? this.nowMs() };
+      fail: (currentFault) => {
+        this.failure = { currentFault, sinceMs: this.failure?.sinceMs ?? this.nowMs() };
       },
     });
   }
 
   health(): SensorHealth {
-    const found = this.findFault();
-    return found === undefined ? { state: "ok" } : { state: "failing", fault: found };
+    const currentFault = this.findFault();
+    return currentFault === undefined ? { state: "ok" } : { state: "failing", fault: currentFault };
   }
 
   status(): SensorStatus {
@@ -133,7 +139,7 @@ export class WirelessSensor implements Sensor {
   private findFault(): Fault | undefined {
     const { failure, driver } = this;
     const nowMs = this.nowMs();
-    if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.found;
+    if (failure && nowMs - failure.sinceMs >= PATIENCE_MS) return failure.currentFault;
 
     const undecided = this.choices()?.find(({ used }) => used === undefined);
     if (undecided) return fault("sensor-channel-unchosen", { names: undecided.names.join(", ") });
@@ -158,9 +164,13 @@ export class WirelessSensor implements Sensor {
     this.period.cost += 1;
     for (const measurement of values) {
       const key = `${measurement.part} ${measurement.kind}`;
-      const before = this.values.get(key)?.measurement.value;
-      if (before === undefined && this.values.size >= VALUES_MAX) continue;
-      if (!isSlowKind(measurement.kind) && before !== undefined && before !== measurement.value) {
+      const previousValue = this.values.get(key)?.measurement.value;
+      if (previousValue === undefined && this.values.size >= VALUES_MAX) continue;
+      if (
+        !isSlowKind(measurement.kind) &&
+        previousValue !== undefined &&
+        previousValue !== measurement.value
+      ) {
         this.period.cost += EVENT_COST;
       }
       this.values.set(key, { measurement, isWaiting: true });

@@ -3,7 +3,10 @@
 //
 // Every Pi keeps track of how long the alerts have lasted, so that any Pi can take over, but only
 // the announcer sends messages. A topic is the ID of a problem, or of the cause under which the
-// problem is announced. See `../announcements.ts` for the other terms.
+// problem is announced.
+//
+// "News" lists the topics that have begun or ended, and usually has a message about them. A problem
+// is "unsteady" if it comes and goes without ever staying for long.
 
 import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
@@ -45,19 +48,20 @@ interface PastTopic {
   /** How many times the topic was announced. */
   readonly times: number;
   /** When the topic was last among the announced topics, on the monotonic clock. */
-  readonly toldMs: Millis;
+  readonly announcedMs: Millis;
   /** The problem as this Pi last saw it. */
   readonly last: Problem | undefined;
 }
 
 export class AlertNews implements NewsSource {
   private readonly episodes = new Episodes();
-  private readonly absent = new Conditions();
+  private readonly absenceTimes = new Conditions();
   private readonly text: AlertText;
   /** The topics that were announced during the last day. */
-  private readonly past = new Map<string, PastTopic>();
+  private readonly topicHistory = new Map<string, PastTopic>();
   /** The announced topics whose problems are currently gone. */
   private gone: ReadonlyMap<string, EndedProblem> = new Map();
+  /** When each of those problems disappeared. */
   private goneSince: ReadonlyMap<string, Millis> = new Map();
   /**
    * The announced topics whose problems were gone for a while, so that a new lasting failure needs
@@ -66,7 +70,7 @@ export class AlertNews implements NewsSource {
   private readonly recovered = new Map<string, Millis>();
   private previouslyAnnounced: readonly string[] = [];
   /** All current alerts by ID, including those that aren't meant for this destination. */
-  private listed: ReadonlyMap<string, AlertDocument> = new Map();
+  private alertsById: ReadonlyMap<string, AlertDocument> = new Map();
   /** The alerts for this destination, with the times at which they are due. */
   private timed: readonly TimedProblem[] = [];
   private sendable: readonly AlertDocument[] = [];
@@ -84,9 +88,9 @@ export class AlertNews implements NewsSource {
 
   watch(announced: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
     const waiting = [...this.undelivered.values()].map(({ alert }) => alert);
-    const alerts = [...waiting, ...this.listAlerts(role), ...this.findMissed()];
-    this.listed = new Map(alerts.map((alert) => [alert.id, alert]));
-    this.sendable = [...this.listed.values()].filter((alert) => this.isSendable(alert));
+    const alerts = [...waiting, ...this.listAlerts(role), ...this.findRecentUnsent()];
+    this.alertsById = new Map(alerts.map((alert) => [alert.id, alert]));
+    this.sendable = [...this.alertsById.values()].filter((alert) => this.isSendable(alert));
 
     this.remember(announced, nowMs);
     if (this.severity === "critical") this.keepUndelivered(announced, nowMs);
@@ -96,9 +100,9 @@ export class AlertNews implements NewsSource {
     const isVisible = (topic: string) =>
       role === "announcer" || partsOfProblemId(topic).kind !== "room";
     this.gone = this.findEndedProblems(
-      announced.filter((topic) => isVisible(topic) && !this.listed.has(topic)),
+      announced.filter((topic) => isVisible(topic) && !this.alertsById.has(topic)),
     );
-    this.goneSince = this.absent.update([...this.gone.keys()], nowMs);
+    this.goneSince = this.absenceTimes.update([...this.gone.keys()], nowMs);
     if (this.severity !== "info") this.noteRecoveries(announced, nowMs);
   }
 
@@ -141,6 +145,7 @@ export class AlertNews implements NewsSource {
       return { type: "alert", text: this.text.alert(problems, heading) };
     }
 
+    // An info alert comes from a rule. `figures` has the reading, and the rule's message in `say`.
     const { room, subject, figures } = first;
     const kind = figures.kind as Kind;
     const value = isBooleanKind(kind) ? figures.value !== 0 : Number(figures.value);
@@ -149,10 +154,10 @@ export class AlertNews implements NewsSource {
   }
 
   /** Returns the alerts that have fired, however briefly, since they were last sent here. */
-  private findMissed(): readonly AlertDocument[] {
+  private findRecentUnsent(): readonly AlertDocument[] {
     return this.context.services.alerts.listRecent().flatMap(({ alert, firingMs }) => {
-      const toldMs = this.past.get(alert.id)?.toldMs ?? -Infinity;
-      return firingMs > toldMs ? alert : [];
+      const announcedMs = this.topicHistory.get(alert.id)?.announcedMs ?? -Infinity;
+      return firingMs > announcedMs ? alert : [];
     });
   }
 
@@ -170,16 +175,16 @@ export class AlertNews implements NewsSource {
 
   /** Updates the history of announced topics, which is used to detect flapping. */
   private remember(announced: readonly string[], nowMs: Millis): void {
-    for (const [topic, { toldMs }] of this.past) {
-      if (nowMs - toldMs > DAY_MS) this.past.delete(topic);
+    for (const [topic, { announcedMs }] of this.topicHistory) {
+      if (nowMs - announcedMs > DAY_MS) this.topicHistory.delete(topic);
     }
 
     for (const topic of announced) {
-      const before = this.past.get(topic);
+      const before = this.topicHistory.get(topic);
       const times = (before?.times ?? 0) + (this.previouslyAnnounced.includes(topic) ? 0 : 1);
-      const last = this.listed.get(topic) ?? before?.last;
-      this.past.set(topic, { times, toldMs: nowMs, last });
-      if (this.listed.has(topic)) this.absent.end(topic);
+      const last = this.alertsById.get(topic) ?? before?.last;
+      this.topicHistory.set(topic, { times, announcedMs: nowMs, last });
+      if (this.alertsById.has(topic)) this.absenceTimes.end(topic);
     }
     this.previouslyAnnounced = announced;
   }
@@ -198,6 +203,7 @@ export class AlertNews implements NewsSource {
     }
   }
 
+  /** Updates `recovered` with the announced problems that have been gone for long enough. */
   private noteRecoveries(announced: readonly string[], nowMs: Millis): void {
     const { recovered, episodes } = this;
     for (const [topic, sinceMs] of this.goneSince) {
@@ -247,7 +253,7 @@ export class AlertNews implements NewsSource {
       const state = alerts.subject(kind, id);
       if (state !== undefined && !state.canTell(type)) continue;
 
-      const last = this.past.get(topic)?.last ?? alerts.findResolved(topic);
+      const last = this.topicHistory.get(topic)?.last ?? alerts.findResolved(topic);
       const { subject, room = "" } = state ?? last ?? {};
       const { text = type, figures = {} } = last ?? {};
       const isUnwatched = last?.type === "rule" && !alerts.isStillWatched(last);
@@ -257,8 +263,11 @@ export class AlertNews implements NewsSource {
     return ended;
   }
 
+  /**
+   * Returns how long a problem must be gone. The delay grows each time that the problem returns.
+   */
   private computeAllClearDelayMs(topic: string): Millis {
-    const recurrences = Math.max(0, (this.past.get(topic)?.times ?? 0) - 1);
+    const recurrences = Math.max(0, (this.topicHistory.get(topic)?.times ?? 0) - 1);
     const usualMs = Math.min(DAY_MS, ALL_CLEAR_DELAY_MS * FLAPPING_FACTOR ** recurrences);
     if (this.severity === "critical") return Math.min(usualMs, CRITICAL_ALL_CLEAR_DELAY_MS_MAX);
 

@@ -81,6 +81,8 @@ export class AlertText {
 
   private describeResolution({ type, subject, text, figures, isRemoved }: EndedProblem): string {
     const { t, language } = this;
+
+    // `figures.say` is the rule's own message.
     if (type === "rule" && figures.say !== undefined) {
       return t(isRemoved ? "unwatched" : "over", { title: withoutFullStop(String(figures.say)) });
     }

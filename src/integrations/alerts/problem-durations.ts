@@ -4,6 +4,8 @@
 // runs. Short runs add up, so a Pi with a weak power supply is announced even though it is never
 // offline for long. A problem that is only the effect of another problem is announced together with
 // that cause.
+//
+// If no other problem has caused a problem, its `cause` is its own ID.
 
 import { type Problem, partsOfProblemId } from "#base/problems/problem";
 import { LASTING_MS, rulesOf } from "#base/problems/problem-types";
@@ -33,22 +35,23 @@ interface Episode {
   runs: number;
   totalMs: Millis;
   /** The part of `totalMs` during which no other problem was the cause. */
-  aloneMs: Millis;
+  withoutCauseMs: Millis;
   /** Whether a single run was long enough to be announced. */
   hasLasted: boolean;
   /** Whether the problem counts as independent, even if it has a cause now or gets one later. */
-  readonly isOwn: boolean;
+  readonly startedIndependently: boolean;
 }
 
 export class Episodes {
   private readonly episodes = new Map<string, Episode>();
-  private polledMs: Millis | undefined;
+  private lastUpdateMs: Millis | undefined;
 
   /**
    * Records the current problems, and returns their due times. Problems of a type that is never
    * announced are left out.
    */
   update(problems: readonly Problem[], nowMs: Millis): readonly TimedProblem[] {
+    // Forget the episodes that have ended.
     for (const [id, { seenMs, hasLasted }] of this.episodes) {
       if (nowMs - seenMs > (hasLasted ? GAP_MS : UNSTEADY_MS)) this.episodes.delete(id);
     }
@@ -59,17 +62,20 @@ export class Episodes {
 
       const episode = this.extend(problem, nowMs);
       episode.hasLasted ||= nowMs - episode.runSinceMs >= announceAfterMs;
-      const isIndependent = episode.isOwn || episode.aloneMs >= INDEPENDENT_MS;
+      const isIndependent =
+        episode.startedIndependently || episode.withoutCauseMs >= INDEPENDENT_MS;
       const topic = isIndependent ? problem.id : problem.cause;
 
       // An effect can briefly outlast its cause, so wait before announcing it separately.
-      const isLeftOver = topic === problem.id && !isIndependent;
-      const leftMs = announceAfterMs - episode.totalMs;
-      const waitMs = isLeftOver ? Math.max(leftMs, INDEPENDENT_MS - episode.aloneMs) : leftMs;
+      const mayBeLingeringEffect = topic === problem.id && !isIndependent;
+      const remainingMs = announceAfterMs - episode.totalMs;
+      const waitMs = mayBeLingeringEffect
+        ? Math.max(remainingMs, INDEPENDENT_MS - episode.withoutCauseMs)
+        : remainingMs;
       return { problem, topic, dueMs: nowMs + waitMs };
     });
 
-    this.polledMs = nowMs;
+    this.lastUpdateMs = nowMs;
     return timed;
   }
 
@@ -102,12 +108,12 @@ export class Episodes {
     const { id, cause } = problem;
     const episode = this.episodes.get(id);
     if (episode === undefined) {
-      const times = { seenMs: nowMs, runSinceMs: nowMs, totalMs: 0, aloneMs: 0 };
+      const times = { seenMs: nowMs, runSinceMs: nowMs, totalMs: 0, withoutCauseMs: 0 };
       const first = {
         ...times,
         runs: 1,
         hasLasted: false,
-        isOwn: this.startsIndependently(problem),
+        startedIndependently: this.startsIndependently(problem),
       };
       this.episodes.set(id, first);
       return first;
@@ -115,13 +121,14 @@ export class Episodes {
 
     // A Pi that was frozen doesn't know what happened in the meantime, so that is a gap too.
     const passedMs = nowMs - episode.seenMs;
-    const isShort = passedMs <= GAP_MS;
-    if (isShort) episode.totalMs += passedMs;
+    const isShortGap = passedMs <= GAP_MS;
+    if (isShortGap) episode.totalMs += passedMs;
 
-    const hasReturned = episode.seenMs !== this.polledMs;
+    // The problem has returned if it was missing from the previous update.
+    const hasReturned = episode.seenMs !== this.lastUpdateMs;
     if (hasReturned) episode.runs += 1;
-    if (hasReturned || !isShort) episode.runSinceMs = nowMs;
-    else if (cause === id) episode.aloneMs += passedMs;
+    if (hasReturned || !isShortGap) episode.runSinceMs = nowMs;
+    else if (cause === id) episode.withoutCauseMs += passedMs;
 
     episode.seenMs = nowMs;
     return episode;

@@ -2,6 +2,9 @@
 //
 // Next to the alert's ID, the destination's record has a mark with the time of the next reminder.
 // The record is replicated, so a restart or a failover neither repeats nor postpones a reminder.
+//
+// A mark has the form `reminder/HASH_OF_ALERT_ID/DUE_TIME`, and is stored in the list of announced
+// topics. News adds the topics in `begun` to that list, and removes those in `ended`.
 
 import { hashOf } from "#base/text/room-name";
 import { HOUR_MS, type Millis } from "#base/time/time";
@@ -17,10 +20,10 @@ import type { AlertNews } from "./alert-news.ts";
 import { AlertText } from "./alert-text.ts";
 
 const REPEAT_MS = 4 * HOUR_MS;
-const MARK = "reminder/";
+const MARK_PREFIX = "reminder/";
 
 export function isReminderMark(topic: string): boolean {
-  return topic.startsWith(MARK);
+  return topic.startsWith(MARK_PREFIX);
 }
 
 export class Reminders implements NewsSource {
@@ -29,33 +32,40 @@ export class Reminders implements NewsSource {
     private readonly news: AlertNews,
   ) {}
 
-  watch(told: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
-    this.news.watch(withoutMarks(told), nowMs, role);
+  watch(announced: readonly string[], nowMs: Millis, role: AnnouncerRole): void {
+    this.news.watch(withoutMarks(announced), nowMs, role);
   }
 
-  next(told: readonly string[], nowMs: Millis): News | undefined {
-    const news = this.news.next(withoutMarks(told), nowMs);
-    if (news === undefined) return this.remind(told);
+  next(announced: readonly string[], nowMs: Millis): News | undefined {
+    const news = this.news.next(withoutMarks(announced), nowMs);
+    if (news === undefined) return this.remind(announced);
 
     const begun = this.news.listSendable().filter(({ id }) => news.begun.includes(id));
     return {
       ...news,
-      begun: [...news.begun, ...begun.map((alert) => this.markOf(alert, told))],
-      ended: [...news.ended, ...news.ended.flatMap((id) => findMarks(told, id))],
+      begun: [...news.begun, ...begun.map((alert) => this.markOf(alert, announced))],
+      ended: [...news.ended, ...news.ended.flatMap((id) => findMarks(announced, id))],
     };
   }
 
-  private remind(told: readonly string[]): News | undefined {
+  /**
+   * Returns a reminder for the announced alerts whose marks are out of date, and replaces the
+   * marks.
+   */
+  private remind(announced: readonly string[]): News | undefined {
     const due = this.news
       .listSendable()
-      .filter((alert) => told.includes(alert.id) && !told.includes(this.markOf(alert, told)));
+      .filter(
+        (alert) =>
+          announced.includes(alert.id) && !announced.includes(this.markOf(alert, announced)),
+      );
     if (due.length === 0) return undefined;
 
     // A reminder whose mark doesn't fit into the record would be sent again and again.
-    const ended = due.flatMap(({ id }) => findMarks(told, id));
-    const kept = told.filter((topic) => !ended.includes(topic));
-    const marks = due.map((alert) => this.markOf(alert, told));
-    const begun = selectTopicsThatFit(kept, marks);
+    const ended = due.flatMap(({ id }) => findMarks(announced, id));
+    const remainingTopics = announced.filter((topic) => !ended.includes(topic));
+    const marks = due.map((alert) => this.markOf(alert, announced));
+    const begun = selectTopicsThatFit(remainingTopics, marks);
     if (begun.length === 0) return undefined;
 
     const content = () => {
@@ -70,23 +80,25 @@ export class Reminders implements NewsSource {
    * Returns the mark that an alert should have now. An existing mark sets the rhythm, because a
    * sensor that dries for a moment gives its alert a new start time.
    */
-  private markOf({ id, started_at }: AlertDocument, told: readonly string[]): string {
-    const [mark] = findMarks(told, id).toSorted();
+  private markOf({ id, started_at }: AlertDocument, announced: readonly string[]): string {
+    const [mark] = findMarks(announced, id).toSorted();
     const dueMs = Number(mark?.split("/").at(-1)) || Date.parse(started_at) + REPEAT_MS;
     const lateMs = this.context.services.nodes.time.nowMs() - dueMs;
 
-    // The Pis' clocks differ a little, so only a clock that was set far back moves a mark back.
+    // Keep a due time that is less than two intervals ahead, because the Pis' clocks differ a
+    // little. Otherwise, the time has passed or a clock was set far back, so move the mark by whole
+    // intervals to the next time in the future.
     const isWaiting = lateMs < 0 && lateMs > -2 * REPEAT_MS;
-    const rounds = isWaiting ? 0 : Math.floor(lateMs / REPEAT_MS) + 1;
-    return `${MARK}${hashOf(id)}/${dueMs + rounds * REPEAT_MS}`;
+    const intervalsToAdd = isWaiting ? 0 : Math.floor(lateMs / REPEAT_MS) + 1;
+    return `${MARK_PREFIX}${hashOf(id)}/${dueMs + intervalsToAdd * REPEAT_MS}`;
   }
 }
 
-function withoutMarks(told: readonly string[]): readonly string[] {
-  return told.filter((topic) => !isReminderMark(topic));
+function withoutMarks(announced: readonly string[]): readonly string[] {
+  return announced.filter((topic) => !isReminderMark(topic));
 }
 
-function findMarks(told: readonly string[], id: string): readonly string[] {
-  const prefix = `${MARK}${hashOf(id)}/`;
-  return told.filter((topic) => topic.startsWith(prefix));
+function findMarks(announced: readonly string[], id: string): readonly string[] {
+  const prefix = `${MARK_PREFIX}${hashOf(id)}/`;
+  return announced.filter((topic) => topic.startsWith(prefix));
 }

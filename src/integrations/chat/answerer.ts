@@ -38,7 +38,7 @@ interface OpenQuestion {
 }
 
 export class Answerer implements Service {
-  private readonly open = new Map<string, OpenQuestion>();
+  private readonly openQuestions = new Map<string, OpenQuestion>();
 
   constructor(
     private readonly context: IntegrationContext,
@@ -55,25 +55,25 @@ export class Answerer implements Service {
   }
 
   stop(): void {
-    for (const { cancelTimer, id, state } of this.open.values()) {
+    for (const { cancelTimer, id, state } of this.openQuestions.values()) {
       cancelTimer();
       if (state === "claimed") this.context.records.deleteClaim(id);
     }
-    this.open.clear();
+    this.openQuestions.clear();
   }
 
   /** Schedules the answer to a question, unless it is already being handled or was answered. */
   receive(service: ChatService, question: ChatQuestion): void {
     const { records, counters } = this.context;
     const id = records.idOf(service.name, service.id() ?? "", question.message);
-    const known = this.open.get(id);
+    const known = this.openQuestions.get(id);
     if (known !== undefined) {
       known.question = question;
       return;
     }
 
     if (records.claims(id).some(({ state }) => state === "answered")) return question.done();
-    if (this.open.size >= OPEN_COUNT_MAX) {
+    if (this.openQuestions.size >= OPEN_COUNT_MAX) {
       counters.warn(`too many questions in ${service.name}`, "some will not be answered");
       return question.done();
     }
@@ -87,8 +87,9 @@ export class Answerer implements Service {
       failures: 0,
       cancelTimer: () => {},
     };
-    this.open.set(id, pending);
+    this.openQuestions.set(id, pending);
 
+    // If only this node has received the question, it doesn't have to wait for its turn.
     const turn = question.receivedBy === "one" ? 0 : this.findTurn(pending);
     this.continueAfter(turn * TURN_MS, pending);
   }
@@ -142,7 +143,7 @@ export class Answerer implements Service {
     const posted = await service.post({ channel, text, thread });
     counters.add("watercooler_chat_answers_total", posted.outcome);
 
-    if (!this.open.has(pending.id)) return;
+    if (!this.openQuestions.has(pending.id)) return;
     if (posted.outcome !== "later") {
       if (posted.outcome === "refused") {
         counters.warn(`${service.name} refused an answer`, englishOf(posted.reason));
@@ -158,21 +159,23 @@ export class Answerer implements Service {
     this.continueAfter(delayMs, pending);
   }
 
-  private close(pending: OpenQuestion, how: "here" | "by another Pi" | "too late"): void {
-    if (how !== "here" && pending.state !== "waiting") this.context.records.deleteClaim(pending.id);
+  /** Finishes a question, which was answered here, was answered by another Pi, or has expired. */
+  private close(pending: OpenQuestion, outcome: "here" | "by another Pi" | "too late"): void {
+    if (outcome !== "here" && pending.state !== "waiting")
+      this.context.records.deleteClaim(pending.id);
     pending.cancelTimer();
     pending.question.done();
-    this.open.delete(pending.id);
+    this.openQuestions.delete(pending.id);
   }
 
   /** Renews this node's claims, and deletes the records of old answers. */
   private renewClaims(): void {
     const { records } = this.context;
-    for (const { id, state } of this.open.values()) {
+    for (const { id, state } of this.openQuestions.values()) {
       if (state !== "waiting") records.claim(id, "claimed");
     }
 
-    const answered = records.ownClaims().filter(({ id }) => !this.open.has(id));
+    const answered = records.ownClaims().filter(({ id }) => !this.openQuestions.has(id));
     const excessCount = Math.max(0, answered.length - ANSWERED_COUNT_MAX);
     for (const [index, { id, ageMs }] of answered.entries()) {
       if (index < excessCount || ageMs > ANSWERED_MS) records.deleteClaim(id);

@@ -1,6 +1,8 @@
 // The base class of the Slack and Mattermost bots. It keeps one session with the chat service open,
 // and reconnects with increasing delays. Only a few nodes connect, which are chosen by rendezvous
 // hashing. The other nodes stay on standby.
+//
+// Rendezvous hashing sorts the nodes into an order that every node can compute by itself.
 
 import type { NodeId } from "#base/id";
 import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
@@ -77,15 +79,15 @@ export abstract class ChatBot implements ChatService {
   }
 
   faults(): readonly Fault[] {
-    const { name: service, status: standing } = this;
-    if (standing.type !== "failing") return [];
-    return [fault("chat-failing", { service, reason: standing.reason })];
+    const { name: service, status } = this;
+    if (status.type !== "failing") return [];
+    return [fault("chat-failing", { service, reason: status.reason })];
   }
 
   state(): IntegrationDocument {
-    const { name, status: standing } = this;
-    const waiting = standing.type === "standby" ? "handled by other Pis" : "connecting";
-    const detail = standing.type === "connected" ? `connected as ${standing.as}` : waiting;
+    const { name, status } = this;
+    const waiting = status.type === "standby" ? "handled by other Pis" : "connecting";
+    const detail = status.type === "connected" ? `connected as ${status.as}` : waiting;
     return { system: "chat", name, detail };
   }
 
@@ -106,6 +108,8 @@ export abstract class ChatBot implements ChatService {
       }
 
       const opened = await this.open();
+
+      // Only a failure has an `outcome`.
       if ("outcome" in opened) {
         await this.sleep(this.recordFailure(opened));
         continue;

@@ -1,4 +1,7 @@
 // Explains why an email was not sent, and what the administrator can do about it.
+//
+// An SMTP response looks like `550 5.1.1 User unknown`. Its first number is below 500 for a
+// temporary failure, and the dotted status gives the exact cause.
 
 import { cutToBytes } from "#base/bytes/bytes";
 import { reasonOf } from "#base/http-request";

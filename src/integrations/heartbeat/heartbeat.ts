@@ -29,7 +29,7 @@ class Heartbeat implements Integration {
   private readonly host: string;
   private readonly systemId: string;
   private readonly attempts: Attempts;
-  private nextMs: Millis = -Infinity;
+  private nextRequestMs: Millis = -Infinity;
 
   constructor(
     private readonly context: IntegrationContext,
@@ -49,12 +49,12 @@ class Heartbeat implements Integration {
   start(): void {
     const { records, clock } = this.context;
     records.every(CHECK_MS, () => {
-      if (clock.monotonicMs() >= this.nextMs && this.isOurs()) void this.beat();
+      if (clock.monotonicMs() >= this.nextRequestMs && this.isChosenSender()) void this.beat();
     });
   }
 
   isConnected(): boolean {
-    const isRecent = this.context.clock.monotonicMs() < this.nextMs + OVERDUE_MS;
+    const isRecent = this.context.clock.monotonicMs() < this.nextRequestMs + OVERDUE_MS;
     return this.attempts.hasSucceeded && isRecent;
   }
 
@@ -73,11 +73,13 @@ class Heartbeat implements Integration {
   }
 
   state(): IntegrationDocument {
-    const working = this.isOurs() ? "sending a request every minute" : "left to the other Pis";
+    const working = this.isChosenSender()
+      ? "sending a request every minute"
+      : "left to the other Pis";
     return { system: "heartbeat", name: this.host, detail: this.attempts.describe(working) };
   }
 
-  private isOurs(): boolean {
+  private isChosenSender(): boolean {
     const { readiness, records } = this.context;
     const id = this.id();
     return id !== undefined && readiness.isReady() && records.isChosenFor(id);
@@ -85,7 +87,7 @@ class Heartbeat implements Integration {
 
   private async beat(): Promise<void> {
     const { clock, counters } = this.context;
-    this.nextMs = clock.monotonicMs() + INTERVAL_MS;
+    this.nextRequestMs = clock.monotonicMs() + INTERVAL_MS;
 
     const delivery = await this.ping();
     if (delivery.outcome === "delivered") return this.attempts.succeed();
@@ -93,7 +95,7 @@ class Heartbeat implements Integration {
     this.attempts.fail(delivery);
     counters.warn(`the heartbeat to ${this.host} failed`, englishOf(delivery.reason));
     if (delivery.outcome === "later" && !delivery.isAnswer) {
-      this.nextMs = clock.monotonicMs() + RETRY_MS;
+      this.nextRequestMs = clock.monotonicMs() + RETRY_MS;
     }
   }
 

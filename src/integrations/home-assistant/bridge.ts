@@ -7,6 +7,9 @@
 // online. This makes failover fast, because the broker reports a failed node long before the mesh
 // is sure of it. Both nodes may briefly publish at once, which is harmless, because they publish
 // the same retained state.
+//
+// The slots are numbered 0 and 1. A "will" is a message that the broker publishes when it loses a
+// client. A "poll" computes the messages from the current state of the office.
 
 import { reasonOf } from "#base/http-request";
 import { type Diagnosis, englishOf } from "#base/problems/diagnosis";
@@ -67,11 +70,11 @@ interface ActiveLink {
   /** When the connection was established, or undefined while it is still connecting. */
   connectedMs: Millis | undefined;
   /** The status in the topic of the first slot. */
-  firstStatus: string;
+  firstSlotStatus: string;
   /** When this node started publishing, or undefined while it is on standby. */
-  publishingMs: Millis | undefined;
+  publishingSinceMs: Millis | undefined;
   /** When to poll the whole office next. An urgent change to unknown rooms sets this to 0. */
-  pollMs: Millis;
+  nextPollMs: Millis;
   /** When a message that has been held back is due. */
   dueMs: Millis;
   /** The rooms that have had urgent changes since the last poll. */
@@ -97,7 +100,7 @@ export class Bridge implements Integration {
   /** The cached messages of individual sensors, and when to compute them again. */
   private sensors = { count: 0, untilMs: 0, topics: new Map<string, RetainedMessage>() };
   /** The online Pis at the last update. We compare this, because going offline writes no entry. */
-  private presence = "";
+  private lastOnlinePis = "";
   private isPublishing = false;
   private isStopped = false;
   private cancelUpdate: (() => void) | undefined;
@@ -142,6 +145,7 @@ export class Bridge implements Integration {
     const [first] = rendezvous(this.id(), records.online(), records.hash);
     if (first === records.self) this.update();
 
+    // Update once after a short wait, and then at the regular interval.
     this.context.records.every(SOON_MS, () => {
       this.update();
       return "stop";
@@ -150,7 +154,7 @@ export class Bridge implements Integration {
 
     const { office } = this.context.services;
     this.unsubscribe = office.subscribe((lists, urgency, entries) => {
-      const isPublishing = this.active?.publishingMs !== undefined;
+      const isPublishing = this.active?.publishingSinceMs !== undefined;
       if (!isPublishing || urgency !== "urgent" || lists.size === 0) return;
 
       this.updateSoon(entries === undefined ? "unknown" : office.changedRooms(entries));
@@ -187,7 +191,7 @@ export class Bridge implements Integration {
 
     const devices = this.deviceCount === 1 ? "1 device" : `${this.deviceCount} devices`;
     const publishes = `publishing the office's state, ${devices}`;
-    const detail = active.publishingMs === undefined ? "on standby" : publishes;
+    const detail = active.publishingSinceMs === undefined ? "on standby" : publishes;
     return { system: "mqtt", name, detail };
   }
 
@@ -207,9 +211,9 @@ export class Bridge implements Integration {
   /** Polls these rooms in a moment, or everything if it is unknown what has changed. */
   private updateSoon(rooms: ReadonlySet<string> | "unknown" = "unknown"): void {
     const { active } = this;
-    if (active?.publishingMs === undefined) return;
+    if (active?.publishingSinceMs === undefined) return;
 
-    if (rooms === "unknown") active.pollMs = 0;
+    if (rooms === "unknown") active.nextPollMs = 0;
     else for (const room of rooms) active.changedRooms.add(room);
 
     this.cancelUpdate ??= this.context.timers.set(GATHER_MS, () => {
@@ -234,9 +238,9 @@ export class Bridge implements Integration {
       slot,
       link: undefined,
       connectedMs: undefined,
-      firstStatus: "",
-      publishingMs: undefined,
-      pollMs: 0,
+      firstSlotStatus: "",
+      publishingSinceMs: undefined,
+      nextPollMs: 0,
       dueMs: Infinity,
       changedRooms: new Set(),
     };
@@ -281,6 +285,8 @@ export class Bridge implements Integration {
 
     const { topic, text } = message;
     const [first] = this.topics.slots;
+
+    // When Home Assistant announces that it has started, publish everything again.
     if (topic === this.topics.birth) {
       if (text !== ONLINE) return;
       this.retained.reset();
@@ -294,12 +300,12 @@ export class Bridge implements Integration {
     }
 
     if (topic === first) {
-      active.firstStatus = text;
+      active.firstSlotStatus = text;
       return this.update();
     }
 
     if (this.topics.isOwnConfig(topic)) return this.retained.remember(topic, text);
-    if (active.publishingMs !== undefined) this.commands.receive(message);
+    if (active.publishingSinceMs !== undefined) this.commands.receive(message);
     this.updateSoon();
   }
 
@@ -321,7 +327,7 @@ export class Bridge implements Integration {
       await this.publishWanted(active, link);
 
       // More changes may have arrived while we were waiting for the broker's acknowledgements.
-      if (active.pollMs === 0) this.updateSoon();
+      if (active.nextPollMs === 0) this.updateSoon();
       else if (active.changedRooms.size > 0) this.updateSoon(active.changedRooms);
     } catch {
       link.drop();
@@ -330,11 +336,14 @@ export class Bridge implements Integration {
     }
   }
 
-  private isPollDue({ pollMs }: ActiveLink): boolean {
+  private isPollDue({ nextPollMs }: ActiveLink): boolean {
     const { records, services } = this.context;
-    const before = this.presence;
-    this.presence = [records.online(), services.office.nodes().map(({ state }) => state)].join();
-    return this.nowMs() >= pollMs || this.presence !== before || this.commands.isWaiting;
+    const before = this.lastOnlinePis;
+    this.lastOnlinePis = [
+      records.online(),
+      services.office.nodes().map(({ state }) => state),
+    ].join();
+    return this.nowMs() >= nextPollMs || this.lastOnlinePis !== before || this.commands.isWaiting;
   }
 
   /** Carries out commands, and computes the messages for the whole office. */
@@ -343,7 +352,7 @@ export class Bridge implements Integration {
 
     this.wanted = this.buildAllMessages();
     const intervalMs = Math.min(POLL_MS.max, this.deviceCount * POLL_MS.perDevice);
-    active.pollMs = this.nowMs() + intervalMs;
+    active.nextPollMs = this.nowMs() + intervalMs;
   }
 
   /** Computes the messages of some rooms again, and keeps all others. */
@@ -368,7 +377,7 @@ export class Bridge implements Integration {
 
   private async publishWanted(active: ActiveLink, link: BrokerLink): Promise<void> {
     const nowMs = this.nowMs();
-    const isSettled = nowMs - (active.publishingMs ?? nowMs) >= DELETE_AFTER_MS;
+    const isSettled = nowMs - (active.publishingSinceMs ?? nowMs) >= DELETE_AFTER_MS;
     const publish = (topic: string, text: string) => link.publish(topic, text);
     const old = isSettled ? "delete" : "keep";
 
@@ -379,20 +388,20 @@ export class Bridge implements Integration {
 
   /** Whether this node should publish now. Also switches between publishing and standby. */
   private async isPublisher(active: ActiveLink, link: BrokerLink): Promise<boolean> {
-    const { slot, firstStatus, connectedMs = 0 } = active;
-    const isStatusKnown = firstStatus !== "" || this.nowMs() - connectedMs >= LISTEN_MS;
-    if (slot === 1 && (firstStatus === ONLINE || !isStatusKnown)) {
-      active.publishingMs = undefined;
+    const { slot, firstSlotStatus, connectedMs = 0 } = active;
+    const isStatusKnown = firstSlotStatus !== "" || this.nowMs() - connectedMs >= LISTEN_MS;
+    if (slot === 1 && (firstSlotStatus === ONLINE || !isStatusKnown)) {
+      active.publishingSinceMs = undefined;
       this.commands.forget();
       return false;
     }
 
-    if (active.publishingMs === undefined) {
+    if (active.publishingSinceMs === undefined) {
       const { filters } = this.commands;
       if (filters.length > 0) await link.subscribe(filters);
       this.retained.reset();
-      active.publishingMs = this.nowMs();
-      active.pollMs = 0;
+      active.publishingSinceMs = this.nowMs();
+      active.nextPollMs = 0;
     }
     return true;
   }

@@ -20,7 +20,8 @@ const WRITES_MAX = 8;
 /** The most commands that can be waiting. Further commands are dropped. */
 const WAITING_MAX = 256;
 const CLEARING_WORDS: readonly string[] = ["none", "clear"];
-const WORDS: Readonly<Record<"actuator" | "mode" | "preset", readonly string[]>> = {
+/** The valid payloads for each type of command, except for targets. */
+const VALID_PAYLOADS: Readonly<Record<"actuator" | "mode" | "preset", readonly string[]>> = {
   actuator: ["on", "off", "auto"],
   mode: Object.values(MODES),
   preset: [...PRESETS, "none"],
@@ -34,9 +35,10 @@ export interface CommandParts extends MqttAccess {
 }
 
 interface Command {
-  readonly to: CommandTopic;
+  /** What the command changes, according to its MQTT topic. */
+  readonly subject: CommandTopic;
   /** The payload, trimmed and in lower case. */
-  readonly word: string;
+  readonly payload: string;
 }
 
 export class Commands {
@@ -47,8 +49,8 @@ export class Commands {
   /** The topic filters to subscribe to, for all commands that the settings allow. */
   get filters(): readonly string[] {
     const { topics, targets, actuators } = this.parts;
-    const filterFor = (what: "target" | "actuator" | "thermostat") =>
-      topics.command("+", what, "+");
+    const filterFor = (commandType: "target" | "actuator" | "thermostat") =>
+      topics.command("+", commandType, "+");
     return [
       ...(targets === "write" ? [filterFor("target"), filterFor("thermostat")] : []),
       ...(actuators === "write" ? [filterFor("actuator")] : []),
@@ -61,28 +63,31 @@ export class Commands {
 
   receive({ topic, text, published }: BrokerMessage): void {
     const { topics, refuse } = this.parts;
-    const to = topics.parseCommand(topic);
-    if (to === undefined || !this.isAllowed(to)) return;
+    const subject = topics.parseCommand(topic);
+    if (subject === undefined || !this.isAllowed(subject)) return;
 
     // A retained command would be repeated with every new connection.
     if (published === "retained")
       return refuse("retained commands are ignored. Publish the command without the retain flag");
 
-    const word = text.length > TEXT_LENGTH_MAX ? "" : text.trim().toLowerCase();
-    const mistake = findMistake(to, word);
+    const payload = text.length > TEXT_LENGTH_MAX ? "" : text.trim().toLowerCase();
+    const mistake = findMistake(subject, payload);
     if (mistake !== undefined) return refuse(mistake);
 
     // Move the command to the end of the queue. Order matters, because a preset and a target
     // override each other.
     this.waiting.delete(topic);
-    if (this.waiting.size < WAITING_MAX) this.waiting.set(topic, { to, word });
+    if (this.waiting.size < WAITING_MAX) this.waiting.set(topic, { subject, payload });
   }
 
   forget(): void {
     this.waiting.clear();
   }
 
-  /** Carries out the commands for known rooms. */
+  /**
+   * Carries out the waiting commands in order, until `WRITES_MAX` changes have been stored. `rooms`
+   * is used to check that a room supports the target that a command sets.
+   */
   apply(rooms: readonly FullRoomView[]): void {
     let written = 0;
     for (const [topic, command] of this.waiting) {
@@ -101,23 +106,24 @@ export class Commands {
 
   /** Stores the change that a command asks for. Returns undefined if nothing is to be written. */
   private write(
-    { to, word }: Command,
+    { subject, payload }: Command,
     rooms: readonly FullRoomView[],
   ): Result<unknown, WriteRefusal> | undefined {
     const { targets, actuators, thermostats } = this.parts.services;
-    const { room } = to;
-    if (to.type === "actuator") {
-      const state = word === "auto" || word === "on" ? word : "off";
-      return actuators.switch(room, to.actuator, { state });
+    const { room } = subject;
+    if (subject.type === "actuator") {
+      const state = payload === "auto" || payload === "on" ? payload : "off";
+      return actuators.switch(room, subject.actuator, { state });
     }
 
-    if (to.type !== "target") {
-      const mode = findKeyByValue(MODES, word);
-      const preset = PRESETS.find((name) => name === word) ?? "schedule";
+    // This command sets a thermostat's mode or preset. The preset "none" resumes the schedule.
+    if (subject.type !== "target") {
+      const mode = findKeyByValue(MODES, payload);
+      const preset = PRESETS.find((name) => name === payload) ?? "schedule";
       return thermostats.set(room, mode === undefined ? { preset } : { mode }, BY_MQTT);
     }
 
-    const { kind } = to;
+    const { kind } = subject;
     const view = rooms.find((candidate) => candidate.room === room);
     if (view === undefined || !targetKinds(view).includes(kind)) {
       this.parts.refuse(`the room "${room}" doesn't support a ${kind} target`);
@@ -125,23 +131,27 @@ export class Commands {
     }
 
     const current = targets.get(room, kind);
-    const value = parseTarget(word);
-    const isSame = current?.value === value && (current?.concurrent.length ?? 0) === 0;
-    // A thermostat's target ends at midnight, so the same number can be a new command.
+    const value = parseTarget(payload);
+    const hasConflict = (current?.concurrent.length ?? 0) > 0;
+    const isSame = current?.value === value && !hasConflict;
+
+    // Skip an unchanged target, unless it is a thermostat's temperature. That target ends at
+    // midnight, so the same number can be a new command.
     if (isSame && (kind !== "temperature" || thermostats.of(room) === undefined)) return undefined;
     return targets.set(room, kind, value ?? null, BY_MQTT);
   }
 }
 
 /** Returns the reason why a command's payload is invalid, or undefined if it is valid. */
-function findMistake({ type }: CommandTopic, word: string): string | undefined {
+function findMistake({ type }: CommandTopic, payload: string): string | undefined {
   if (type !== "target") {
-    return WORDS[type].includes(word)
+    return VALID_PAYLOADS[type].includes(payload)
       ? undefined
-      : `the value must be one of ${WORDS[type].join(", ")}`;
+      : `the value must be one of ${VALID_PAYLOADS[type].join(", ")}`;
   }
 
-  const isValue = word !== "" && (CLEARING_WORDS.includes(word) || Number.isFinite(Number(word)));
+  const isValue =
+    payload !== "" && (CLEARING_WORDS.includes(payload) || Number.isFinite(Number(payload)));
   return isValue ? undefined : 'the value must be a number or "none"';
 }
 
@@ -149,11 +159,11 @@ function findMistake({ type }: CommandTopic, word: string): string | undefined {
  * Parses a target, or returns undefined if the command clears it. Two decimal places are enough to
  * preserve a value that was converted from °F.
  */
-function parseTarget(word: string): number | undefined {
-  return CLEARING_WORDS.includes(word) ? undefined : Number(Number(word).toFixed(2));
+function parseTarget(payload: string): number | undefined {
+  return CLEARING_WORDS.includes(payload) ? undefined : Number(Number(payload).toFixed(2));
 }
 
 /** Translates one of Home Assistant's terms back into ours. */
-function findKeyByValue<Key extends string>(words: Readonly<Record<Key, string>>, word: string) {
-  return (Object.keys(words) as Key[]).find((key) => words[key] === word);
+function findKeyByValue<Key extends string>(words: Readonly<Record<Key, string>>, payload: string) {
+  return (Object.keys(words) as Key[]).find((key) => words[key] === payload);
 }

@@ -88,9 +88,9 @@ export function buildRoomDevices(
   settings: DiscoverySettings,
 ): readonly AnnouncedDevice[] {
   const readings = office.readings.filter(({ mountedOn, isRuledOut }) => mountedOn && !isRuledOut);
-  const contacts = { ...office, readings, nodes: [...office.nodes].sort(byId) };
+  const officeWithContacts = { ...office, readings, nodes: [...office.nodes].sort(byId) };
 
-  const devices = office.rooms.map((room) => roomDevice(room, contacts, settings));
+  const devices = office.rooms.map((room) => roomDevice(room, officeWithContacts, settings));
   return devices.filter(({ components }) => Object.keys(components).length > 0);
 }
 
@@ -117,7 +117,9 @@ export function buildMessages(
 
   for (const { stateTopic, state, slowKeys = [] } of devices) {
     const essence = { ...state };
-    // Mask slow values but keep null, so that a change to or from "unknown" is published at once.
+
+    // `essence` is the state with its slow values set to 0. A change to it is published at once.
+    // Null is preserved, so that this includes a change to or from "unknown".
     for (const key of slowKeys) essence[key] &&= 0;
     messages.set(stateTopic, { text: JSON.stringify(state), essence: JSON.stringify(essence) });
   }
@@ -157,8 +159,10 @@ function roomDevice(
 ): AnnouncedDevice {
   const { nodes, actuators, thermostats, url } = office;
   const { topics } = settings;
-  const commandOf = (what: "target" | "actuator", name: string) =>
-    settings[`${what}s`] === "write" ? topics.command(room.room, what, name) : undefined;
+  const commandTopicIfWritable = (commandType: "target" | "actuator", name: string) =>
+    settings[`${commandType}s`] === "write"
+      ? topics.command(room.room, commandType, name)
+      : undefined;
   const id = topics.deviceId("room", room.room);
   const components: Record<string, Component> = {};
   const state: Record<string, string | number | null> = {};
@@ -194,24 +198,25 @@ function roomDevice(
     if (mounted.length === 0) continue;
     const fresh = mounted.filter(({ stale }) => !stale);
     components[key] = flagComponent(key, `${id}_${key}`);
+
+    // A contact is true when closed, whereas the entity is on if any of the contacts is open.
     const openFlag = fresh.every(({ value }) => value) ? NO : YES;
     state[key] = fresh.length === 0 ? null : openFlag;
   }
 
   for (const kind of targetKinds(room)) {
     const key = `target_${kind}`;
-    const commandTopic = commandOf("target", kind);
+    const commandTopic = commandTopicIfWritable("target", kind);
     const value = room.targets.find((target) => target.kind === kind)?.value;
     const wanted = value === undefined ? undefined : Number(value);
     components[key] = targetComponent(kind, wanted, { key, id: `${id}_${key}`, commandTopic });
     state[key] = wanted ?? null;
   }
 
-  for (const { actuator, name, state: current } of actuators.filter(
-    (view) => view.room === room.room,
-  )) {
+  const roomActuators = actuators.filter((view) => view.room === room.room);
+  for (const { actuator, name, state: current } of roomActuators) {
     const key = `actuator_${actuator}`;
-    const commandTopic = commandOf("actuator", actuator);
+    const commandTopic = commandTopicIfWritable("actuator", actuator);
     components[key] = actuatorComponent(name, { key, id: `${id}_${key}`, commandTopic });
     const onFlag = current === "on" ? YES : NO;
     state[key] = current === null ? null : onFlag;
@@ -273,6 +278,9 @@ function sensorDevice(
   for (const reading of [...readings].sort(bySensor)) {
     const { sensor, sensorKey, kind, mountedOn } = reading;
     const channel = channelOf(sensorKey, kind);
+
+    // `sensorKey` is the device's ID with an optional suffix, such as `.probe`. In `sensor`, the
+    // device's name is between the first slash and that suffix.
     const part = sensorKey.slice(device.length);
     name = sensor.slice(sensor.indexOf("/") + 1, sensor.length - part.length);
 
@@ -337,8 +345,8 @@ function deduplicateByName(nodes: readonly NodeView[]): readonly NodeView[] {
 }
 
 function onlineFirst(left: NodeView, right: NodeView): number {
-  const isOnline = ({ state }: NodeView) => Number(state === "online");
-  return isOnline(right) - isOnline(left) || left.ageMs - right.ageMs || byId(left, right);
+  const rankOf = ({ state }: NodeView) => (state === "online" ? 0 : 1);
+  return rankOf(left) - rankOf(right) || left.ageMs - right.ageMs || byId(left, right);
 }
 
 /**

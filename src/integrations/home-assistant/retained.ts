@@ -4,6 +4,9 @@
 //
 // Slow values are readings that change gradually, such as temperatures. Messages in which only such
 // values have changed are throttled.
+//
+// Each device has a discovery message (its "config"), which lists its entities, and a state message
+// with their values. Publishing an empty text deletes a retained message.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { Component } from "./entities.ts";
@@ -49,9 +52,9 @@ export class Retained {
   private readonly published = new Map<string, RetainedMessage>();
   private readonly devices = new Map<string, DiscoveredDevice>();
   /** When to publish each topic again. A state topic is held back until that time. */
-  private readonly repeats = new Map<string, Millis>();
+  private readonly republishTimes = new Map<string, Millis>();
   /** Until this time, states in which only slow values have changed are held back. */
-  private slowMs: Millis = 0;
+  private throttledUntilMs: Millis = 0;
   /** Whether the last update has left such a state unpublished. */
   private isHoldingBack = false;
 
@@ -76,8 +79,8 @@ export class Retained {
   /** Returns the next time at which a delayed message becomes due, or Infinity if there is none. */
   dueMs(nowMs: Millis): Millis {
     let dueMs = Number.POSITIVE_INFINITY;
-    const slowTimes = this.isHoldingBack ? [this.slowMs] : [];
-    for (const atMs of [...slowTimes, ...this.repeats.values()]) {
+    const slowTimes = this.isHoldingBack ? [this.throttledUntilMs] : [];
+    for (const atMs of [...slowTimes, ...this.republishTimes.values()]) {
       if (atMs > nowMs) dueMs = Math.min(dueMs, atMs);
     }
     return dueMs;
@@ -95,9 +98,11 @@ export class Retained {
   ): Promise<number> {
     // If a discovery message has changed, schedule its device's state to follow it.
     for (const [topic, { text }] of wanted) {
-      if ((this.published.get(topic)?.text ?? text) === text) continue;
+      const publishedText = this.published.get(topic)?.text;
+      if (publishedText === undefined || publishedText === text) continue;
+
       const states = this.devices.get(topic)?.stateTopics ?? [];
-      for (const state of states) this.repeats.set(state, nowMs + APPLY_MS);
+      for (const state of states) this.republishTimes.set(state, nowMs + APPLY_MS);
     }
 
     const changed = [...wanted].filter(([topic, message]) => this.isDue(topic, message, nowMs));
@@ -116,7 +121,7 @@ export class Retained {
     for (const [topic, message] of changed) this.recordPublished(topic, message, nowMs);
     for (const topic of removed) {
       this.published.delete(topic);
-      this.repeats.delete(topic);
+      this.republishTimes.delete(topic);
     }
     for (const [topic, text] of messages) this.remember(topic, text);
 
@@ -127,23 +132,23 @@ export class Retained {
   }
 
   private isDue(topic: string, { text, essence }: RetainedMessage, nowMs: Millis): boolean {
-    const repeatMs = this.repeats.get(topic);
+    const repeatMs = this.republishTimes.get(topic);
     if (repeatMs !== undefined && nowMs >= repeatMs) return true;
 
     const isWaiting = repeatMs !== undefined && !this.topics.isOwnConfig(topic);
     const before = this.published.get(topic);
     if (isWaiting || before?.text === text) return false;
-    return before?.essence !== essence || nowMs >= this.slowMs;
+    return before?.essence !== essence || nowMs >= this.throttledUntilMs;
   }
 
   private recordPublished(topic: string, message: RetainedMessage, nowMs: Millis): void {
     const before = this.published.get(topic);
     const isNew = before?.text !== message.text;
-    if (isNew && before?.essence === message.essence) this.slowMs = nowMs + SLOW_MS;
+    if (isNew && before?.essence === message.essence) this.throttledUntilMs = nowMs + SLOW_MS;
 
     const isNewConfig = isNew && this.topics.isOwnConfig(topic);
-    if (isNewConfig) this.repeats.set(topic, nowMs + REPEAT_MS);
-    else this.repeats.delete(topic);
+    if (isNewConfig) this.republishTimes.set(topic, nowMs + REPEAT_MS);
+    else this.republishTimes.delete(topic);
     this.published.set(topic, message);
   }
 

@@ -39,8 +39,11 @@ export class Topics {
     return this.names.idOf("home-assistant", text).slice(0, TAG_DIGITS);
   }
 
-  state(what: "room" | "node" | "device" | "people", name = ""): string {
-    return [this.names.base, what, this.toTopicLevel(name)].filter((part) => part !== "").join("/");
+  /** Returns the topic of a state message, such as `watercooler/room/lab`. */
+  state(category: "room" | "node" | "device" | "people", name = ""): string {
+    return [this.names.base, category, this.toTopicLevel(name)]
+      .filter((part) => part !== "")
+      .join("/");
   }
 
   /**
@@ -53,11 +56,15 @@ export class Topics {
   }
 
   /** Returns the topic for a command to a room. Pass `+` to match any room or name. */
-  command(room: string, what: "target" | "actuator" | "thermostat", name: string): string {
-    return `${this.names.base}/room/${room === "+" ? room : this.toTopicLevel(room)}/${what}/${name}/set`;
+  command(room: string, category: "target" | "actuator" | "thermostat", name: string): string {
+    const roomLevel = room === "+" ? room : this.toTopicLevel(room);
+    return `${this.names.base}/room/${roomLevel}/${category}/${name}/set`;
   }
 
-  /** Parses a command topic. Returns undefined for any other topic. */
+  /**
+   * Parses a topic such as `watercooler/room/lab/target/temperature/set`. Returns undefined if the
+   * topic is not a command.
+   */
   parseCommand(topic: string): CommandTopic | undefined {
     const start = `${this.names.base}/room/`;
     if (!topic.startsWith(start) || !topic.endsWith("/set")) return undefined;
@@ -72,11 +79,11 @@ export class Topics {
     return type === "target" && isRoomKind(name) ? { type, room, kind: name } : undefined;
   }
 
-  deviceId(what: "room" | "node" | "device" | "people", name: string): string {
+  deviceId(category: "room" | "node" | "device" | "people", name: string): string {
     const isValid = OBJECT_ID_PATTERN.test(name);
     // Home Assistant forbids characters such as dots. The tag keeps the cleaned IDs unique.
     const plain = isValid ? name : `${name.replaceAll(/[^a-zA-Z0-9_-]/g, "-")}_${this.tag(name)}`;
-    return `${this.prefix}${what}_${plain}`;
+    return `${this.prefix}${category}_${plain}`;
   }
 
   /** Returns a device's discovery topic. Pass `+` to match all devices. */

@@ -48,7 +48,8 @@ function tagValue(text: string): string {
  * timestamps. The timestamp can shift slightly when a reading is repeated.
  */
 function isSameMeasurement(known: ReadingView, { value, atWallMs, heldMs }: ReadingView): boolean {
-  return known.value === value && Math.abs(known.atWallMs - atWallMs) <= (heldMs ? SECOND_MS : 0);
+  const toleranceMs = heldMs ? SECOND_MS : 0;
+  return known.value === value && Math.abs(known.atWallMs - atWallMs) <= toleranceMs;
 }
 
 /** Finds the readings that are new since the last call. */

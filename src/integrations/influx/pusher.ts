@@ -52,11 +52,11 @@ export class Pusher implements Integration {
   private batch: string[] = [];
   private batchMax = BATCH_LINES_MAX;
   /** How far the server's clock is ahead of ours, or undefined before the server's first reply. */
-  private aheadMs: Millis | undefined;
+  private clockOffsetMs: Millis | undefined;
   private readonly attempts: Attempts;
   /** Secrets that must not appear in the log, even if the server repeats them. */
   private secrets: readonly string[] = [];
-  private nextMs: Millis = 0;
+  private nextRequestMs: Millis = 0;
   private isSending = false;
 
   constructor(
@@ -79,7 +79,7 @@ export class Pusher implements Integration {
 
   /** Tries to send the waiting readings. */
   async stop(): Promise<void> {
-    if (this.isSending || this.unsentCount === 0 || this.aheadMs === undefined) return;
+    if (this.isSending || this.unsentCount === 0 || this.clockOffsetMs === undefined) return;
     await atMost(this.context.timers, STOP_MS_MAX, this.send());
   }
 
@@ -108,8 +108,8 @@ export class Pusher implements Integration {
     if (!this.isChosenSender()) this.newPoints = undefined;
     else this.newPoints ??= new NewPoints();
 
-    if (this.aheadMs !== undefined) this.collect(this.aheadMs);
-    if (this.hasWork && !this.isSending && this.nowMs() >= this.nextMs) void this.send();
+    if (this.clockOffsetMs !== undefined) this.collect(this.clockOffsetMs);
+    if (this.hasWork && !this.isSending && this.nowMs() >= this.nextRequestMs) void this.send();
   }
 
   /** Whether this node is the sender, or still has unsent readings after another took over. */
@@ -126,11 +126,11 @@ export class Pusher implements Integration {
     return this.batch.length + this.waiting.length;
   }
 
-  private collect(aheadMs: Millis): void {
+  private collect(clockOffsetMs: Millis): void {
     if (this.newPoints === undefined) return;
 
     const { services, clock } = this.context;
-    const wallMs = clock.wallMs() + aheadMs;
+    const wallMs = clock.wallMs() + clockOffsetMs;
     const points = this.newPoints.take(services.office.readings(), wallMs);
     for (const point of points) this.waiting.push(formatPoint(point));
 
@@ -153,14 +153,14 @@ export class Pusher implements Integration {
     if (this.batch.length === 0) this.batch = this.waiting.splice(0, this.batchMax);
 
     try {
-      if (this.aheadMs === undefined) {
+      if (this.clockOffsetMs === undefined) {
         this.learnClock(await request({ method: "GET", url: `${this.settings.url}/ping` }));
         this.attempts.succeed();
-        this.nextMs = this.nowMs();
+        this.nextRequestMs = this.nowMs();
       } else if (this.batch.length > 0) {
         this.handleReply(await this.post(this.batch.join("\n")));
       } else {
-        this.nextMs = this.nowMs() + this.settings.intervalMs;
+        this.nextRequestMs = this.nowMs() + this.settings.intervalMs;
       }
     } catch (error) {
       this.fail({ outcome: "later", reason: reasonOf(error) });
@@ -172,6 +172,8 @@ export class Pusher implements Integration {
     const { settings } = this;
     const { url, bucket, org, database = "", username } = settings;
     const secret = settings.token ?? settings.password;
+
+    // Version 1 of the API writes to a database, and version 2 writes to a bucket.
     const [path, target] =
       bucket === undefined ? ["/write", { db: database }] : ["/api/v2/write", { bucket, org }];
     const query = new URLSearchParams({ ...target, precision: "ms" });
@@ -195,7 +197,7 @@ export class Pusher implements Integration {
       this.batchMax = Math.ceil(length / 2);
       this.waiting.unshift(...this.batch);
       this.batch = [];
-      this.nextMs = this.nowMs();
+      this.nextRequestMs = this.nowMs();
       return;
     }
 
@@ -216,7 +218,7 @@ export class Pusher implements Integration {
 
     this.batch = [];
     // After a full batch, the rest follows at once.
-    this.nextMs = this.nowMs() + (length === this.batchMax ? 0 : intervalMs);
+    this.nextRequestMs = this.nowMs() + (length === this.batchMax ? 0 : intervalMs);
   }
 
   private fail(delivery: Failure): void {
@@ -224,7 +226,7 @@ export class Pusher implements Integration {
     const backoffMs = pauseMs(this.attempts.failures, this.context.random.next());
     const requestedDelayMs =
       delivery.outcome === "later" ? (delivery.afterMs ?? 0) : LOGIN_PAUSE_MS;
-    this.nextMs = this.nowMs() + Math.max(requestedDelayMs, backoffMs);
+    this.nextRequestMs = this.nowMs() + Math.max(requestedDelayMs, backoffMs);
     this.context.counters.warn(
       `sending readings to ${this.host} failed`,
       englishOf(delivery.reason),
@@ -234,8 +236,8 @@ export class Pusher implements Integration {
   /** Measures the server's clock offset, so that timestamps are right even if our clock is not. */
   private learnClock({ headers }: HttpReply): void {
     const { clock } = this.context;
-    const aheadMs = Date.parse(headers.date ?? "") - clock.wallMs();
-    this.aheadMs = Math.abs(aheadMs) > DRIFT_MS_MAX ? aheadMs : 0;
+    const clockOffsetMs = Date.parse(headers.date ?? "") - clock.wallMs();
+    this.clockOffsetMs = Math.abs(clockOffsetMs) > DRIFT_MS_MAX ? clockOffsetMs : 0;
   }
 
   /** Returns the start of a reply's body without secrets, as a suffix for an error message. */

@@ -16,6 +16,7 @@ import { MESSAGE_BYTES_MAX } from "./login.ts";
 const PACKET_BYTES_MAX = 8 * MESSAGE_BYTES_MAX;
 /** We yield to the event loop after this many bytes, which is about 30 discovery messages. */
 const TURN_BYTES_MAX = 16 * 1024;
+/** Each message counts as this many extra bytes, so that many tiny messages also make us yield. */
 const MESSAGE_COST_BYTES = 256;
 
 /** Connects to a broker that may be malicious or flooded. Any error ends the connection. */
@@ -28,17 +29,18 @@ export function connect(url: string, options: IClientOptions): MqttClient {
   if (client.stream instanceof Socket) client.stream.setNoDelay(true);
 
   const refuse = (code: DiagnosisCode) => client.emit("error", new DiagnosisError(diagnose(code)));
-  let bytes = 0;
+  let packetBytes = 0;
   client.stream.on("data", (chunk: Buffer) => {
-    bytes += chunk.length;
-    if (bytes > PACKET_BYTES_MAX) refuse("broker-too-long");
+    packetBytes += chunk.length;
+    if (packetBytes > PACKET_BYTES_MAX) refuse("broker-too-long");
   });
 
   client.on("packetreceive", (packet) => {
-    bytes = 0;
+    packetBytes = 0;
     // Reject QoS 2 packets, which we never request and which the library would store. Also reject a
     // truncated message ID, which makes the library throw.
-    const hasQos2 = packet.cmd === "publish" ? packet.qos === 2 : /^pubre[cl]$/.test(packet.cmd);
+    const isQos2Reply = packet.cmd === "pubrec" || packet.cmd === "pubrel";
+    const hasQos2 = packet.cmd === "publish" ? packet.qos === 2 : isQos2Reply;
     if (hasQos2 || packet.messageId === -1) {
       // Turn the packet into a type that clients ignore.
       Object.assign(packet, { cmd: "pingreq" });

@@ -36,9 +36,14 @@ const DECODERS = Object.entries({
 });
 
 const COMPANIES = [ARANET_ID, GOVEE_OLD_ID, GOVEE_NEW_ID, RUUVI_ID, SWITCHBOT_ID, NORDIC_ID];
+
+// The types of the fields in an advertisement, as defined by the Bluetooth standard.
 const NAME = 0x09;
 const MANUFACTURER_DATA = 0xff;
 const SERVICE_DATA = 0x16;
+
+/** Splits a 16-bit id into its low byte and its high byte. */
+const littleEndian = (id: number) => [id & 0xff, id >> 8];
 const pattern = (type: number, ...bytes: number[]) => ({
   type,
   start: 0,
@@ -57,14 +62,14 @@ const serviceDataAt = (start: number, ...bytes: number[]) => ({
  * later versions compare the data that follows it (bluez/bluez#1176).
  */
 export const PATTERNS: readonly { type: number; start: number; bytes: Uint8Array }[] = [
-  ...COMPANIES.map((id) => pattern(MANUFACTURER_DATA, id & 0xff, id >> 8)),
+  ...COMPANIES.map((id) => pattern(MANUFACTURER_DATA, ...littleEndian(id))),
   ...[BTHOME_UUID, QINGPING_UUID, PVVX_UUID, XIAOMI_UUID].map((id) =>
-    pattern(SERVICE_DATA, id & 0xff, id >> 8),
+    pattern(SERVICE_DATA, ...littleEndian(id)),
   ),
   ...[...BTHOME_HEADERS, ...QINGPING_HEADERS].map((header) => pattern(SERVICE_DATA, header)),
   // The atc1441 format begins with the sender's address, which the pvvx format reverses.
   ...PVVX_MAKERS.flatMap((id) => [serviceDataAt(0, ...id), serviceDataAt(3, ...[...id].reverse())]),
-  ...[...XIAOMI_MODELS.keys()].map((id) => serviceDataAt(2, id & 0xff, id >> 8)),
+  ...[...XIAOMI_MODELS.keys()].map((id) => serviceDataAt(2, ...littleEndian(id))),
   ...[...INKBIRD_NAMES, ...THERMOPRO_NAMES].map((name) => pattern(NAME, ...Buffer.from(name))),
   // Also match Govee sensors by name. BlueZ 5.66 only compares the last manufacturer data, which in
   // their case is an iBeacon.

@@ -25,7 +25,10 @@ const SPARE_PIN_SIGNS = [0x10, 0x3e];
 const COMMAND = 0x3b;
 /** Text and raw data begin with their length. */
 const WITH_LENGTH = [0x53, 0x54];
-/** The byte length of all other objects, as one digit per id. "-" marks an undefined id. */
+/**
+ * The byte length of all other objects, as one digit per id. Each row covers 16 ids, so the first
+ * row is for 0x00 to 0x0f. "-" marks an undefined id.
+ */
 const LENGTHS = [
   "1122332221332221",
   "1122211111111111",
@@ -39,6 +42,7 @@ const LENGTHS = [
 const unsigned = (data: Buffer) => data.readUIntLE(0, data.length);
 const signed = (data: Buffer) => data.readIntLE(0, data.length);
 const isOn = (data: Buffer) => Number(data[0] !== 0);
+/** Inverts a flag. BTHome sends 1 for an open door, whereas our contacts are 1 when closed. */
 const isOff = (data: Buffer) => Number(data[0] === 0);
 
 /** The objects that we use: the kind, how to read the number, and what to divide it by. */
@@ -122,6 +126,8 @@ function readObjects(objects: Buffer) {
 
     const [kind, read, divisor = 1] = object;
     const value = read(data) / divisor;
+
+    // Further values of the same kind are numbered, so the second temperature has the part "2".
     const ordinal = values.filter((other) => other.kind === kind).length + 1;
     values.push(ordinal === 1 ? { kind, value } : { kind, value, part: String(ordinal) });
   }
@@ -137,6 +143,8 @@ function* split(objects: Buffer): Generator<[id: number, data: Buffer]> {
     const id = objects.readUInt8(offset++);
     let length = Number(LENGTHS[id]);
     if (WITH_LENGTH.includes(id)) length = objects.readUInt8(offset++);
+
+    // A command has the length of its arguments in five bits, followed by a one-byte opcode.
     if (id === COMMAND) length = (objects.readUInt8(offset++) & 0x1f) + 1;
     if (Number.isNaN(length) || offset + length > objects.length) return;
     yield [id, objects.subarray(offset, offset + length)];

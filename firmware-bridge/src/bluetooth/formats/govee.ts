@@ -7,7 +7,9 @@ import { type Decoder, dataOf, failed } from "./format.ts";
 export const GOVEE_OLD_ID = 0xec88;
 /** This id belongs to Nokia, and many makers use it. Only the name shows that it is a Govee. */
 export const GOVEE_NEW_ID = 0x0001;
+/** Captures the model number in a name such as `GVH5075_1A2B` or `Govee_H5074_1A2B`. */
 const MODEL_IN_NAME = /^(?:GVH?|Govee_H)(5\d{3})/;
+/** The model numbers 5100 to 5105, 5110, 5174, 5177 and 5179. */
 const THERMOMETERS = /^51(?:0[0-5]|10|74|77|79)$/;
 /** Some models append an iBeacon to their data. */
 const BEACON_TEXT = "INTELLI_ROCKS";
@@ -16,6 +18,8 @@ const ERROR_FLAG = 0x80;
 
 export const decodeGovee: Decoder = ({ name = "", manufacturerData }) => {
   const modelNumber = MODEL_IN_NAME.exec(name)?.[1];
+
+  // With the old company id, the length of the data tells the two layouts apart.
   const oldFormat = withoutBeacon(dataOf(manufacturerData, GOVEE_OLD_ID));
   if (oldFormat.length === 6) {
     const model = `Govee H${modelNumber ?? "5075"}`;
@@ -48,12 +52,16 @@ function withoutBeacon(data: Buffer): Buffer {
   return data.includes(BEACON_TEXT) ? data.subarray(0, -BEACON_BYTES) : data;
 }
 
+/** Reads three bytes of climate data, and one byte with the error flag and the battery level. */
 function readThermometer(data: Buffer): { values: Measurement[]; battery: number } {
   const status = data.readUInt8(3);
   const values = readPackedClimate(data);
   return { values: status & ERROR_FLAG ? failed(values) : values, battery: status & ~ERROR_FLAG };
 }
 
+/**
+ * Reads three bytes of climate data, two bytes of CO₂, and one byte that is 0 unless they failed.
+ */
 function readH5140(data: Buffer): Measurement[] {
   const values = readPackedClimate(data, { kind: "co2", value: data.readUInt16BE(3) });
   return data.readUInt8(5) === 0 ? values : failed(values);

@@ -1,5 +1,8 @@
 // Decodes the packets of Inkbird's IBS-TH1 and IBS-TH2 thermometers, as described in
 // Bluetooth-Devices/inkbird-ble.
+//
+// A packet has nine bytes. The temperature is at offset 0 and the humidity at offset 2, both in
+// hundredths. The battery level is at offset 7.
 
 import { climate, type Decoder, dataWithId } from "./format.ts";
 
@@ -13,12 +16,13 @@ export const decodeInkbird: Decoder = ({ name = "", manufacturerData }) => {
   const data = dataWithId(manufacturerData);
   if (data.length !== 9) return { ...sender, values: [] };
 
-  const hundredths = data.readUInt16LE(2);
-  const hasHumidity = name === "sps" || !NO_HUMIDITY.includes(hundredths);
+  const humidityHundredths = data.readUInt16LE(2);
+  const hasHumidity = name === "sps" || !NO_HUMIDITY.includes(humidityHundredths);
   const battery = data.readUInt8(7);
   // These thermometers send a garbled packet now and then.
-  if (battery > 100 || (hasHumidity && hundredths > 10_000)) return { ...sender, values: [] };
+  if (battery > 100 || (hasHumidity && humidityHundredths > 10_000))
+    return { ...sender, values: [] };
 
-  const values = climate(data.readInt16LE(0) / 100, hundredths / 100);
+  const values = climate(data.readInt16LE(0) / 100, humidityHundredths / 100);
   return { ...sender, values: hasHumidity ? values : values.slice(0, 1), battery };
 };

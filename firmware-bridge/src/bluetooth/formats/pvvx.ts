@@ -10,16 +10,19 @@ export const PVVX_MAKERS = [
   [0xa4, 0xc1, 0x38],
   [0x58, 0x2d, 0x34],
 ];
+/** The formats are told apart by the length of their data, in bytes. */
+const PVVX_LENGTH = 15;
+const ATC_LENGTH = 13;
 const ENCRYPTED_LENGTHS = [8, 11];
 
 export const decodePvvx: Decoder = ({ address, serviceData }) => {
   const data = dataOf(serviceData, PVVX_UUID);
   // The data begins with the six bytes of the address.
-  if (data.length === 15) {
+  if (data.length === PVVX_LENGTH) {
     const values = climate(data.readInt16LE(6) / 100, data.readUInt16LE(8) / 100);
     return { model: "pvvx thermometer", values, battery: data.readUInt8(12) };
   }
-  if (data.length === 13) {
+  if (data.length === ATC_LENGTH) {
     const values = climate(data.readInt16BE(6) / 10, data.readUInt8(8));
     return { model: "ATC thermometer", values, battery: data.readUInt8(9) };
   }

@@ -39,6 +39,7 @@ export const decodeQingping: Decoder = ({ serviceData }) => {
 
 function readObject(header: number, id: number, data: Buffer): Measurement[] {
   const matches = (wantedId: number, length: number) => id === wantedId && data.length === length;
+  /** Reads a 16-bit number, or NaN if all of its bits are set. */
   const word = (offset: number) => {
     const number = data.readUInt16LE(offset);
     return number === 0xffff ? Number.NaN : number;
@@ -50,7 +51,8 @@ function readObject(header: number, id: number, data: Buffer): Measurement[] {
       { kind: "humidity", value: word(2) / 10 },
     ];
   }
-  // 0 is open, 1 is closed, and 2 is left open.
+
+  // The sensor sends 0 for open, 1 for closed and 2 for left open. Our contact is 1 when closed.
   if (matches(0x04, 1))
     return [{ kind: "contact", value: [0, 1, 0][data.readUInt8()] ?? Number.NaN }];
   if (matches(0x07, 2)) return [{ kind: "pressure", value: word(0) / 10 }];

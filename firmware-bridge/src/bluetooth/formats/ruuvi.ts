@@ -14,6 +14,8 @@ const FULL_MILLIVOLTS = 2_950;
 
 export const decodeRuuvi: Decoder = ({ manufacturerData }) => {
   const data = dataOf(manufacturerData, RUUVI_ID);
+
+  // The first byte is the number of the format.
   if (data[0] === 5 && data.length === 24) {
     // A RuuviTag Pro may have no sensors for humidity and pressure. That is not a failure.
     const values = readClimate(data).filter(
@@ -51,6 +53,7 @@ function readAir(data: Buffer): Measurement[] {
 }
 
 function readBattery(data: Buffer): number | undefined {
+  // The upper 11 bits of this field are the voltage above 1,600 mV.
   const millivolts = nanIf(0x7ff, data.readUInt16BE(13) >> 5) + 1_600;
   if (Number.isNaN(millivolts)) return undefined;
   const share = (millivolts - EMPTY_MILLIVOLTS) / (FULL_MILLIVOLTS - EMPTY_MILLIVOLTS);

@@ -26,6 +26,8 @@ export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
   const service = dataOf(serviceData, serviceData.has(UUID) ? UUID : OLD_FIRMWARE_UUID);
   if (service.length < 3) return undefined;
 
+  // The service data has the model's letter in its first byte, and the battery level in its third.
+  // Both only use the lower seven bits.
   const letter = String.fromCharCode((service.readUInt8(0) & 0x7f) | LOWER_CASE);
   const model = MODELS[letter];
   // Prefer the manufacturer data. It is more recent, because it comes with every packet.
@@ -33,6 +35,8 @@ export const decodeSwitchbot: Decoder = ({ serviceData, manufacturerData }) => {
   const climate = data.length >= 11 ? data.subarray(8) : service.subarray(3);
   if (model === undefined || climate.length < 3) return undefined;
 
+  // The three climate bytes hold the tenths of a degree, the whole degrees and the humidity. The
+  // highest bit of the whole degrees is set for a positive temperature.
   const tenths = (climate.readUInt8(1) & 0x7f) * 10 + (climate.readUInt8(0) & 0x0f);
   const sign = climate.readUInt8(1) & 0x80 ? 1 : -1;
   const humidity = climate.readUInt8(2) & 0x7f;

@@ -1,4 +1,7 @@
 // Decodes the packets of ThermoPro thermometers, as described in Bluetooth-Devices/thermopro-ble.
+//
+// The temperature is at offset 1, in tenths of a °C. The humidity is at offset 3, and the battery
+// level is in the lowest two bits at offset 4.
 
 import { climate, type Decoder, dataWithId, failed } from "./format.ts";
 

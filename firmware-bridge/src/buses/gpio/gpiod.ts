@@ -46,6 +46,8 @@ async function detectGpiod(whyGpiod: DiagnosisCode): Promise<GpiodTools> {
     if (!isDenied(error.message)) throw error;
     throw new DiagnosisError(deniedAdvice(FIRST_CHIP, error.message, "gpio"));
   });
+
+  // Each line of the listing looks like `gpiochip0 [pinctrl-bcm2711] (58 lines)`.
   const chips = [...listing.matchAll(/^(\S+) \[(.*)\] \(\d+ lines?\)/gm)].map(
     ([, at = "", label = ""]) => ({ at, label }),
   );

@@ -46,7 +46,7 @@ export class I2cError extends DiagnosisError {
   }
 }
 
-/** Converts the kernel's error message, `detail`, into an `I2cError` with advice. */
+/** Converts the kernel's error message, `cause`, into an `I2cError` with advice. */
 export function i2cError(bus: number, address: number, cause: Diagnosis): I2cError {
   const detail = englishOf(cause);
   const where = { address: hexOf(address), bus };

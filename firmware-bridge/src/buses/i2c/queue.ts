@@ -32,7 +32,7 @@ export interface I2cQueueOptions {
  * return, because a second call on a dead bus would only block another thread.
  */
 export class I2cQueue implements I2cBus {
-  private tail: Promise<unknown> = Promise.resolve();
+  private lastTransaction: Promise<unknown> = Promise.resolve();
   private waiting = 0;
 
   constructor(private readonly options: I2cQueueOptions) {}
@@ -75,10 +75,13 @@ export class I2cQueue implements I2cBus {
     }
 
     this.waiting++;
-    const before = this.tail;
+    const previousTransaction = this.lastTransaction;
+
+    // A transaction is "queued" behind earlier ones, and then "next" while it waits for a free
+    // worker thread. After its timeout it is "given up", and no longer starts.
     let state: "queued" | "next" | "running" | "given up" = "queued";
-    const turn = async (): Promise<T> => {
-      await before;
+    const runInTurn = async (): Promise<T> => {
+      await previousTransaction;
       if (state === "queued") state = "next";
       return budget.run(async () => {
         if (state === "given up") throw new Error("given up");
@@ -87,8 +90,8 @@ export class I2cQueue implements I2cBus {
       });
     };
 
-    const result = turn();
-    this.tail = result.then(
+    const result = runInTurn();
+    this.lastTransaction = result.then(
       () => this.waiting--,
       () => this.waiting--,
     );

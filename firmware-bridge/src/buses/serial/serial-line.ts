@@ -152,7 +152,8 @@ function parse(line: Uint8Array): LineEvent {
   const text = fromUtf8(line);
   if (text !== undefined) return { type: "line", text };
 
-  // Older sketches print the degree sign in Latin-1.
+  // Older sketches print the degree sign in Latin-1, as in `Temp: 21.5°C`. Accept such a line if
+  // everything except its `°C` and `°F` is printable ASCII.
   const latin1Text = latin1(line);
   if (/^[\t -~]+(°[CF][\t -~]*)+$/.test(latin1Text)) return { type: "line", text: latin1Text };
   return { type: "skipped", reason: "not text", text: latin1Text };

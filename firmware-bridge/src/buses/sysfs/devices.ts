@@ -22,15 +22,17 @@ export interface KernelChannel {
   readonly faultFiles: readonly string[];
 }
 
-const IIO = new Map<string, Kind>();
-const HWMON = new Map<string, Kind>();
+const IIO_KINDS = new Map<string, Kind>();
+const HWMON_KINDS = new Map<string, Kind>();
 for (const kind of KIND_NAMES) {
   const { iio, hwmon } = KINDS[kind];
-  if (iio !== undefined) IIO.set(iio.channel, kind);
-  if (hwmon !== undefined) HWMON.set(hwmon, kind);
+  if (iio !== undefined) IIO_KINDS.set(iio.channel, kind);
+  if (hwmon !== undefined) HWMON_KINDS.set(hwmon, kind);
 }
-const IIO_FILE = new RegExp(`^in_((${[...IIO.keys()].join("|")})\\d*)_(input|raw)$`);
-const HWMON_FILE = new RegExp(`^((${[...HWMON.keys()].join("|")})\\d+)_input$`);
+/** Matches a file such as `in_voltage0_raw`, and captures `voltage0`, `voltage` and `raw`. */
+const IIO_FILE = new RegExp(`^in_((${[...IIO_KINDS.keys()].join("|")})\\d*)_(input|raw)$`);
+/** Matches a file such as `temp1_input`, and captures `temp1` and `temp`. */
+const HWMON_FILE = new RegExp(`^((${[...HWMON_KINDS.keys()].join("|")})\\d+)_input$`);
 /** Matches the fault files of thermocouple converters, such as `fault_oc` for a broken wire. */
 const IIO_FAULT = /^fault_/;
 
@@ -42,7 +44,7 @@ export function iioChannels(files: readonly string[]): readonly KernelChannel[] 
 
   for (const file of files) {
     const [, id = "", type = "", form] = IIO_FILE.exec(file) ?? [];
-    const kind = IIO.get(type);
+    const kind = IIO_KINDS.get(type);
     if (kind === undefined || (form === "raw" && fileNames.has(`in_${id}_input`))) continue;
 
     const findRelatedFile = (suffix: string) =>
@@ -64,7 +66,7 @@ export function iioChannels(files: readonly string[]): readonly KernelChannel[] 
 export function hwmonChannels(files: readonly string[]): readonly KernelChannel[] {
   return files.flatMap((file) => {
     const [, id = "", type = ""] = HWMON_FILE.exec(file) ?? [];
-    const kind = HWMON.get(type);
+    const kind = HWMON_KINDS.get(type);
     const faultFiles = files.filter((name) => name === `${id}_fault`);
     return kind === undefined ? [] : [{ kind, id, file, faultFiles }];
   });
@@ -167,15 +169,17 @@ export async function kernelDevices(files: SensorFiles): Promise<readonly Kernel
   return devices;
 }
 
+/** Finds a chip's name, and where it is connected. `id` is the last part of `folder`. */
 async function identify(files: SensorFiles, folder: string, id: string) {
   const reported = (await files.list(folder)).includes("name")
     ? await files.read(`${folder}/name`)
     : id;
 
-  // The folder of the chip is above `iio:device0`, or above `hwmon/hwmon1`.
-  const real = await files.resolve(folder);
-  const chipFolder = dirname(real).replace(/\/hwmon$/, "");
-  const chip = real === folder ? id : chipFolder.slice(chipFolder.lastIndexOf("/") + 1);
+  // The chip's own folder is above `iio:device0`, or above `hwmon/hwmon1`. For example, the path
+  // `.../1-0076/iio:device0` gives the chip `1-0076`, and the place `i2c-1 0x76`.
+  const realPath = await files.resolve(folder);
+  const chipFolder = dirname(realPath).replace(/\/hwmon$/, "");
+  const chip = realPath === folder ? id : chipFolder.slice(chipFolder.lastIndexOf("/") + 1);
   const [, bus, address] = I2C_CHIP.exec(chip) ?? [];
   const place = bus === undefined ? chip : `i2c-${bus} 0x${address}`;
 
@@ -261,9 +265,9 @@ export function fromKernel(
   { raw, offset, scale }: { readonly raw: number; readonly offset: number; readonly scale: number },
 ): number {
   const reported = OFFSET_IS_SCALED.test(name) ? raw * scale + offset : (raw + offset) * scale;
-  const usual = subsystem === "hwmon" ? HWMON_FACTOR : iioFactor(kind, scale);
+  const usualFactor = subsystem === "hwmon" ? HWMON_FACTOR : iioFactor(kind, scale);
   const exception = OTHER_UNITS.find(([chips, ofKind]) => ofKind === kind && chips.test(name));
-  const values = (exception?.[2] ?? [usual])
+  const values = (exception?.[2] ?? [usualFactor])
     .map((factor) => reported * factor)
     .map((value) => (kind === "humidity" && value <= WET_AIR_MAX ? Math.min(100, value) : value));
   return values.find((value) => isPlausible(kind, value)) ?? values[0] ?? reported;

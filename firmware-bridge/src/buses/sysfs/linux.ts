@@ -11,7 +11,7 @@ import type { SensorFiles } from "./port.ts";
 /** The timeout for a read. The slowest known driver, scd4x, takes 6 s. */
 const FILE_MS_MAX = 10 * SECOND_MS;
 /** How long a read may be queued. This allows for 40 1-Wire thermometers at 0.75 s each. */
-const TURN_MS_MAX = 30 * SECOND_MS;
+const QUEUE_MS_MAX = 30 * SECOND_MS;
 /** Files only get part of the blocking budget, so that slow 1-Wire reads can't block I2C. */
 const FILES_COUNT_MAX = 2;
 
@@ -60,21 +60,22 @@ export class LinuxFiles implements SensorFiles {
   private async start(path: string, forget: () => void): Promise<string> {
     const { timers, budget, readText = (file) => readFile(file, "utf8") } = this.options;
     let state: "waiting" | "given up" = "waiting";
-    let begin = () => {};
-    const begun = new Promise<void>((resolve) => {
-      begin = resolve;
+    let markStarted = () => {};
+    const started = new Promise<void>((resolve) => {
+      markStarted = resolve;
     });
 
     const work = this.slots.run(() =>
       budget.run(async () => {
         if (state === "given up") throw new Error("given up");
-        begin();
+        markStarted();
         return readText(path);
       }),
     );
     work.then(forget, forget);
 
-    await withDeadline(timers, TURN_MS_MAX, begun, () => {
+    // Waiting for a free thread and reading the file each have their own timeout.
+    await withDeadline(timers, QUEUE_MS_MAX, started, () => {
       state = "given up";
       return diagnose("others-hang", { path });
     });

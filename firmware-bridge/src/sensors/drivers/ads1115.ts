@@ -10,10 +10,13 @@ import type { I2cAccess, I2cPlace, IdentifiedChip } from "../../buses/i2c/driver
 import type { Measurement, PolledDriver } from "../polled-sensor.ts";
 import { ADS1115_GAINS } from "./ads1115-gains.ts";
 
+// The chip's registers.
 const CONVERSION = 0x00;
 const CONFIG = 0x01;
 const LOW_THRESHOLD = 0x02;
 const HIGH_THRESHOLD = 0x03;
+
+// The bits of the CONFIG register. SPS means samples per second.
 const START_ONCE = 0x8000;
 const IDLE = 0x8000;
 /** Selects input AIN0, measured against ground. The next three values select the other inputs. */
@@ -25,7 +28,7 @@ const RATE_860_SPS = 0b111 << 5;
 /** The duration of a conversion at 128 samples per second, plus the rate's tolerance of 10%. */
 const CONVERSION_MS: Millis = 9;
 const READY_POLLS_MAX = 5;
-const COUNTS = 32_768;
+const FULL_SCALE_COUNTS = 32_768;
 /** The fewest samples that give a meaningful sound level. */
 const SAMPLES_COUNT_MIN = 16;
 const SAMPLES_COUNT_MAX = 4_096;
@@ -102,15 +105,19 @@ export class Ads1115Driver implements PolledDriver {
 
   private configure(bits: number): Promise<void> {
     const { address, channel, gain } = this.config;
-    const pga = ADS1115_GAINS.indexOf(gain);
-    const word = bits | ((MUX_FIRST + channel) << 12) | (pga << 9) | COMPARATOR_OFF;
+
+    // The input is selected in bits 12 to 14, and the gain in bits 9 to 11.
+    const gainIndex = ADS1115_GAINS.indexOf(gain);
+    const word = bits | ((MUX_FIRST + channel) << 12) | (gainIndex << 9) | COMPARATOR_OFF;
     return this.access.bus.writeRegister(address, CONFIG, Uint8Array.of(word >> 8, word & 0xff));
   }
 
   private async readVolts(): Promise<number> {
     const word = await this.readWord(CONVERSION);
-    const counts = word >= COUNTS ? word - 2 * COUNTS : word;
-    return (counts * this.config.gain) / COUNTS;
+
+    // The word is a signed 16-bit number in two's complement.
+    const counts = word >= FULL_SCALE_COUNTS ? word - 2 * FULL_SCALE_COUNTS : word;
+    return (counts * this.config.gain) / FULL_SCALE_COUNTS;
   }
 
   private async readWord(register: number): Promise<number> {

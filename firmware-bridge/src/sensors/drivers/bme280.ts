@@ -83,7 +83,7 @@ export class Bme280Driver implements PolledDriver {
     try {
       this.chip ??= await this.setUp();
       const { sensor, hasHumidity } = this.chip;
-      await this.convert();
+      await this.triggerMeasurement();
       const { temperature_C, humidity, pressure_hPa } = await sensor.readSensorData();
       if (this.access.air !== undefined) this.access.air.pressure = pressure_hPa;
 
@@ -107,7 +107,11 @@ export class Bme280Driver implements PolledDriver {
     if (id !== ID_BME280 && !IDS_BMP280.includes(id))
       throw new DiagnosisError(describeWrongChip(address, id));
 
-    const main = await bus.readRegister(address, CALIBRATION.register, CALIBRATION.length);
+    const mainCalibration = await bus.readRegister(
+      address,
+      CALIBRATION.register,
+      CALIBRATION.length,
+    );
     const hasHumidity = id === ID_BME280;
     const humidity = new Uint8Array(1 + CALIBRATION_H2.length);
     if (hasHumidity) {
@@ -115,18 +119,18 @@ export class Bme280Driver implements PolledDriver {
       const { register, length } = CALIBRATION_H2;
       humidity.set(await bus.readRegister(address, register, length), 1);
     }
-    if (main.every((byte) => byte === main[0])) {
+    if (mainCalibration.every((byte) => byte === mainCalibration[0])) {
       throw new DiagnosisError(diagnose("bme280-uncalibrated", { address: hexOf(address) }));
     }
 
-    const sensor = await createPackageSensor(address, packageBus(bus, main, humidity));
+    const sensor = await createPackageSensor(address, packageBus(bus, mainCalibration, humidity));
     await new Promise<void>((resolve) => sensor.loadCalibration(resolve));
     fixSigns(sensor);
     return { sensor, hasHumidity };
   }
 
   /** Makes one measurement. The chip sleeps after it and stays cool. */
-  private async convert(): Promise<void> {
+  private async triggerMeasurement(): Promise<void> {
     const { address } = this.config;
     const { bus, timers } = this.access;
     await bus.writeRegister(address, CONTROL_HUMIDITY, Uint8Array.of(HUMIDITY_X4));
@@ -167,15 +171,17 @@ async function createPackageSensor(i2cAddress: number, i2cBus: PackageBus): Prom
   });
 }
 
-/** Adapts our bus for the package. Calibration reads are served from `main` and `humidity`. */
-function packageBus(bus: I2cBus, main: Uint8Array, humidity: Uint8Array): PackageBus {
+/** Adapts our bus for the package. Calibration reads are served from the given bytes. */
+function packageBus(bus: I2cBus, mainCalibration: Uint8Array, humidity: Uint8Array): PackageBus {
+  /** Reads a register from `humidity`, which holds H1 followed by the block that starts at H2. */
   const byte = (register: number): number =>
     humidity[register === CALIBRATION_H1 ? 0 : 1 + register - CALIBRATION_H2.register] ?? 0;
   return {
     readI2cBlock: (address, register, length, buffer, done) => {
-      if (register === CALIBRATION.register) return done(null, length, main);
+      if (register === CALIBRATION.register) return done(null, length, mainCalibration);
       bus.readRegister(address, register, DATA.length).then(
         (bytes) => {
+          // Check the temperature, which follows the three bytes of the pressure.
           if (NEVER_MEASURED.every((value, index) => bytes[3 + index] === value)) {
             return done(new DiagnosisError(diagnose("bme280-empty")), 0, buffer);
           }

@@ -70,7 +70,8 @@ export class DoorCounterDriver implements Sensor {
     return new LineWatch({ ...this.config, pin }, this.deps, {
       name: this.name,
       level: (level) => {
-        const state = (level === 1) === inverted ? "broken" : "whole";
+        const brokenLevel = inverted ? 1 : 0;
+        const state = level === brokenLevel ? "broken" : "whole";
         const passage = this.doorway.see(beam, state, clock.monotonicMs());
         if (passage === undefined) return;
 
@@ -109,17 +110,17 @@ const STRIDE_MS: Millis = 600;
  */
 export class Doorway {
   private readonly broken = new Set<Beam>();
-  private first: Beam | undefined;
-  private firstMs: Millis = 0;
+  private firstBeam: Beam | undefined;
+  private firstBrokenMs: Millis = 0;
   /** The last movement that began and ended at the same beam. It may be half of a passage. */
-  private half: { readonly beam: Beam; readonly endedMs: Millis } | undefined;
+  private halfPassage: { readonly beam: Beam; readonly endedMs: Millis } | undefined;
 
   /** Records a change of a beam. Returns the direction if that change completes a passage. */
   see(beam: Beam, state: "broken" | "whole", nowMs: Millis): PassageDirection | undefined {
     if (state === "broken") {
-      if (this.first === undefined) {
-        this.first = beam;
-        this.firstMs = nowMs;
+      if (this.firstBeam === undefined) {
+        this.firstBeam = beam;
+        this.firstBrokenMs = nowMs;
       }
       this.broken.add(beam);
       return undefined;
@@ -127,23 +128,27 @@ export class Doorway {
 
     if (!this.broken.delete(beam) || this.broken.size > 0) return undefined;
 
-    const { first, firstMs, half } = this;
-    this.first = undefined;
-    this.half = undefined;
+    const { firstBeam, firstBrokenMs, halfPassage } = this;
+    this.firstBeam = undefined;
+    this.halfPassage = undefined;
 
-    if (first !== beam) return first === "outside" ? "in" : "out";
-    if (half !== undefined && half.beam !== beam && firstMs - half.endedMs <= STRIDE_MS) {
-      return half.beam === "outside" ? "in" : "out";
+    if (firstBeam !== beam) return firstBeam === "outside" ? "in" : "out";
+    if (
+      halfPassage !== undefined &&
+      halfPassage.beam !== beam &&
+      firstBrokenMs - halfPassage.endedMs <= STRIDE_MS
+    ) {
+      return halfPassage.beam === "outside" ? "in" : "out";
     }
 
-    this.half = { beam, endedMs: nowMs };
+    this.halfPassage = { beam, endedMs: nowMs };
     return undefined;
   }
 
   /** Forgets the passage in progress. Call this when a beam's GPIO line is lost. */
   reset(): void {
     this.broken.clear();
-    this.first = undefined;
-    this.half = undefined;
+    this.firstBeam = undefined;
+    this.halfPassage = undefined;
   }
 }

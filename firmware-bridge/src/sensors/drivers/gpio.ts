@@ -37,7 +37,8 @@ export class GpioDriver implements Sensor {
     this.line = new LineWatch(config, deps, {
       name: config.name,
       level: (level) => {
-        const isActive = (level === 0) === config.inverted;
+        const activeLevel = config.inverted ? 0 : 1;
+        const isActive = level === activeLevel;
         this.update(this.debounce.input(isActive ? 1 : 0, clock.monotonicMs()));
       },
     });

@@ -1,3 +1,5 @@
+// The I2C driver for the Sensirion SCD30 CO₂ sensor.
+//
 // Section numbers refer to Sensirion's "Interface Description SCD30 Sensor Module", version 1.0.
 
 import { diagnose } from "#base/problems/diagnoses";
@@ -28,7 +30,10 @@ const TEMPERATURE_OFFSET = 0x5403;
 const COMMAND_MS: Millis = 10;
 /** The factory setting. Another program may have stored an interval of up to half an hour. */
 const INTERVAL_S = 2;
-/** The chip stores each start, so smaller changes are ignored. They affect CO₂ by less than 1%. */
+/**
+ * Smaller changes of the air pressure are ignored, because the chip stores each new value in memory
+ * that wears out. They affect CO₂ by less than 1%.
+ */
 const PRESSURE_STEP_HPA = 5;
 
 interface Scd30Config extends I2cPlace {
@@ -49,7 +54,7 @@ export class Scd30Driver implements PolledDriver {
     () => this.setUp(),
     () => this.read(),
   );
-  /** The argument of the last start. */
+  /** The air pressure that was sent with the last `START` command, in hPa. */
   private pressure = 0;
   private hasCo2 = true;
 

@@ -53,6 +53,8 @@ export class W1Driver implements PolledDriver {
 
 /** Returns the temperature in a `w1_slave` file, in thousandths of a °C. Throws if it's corrupt. */
 function parse(id: string, text: string): number {
+  // The file has two lines, each starting with nine bytes in hexadecimal. The first line ends like
+  // `crc=57 YES`, and the second like `t=23125`.
   const check = /crc=[0-9a-f]{2} (YES|NO)/.exec(text)?.[1];
   const milli = /t=(-?\d+)/.exec(text)?.[1];
   // A response of all zeros has a valid checksum, but means a short to ground rather than 0 °C.

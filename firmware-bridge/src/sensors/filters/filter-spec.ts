@@ -1,5 +1,6 @@
-// The schema for the filters in a sensor's settings, such as `temperature: { filters: [{ median: 5
-// }] }`. `filters.ts` turns the validated settings, or "specs", into running filters.
+// The schema for the filters in a sensor's settings, such as
+// `temperature: { filters: [{ median: 5 }] }`. `filters.ts` turns the validated settings, or
+// "specs", into running filters.
 
 import * as v from "valibot";
 import type { Kind } from "#base/readings/kind";
@@ -150,7 +151,8 @@ const flagOrFilters = v.union([flag, filterSettings]);
 /** The settings for one kind of a sensor's readings. `no` leaves the kind out. */
 export const kindSettings = v.exactOptional({
   ...flagOrFilters,
-  // Choose the branch ourselves, because the union's error wouldn't say where the mistake is.
+  // `~run` is the method with which Valibot validates a value. We override it to choose the branch
+  // ourselves, because the union's error wouldn't say where the mistake is.
   "~run": (...[dataset, config]: Parameters<(typeof flagOrFilters)["~run"]>) => {
     const chosen = v.is(flag, dataset.value) ? flag : filterSettings;
     return chosen["~run"](dataset, config);

@@ -19,17 +19,18 @@ export interface FilterChain {
 /**
  * Creates a chain that applies the filters in order, to values that arrive every `intervalMs`.
  *
+ * A "heartbeat" reports a value at regular intervals, even if the value has not changed.
  * The heartbeat passes on the measurement that is closest to its due time. It never uses a timer,
  * because a dead sensor must not repeat its last value. Unlike ESPHome's heartbeat, it doesn't drop
  * the values between two beats.
  */
 export function createFilterChain(specs: readonly FilterSpec[], intervalMs = 0): FilterChain {
   const chain = specs.map(createStage);
-  const quietMs = heartbeatOf(specs) - intervalMs / 2;
+  const heartbeatAfterMs = heartbeatOf(specs) - intervalMs / 2;
   let reportedMs = Number.NEGATIVE_INFINITY;
 
   const run = (value: number | undefined, nowMs: Millis) => {
-    const wanted = nowMs - reportedMs < quietMs ? "change" : "heartbeat";
+    const wanted = nowMs - reportedMs < heartbeatAfterMs ? "change" : "heartbeat";
     let carried = value;
     for (const stage of chain) {
       carried =

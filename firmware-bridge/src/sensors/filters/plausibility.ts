@@ -58,26 +58,36 @@ export function createSpikeGate(
   if (!isChecked || jumpMax === undefined) return () => "believed";
 
   const { memoryMs, echoMs } = SPIKE_TIMES[source];
-  let last: { readonly value: number; readonly atMs: Millis } | undefined;
-  let suspect: typeof last;
+  let lastBelieved: { readonly value: number; readonly atMs: Millis } | undefined;
+  let unconfirmedSpike: typeof lastBelieved;
 
   return (value, nowMs, ageMs = 0) => {
-    const isFresh = last !== undefined && nowMs - last.atMs < memoryMs;
+    const hasRecentValue = lastBelieved !== undefined && nowMs - lastBelieved.atMs < memoryMs;
     // A value that looks cached may simply be steady. For a rise, we assume that it was measured
     // again, because that errs on the side of stopping heaters.
-    const measuredMs = isFresh && value < Number(last?.value) ? nowMs - ageMs : nowMs;
-    if (value === suspect?.value && Math.max(0, measuredMs - suspect.atMs) < echoMs) return "echo";
+    const isDrop = hasRecentValue && value < Number(lastBelieved?.value);
+    const measuredMs = isDrop ? nowMs - ageMs : nowMs;
+    if (
+      value === unconfirmedSpike?.value &&
+      Math.max(0, measuredMs - unconfirmedSpike.atMs) < echoMs
+    )
+      return "echo";
 
-    const isNear = (other: typeof last) => other && Math.abs(value - other.value) <= jumpMax;
-    const hasRisenTwice = last && suspect && last.value < suspect.value && suspect.value < value;
+    const isNear = (other: typeof lastBelieved) =>
+      other && Math.abs(value - other.value) <= jumpMax;
+    const hasRisenTwice =
+      lastBelieved &&
+      unconfirmedSpike &&
+      lastBelieved.value < unconfirmedSpike.value &&
+      unconfirmedSpike.value < value;
     const isClimbing = kind === "temperature" && hasRisenTwice;
-    if (isFresh && !isNear(last) && !isNear(suspect) && !isClimbing) {
-      suspect = { value, atMs: nowMs };
+    if (hasRecentValue && !isNear(lastBelieved) && !isNear(unconfirmedSpike) && !isClimbing) {
+      unconfirmedSpike = { value, atMs: nowMs };
       return "spike";
     }
 
-    last = { value, atMs: nowMs };
-    suspect = undefined;
+    lastBelieved = { value, atMs: nowMs };
+    unconfirmedSpike = undefined;
     return "believed";
   };
 }
@@ -98,6 +108,8 @@ export function createStuckDetector(kind: Kind): (value: number, nowMs: Millis) 
       value = next;
       sinceMs = nowMs;
     }
+
+    // Only the kinds that are checked for spikes are also expected to keep changing.
     return KINDS[kind].jumpMax !== undefined && nowMs - sinceMs >= STUCK_MS;
   };
 }

@@ -26,6 +26,8 @@ const PING_MS = 30 * SECOND_MS;
 const OPEN_MS_MAX = 10 * SECOND_MS;
 /** A post has up to 16,383 characters. Its event has at least twice as many bytes. */
 const EVENT_BYTES_MAX = 256 * 1024;
+/** The channel type of direct messages. */
+const DIRECT_CHANNEL = "D";
 
 const userDocument = v.object({ id: v.string(), username: v.string() });
 const channelDocument = v.object({ id: v.string() });
@@ -166,18 +168,21 @@ class Mattermost extends ChatBot {
     data: { post?: string | undefined; channel_type?: string | undefined },
   ) {
     const post = parseDocument(postDocument, data.post ?? "");
+
+    // Ignore system messages, which have a type, and the posts of bots.
     if (post === undefined || post.type !== "" || post.user_id === bot.id) return;
     if (post.props?.from_bot === "true") return;
 
+    // Matches `@bot`, but not a longer name such as `@bot.two`.
     const mention = new RegExp(`@${bot.username.replace(/[.]/g, "\\.")}(?![\\w.-]*\\w)`, "gi");
-    if (data.channel_type !== "D" && !mention.test(post.message)) return;
+    if (data.channel_type !== DIRECT_CHANNEL && !mention.test(post.message)) return;
 
     this.listener({
       message: post.id,
       text: post.message.replace(mention, " ").trim(),
       channel: post.channel_id,
       // An answer in a channel goes to the question's thread. Direct messages need no thread.
-      thread: post.root_id || (data.channel_type === "D" ? undefined : post.id),
+      thread: post.root_id || (data.channel_type === DIRECT_CHANNEL ? undefined : post.id),
       receivedBy: "all",
       done: () => {},
     });
@@ -186,8 +191,10 @@ class Mattermost extends ChatBot {
   /** Resolves `team/channel` to a channel ID. A value without a slash is taken to be an ID. */
   private async resolveChannelId(channel: string): Promise<string | Failure> {
     const [team = "", name] = channel.split("/");
-    const known = name === undefined ? channel : this.channelIds.get(channel);
-    if (known !== undefined || name === undefined) return known ?? channel;
+    if (name === undefined) return channel;
+
+    const cachedId = this.channelIds.get(channel);
+    if (cachedId !== undefined) return cachedId;
 
     const [teamPart, namePart] = [team, name].map(encodeURIComponent);
     const reply = await this.call(

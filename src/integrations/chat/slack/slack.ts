@@ -183,6 +183,7 @@ class Slack extends ChatBot {
     const parsed = v.safeParse(eventDocument, body?.event);
     if (type !== "events_api" || !parsed.success) return done();
 
+    // `ts` identifies a message within its channel, and "im" is the type of a direct conversation.
     const { channel, ts, text, thread_ts, user, ...rest } = parsed.output;
     const isDirect = rest.channel_type === "im";
     const isQuestion = rest.type === "app_mention" || isDirect;
@@ -251,7 +252,10 @@ function isEnvelope(data: unknown): boolean {
   return parsed.output.type !== "events_api" || parsed.output.payload?.event !== undefined;
 }
 
-/** Converts Slack's markup back into the text that was typed, and removes mentions. */
+/**
+ * Converts Slack's markup back into the text that was typed. It removes mentions such as `<@U123>`,
+ * and replaces a link such as `<http://example.com|example.com>` with its label.
+ */
 function toPlainText(text: string): string {
   return text
     .replace(/<@[A-Z0-9]+(?:\|[^>]*)?>/g, " ")
