@@ -4,15 +4,17 @@
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import test from "node:test";
+import test, { type TestContext } from "node:test";
 import { HOUR_MS, SECOND_MS } from "#base/time/time";
 import type { ActuatorDocument } from "#office/control/schemas";
+import type { DeviceDocument } from "#office/devices/schemas";
 import type { HistoryDocument } from "#office/history/schemas";
 import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { folder } from "../../support/cli-harness.ts";
 import { ServedPlug } from "../../support/fakes/plug-network.ts";
 import { FakePlug } from "../../support/fakes/plugs.ts";
+import type { NodeProcess } from "../../support/node-process.ts";
 import { until } from "../../support/until.ts";
 import { ADMINISTRATOR, HOUR_START_MS, RELEASES, savedPi } from "./saved-pi.ts";
 
@@ -23,30 +25,67 @@ function copyPrivately(from: string, to: string): void {
   for (const name of readdirSync(to)) chmodSync(join(to, name), 0o600);
 }
 
+/** Starts a Pi on a copy of a saved folder, half an hour after its first hour of readings. */
+async function startSaved(context: TestContext, saved: string): Promise<NodeProcess> {
+  const data = join(folder(context), "data");
+  copyPrivately(saved, data);
+
+  const pi = await savedPi(data, HOUR_START_MS + 1.5 * HOUR_MS);
+  context.after(() => pi.end("SIGKILL"));
+  await pi.up();
+  return pi;
+}
+
+/** Checks everything that `save.ts` sets up. */
+async function checkSavedOffice(pi: NodeProcess): Promise<void> {
+  assert.match(await pi.text("/v1/targets/lab/temperature"), /"value":21.5/);
+  assert.match(await pi.text("/v1/people"), /"Ana"/);
+  assert.match(await pi.text("/v1/devices"), /"Box"/);
+  assert.match(await pi.text("/v1/settings"), /"away_after":"20min"/);
+
+  const chart = "/v1/history?room=lab&kind=temperature&from=-2h&step=1min";
+  const { points = [] } = (await pi.get<HistoryDocument>(chart)) ?? {};
+  assert.deepEqual([...new Set(points.map(([, value]) => value))], [19.5, 20.5]);
+
+  // The password still works, and the API token is still there.
+  await pi.send("POST", "/v1/sessions", ADMINISTRATOR);
+  const removal = await pi.cli("tokens", "remove", "Wall");
+  assert.equal(removal.code, 0, removal.stderr);
+}
+
 for (const version of readdirSync(RELEASES)) {
   test(`a Pi opens the data folder of ${version}, and loses nothing`, async (context) => {
-    const data = join(folder(context), "data");
-    copyPrivately(join(RELEASES, version), data);
-    const pi = await savedPi(data, HOUR_START_MS + 1.5 * HOUR_MS);
-    context.after(() => pi.end("SIGKILL"));
-    await pi.up();
+    const pi = await startSaved(context, join(RELEASES, version));
 
-    assert.match(await pi.text("/v1/targets/lab/temperature"), /"value":21.5/);
-    assert.match(await pi.text("/v1/people"), /"Ana"/);
-    assert.match(await pi.text("/v1/devices"), /"Box"/);
-    assert.match(await pi.text("/v1/settings"), /"away_after":"20min"/);
-
-    const chart = "/v1/history?room=lab&kind=temperature&from=-2h&step=1min";
-    const { points = [] } = (await pi.get<HistoryDocument>(chart)) ?? {};
-    assert.deepEqual([...new Set(points.map(([, value]) => value))], [19.5, 20.5]);
-
-    // The password still works, and the API token is still there.
-    await pi.send("POST", "/v1/sessions", ADMINISTRATOR);
-    const removal = await pi.cli("tokens", "remove", "Wall");
-    assert.equal(removal.code, 0, removal.stderr);
+    await checkSavedOffice(pi);
     assert.doesNotMatch(pi.log, /^\S+ (warn|error)/m);
   });
 }
+
+// This office also has two rules, a fan and a failing BME280. Version 0.5.0 exported its settings
+// to the YAML file of the same name.
+test("the rules of version 0.5.0 still work, and its export still matches", async (context) => {
+  const saved = join(RELEASES, "../rules-0.5.0");
+  const pi = await startSaved(context, saved);
+  await checkSavedOffice(pi);
+
+  const devices = await pi.send<DeviceDocument[]>("GET", "/v1/devices");
+  assert.deepEqual(devices.map(({ id }) => id).sort(), ["box", "climate", "fan"]);
+
+  await pi.send("POST", "/v1/readings", { sensor: "box", kind: "co2", value: 1_500 });
+  await until("one rule raises its alert", async () =>
+    (await pi.text("/v1/alerts")).includes("Open a window."),
+  );
+  await until("the other rule asks for the fan", async () => {
+    const fan = await pi.get<ActuatorDocument>("/v1/actuators/lab/fan");
+    return fan?.desired === "on";
+  });
+
+  const before = await pi.send("GET", "/v1/office-file");
+  const imported = await pi.cli("settings", "import", `${saved}.yaml`);
+  assert.equal(imported.code, 0, imported.stderr);
+  assert.deepEqual(await pi.send("GET", "/v1/office-file"), before);
+});
 
 /** The saved heaters are Shelly plugs on loopback, with consecutive ports from this one. */
 const FIRST_PLUG_PORT = 19_050;
