@@ -16,7 +16,7 @@ const UNRESTORABLE = "This change can't be restored. If you still want it, make 
 export const conflictOperations: readonly Operation<Conflicts>[] = [
   operation({
     at: "GET /v1/conflicts",
-    summary: "List the changes that lost to another change made at the same time",
+    summary: "List the changes that were overwritten by another change made at the same time",
     needs: "admin",
     returns: list(conflictSchema),
     run: (_, conflicts) => conflicts.list().map((conflict) => conflicts.describe(conflict)),

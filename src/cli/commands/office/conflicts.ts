@@ -14,11 +14,11 @@ const PATH = "/v1/conflicts";
 export const addConflictCommands: DefineCommand = (settings, run) => {
   const conflicts = apiAction(settings)(
     "conflicts",
-    "list the changes that lost to another change made at the same time",
+    "list the changes that were overwritten by another change made at the same time",
   ).action(run(list));
 
   const action = apiAction(conflicts);
-  action("restore <id>", "apply the change that lost", "ID").action(run(restore));
+  action("restore <id>", "apply the overwritten change", "ID").action(run(restore));
   action("dismiss <id>", "keep the value that is in effect", "ID").action(run(dismiss));
 };
 

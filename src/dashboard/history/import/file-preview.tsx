@@ -65,7 +65,7 @@ function TimeFields({ chosen, outcome, correct }: Props) {
   const orders = DATE_ORDERS.map(
     (option): Option<DateOrder> => [option, t(`dateOrders.${option}`)],
   );
-  const zones = listTimeZones(zone);
+  const zones = listTimeZones(zone ?? undefined);
 
   return (
     <div class="import-fields">
