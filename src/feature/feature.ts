@@ -258,14 +258,16 @@ export async function createFeatures<Node extends BareNode>(
       return service;
     },
     subscribe(listener: ChangeListener) {
-      const endEntries = node.mesh.onEntries((entries) => {
+      const unsubscribeEntries = node.mesh.onEntries((entries) => {
         const { lists, urgency } = node.mesh.tables.changeOf(entries);
         listener(lists, urgency, entries);
       });
-      const endOverlay = node.mesh.onOverlay(() => listener(new Set(["mesh", "nodes"]), "urgent"));
+      const unsubscribeOverlay = node.mesh.onOverlay(() =>
+        listener(new Set(["mesh", "nodes"]), "urgent"),
+      );
       return () => {
-        endEntries();
-        endOverlay();
+        unsubscribeEntries();
+        unsubscribeOverlay();
       };
     },
     faults: () =>
@@ -286,7 +288,7 @@ export async function createFeatures<Node extends BareNode>(
 /** Returns a document as a reader may see it. See `Feature.redact`. */
 export function redactFor<D>(reader: Audience, document: D, { features }: FeatureContext): D {
   return [...features].reduce(
-    (shown, [declared, feature]) => declared.redact?.(shown, reader, feature) ?? shown,
+    (redacted, [declared, feature]) => declared.redact?.(redacted, reader, feature) ?? redacted,
     document,
   );
 }

@@ -94,6 +94,7 @@ export const roomKindParameter = v.pipe(
   v.examples(["temperature"]),
 );
 
+/** Matches `2027-01-31T17:00Z` and `2027-01-31T17:00:00.5+01:00`, for example. */
 const TIME_PATTERN =
   "\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?([Zz]|[+-]\\d\\d:\\d\\d)";
 const RFC_3339 = new RegExp(`^${TIME_PATTERN}$`);
@@ -121,7 +122,8 @@ export const periodFields = (defaultStart: string) => ({
   from: optionalField(
     textParameter("-6h"),
     "The start of the period. Use an RFC 3339 time, a date or time in the office's time zone " +
-      `such as 2026-11-21 or 2026-11-21 08:00, or a duration before now such as -6h. ${defaultStart}`,
+      "such as 2026-11-21 or 2026-11-21 08:00, or a duration before now such as -6h. " +
+      defaultStart,
   ),
   to: optionalField(
     textParameter("-1h"),

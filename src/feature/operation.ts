@@ -92,10 +92,11 @@ type Returned<R> = R extends Schema
  * The method and path of an operation, and the role that it requires. A path segment in braces is a
  * parameter. For GET, `needs` defaults to "view". All other methods must specify it.
  */
-type Place =
+type Route =
   | { readonly at: `GET /${string}`; readonly needs?: Need }
   | { readonly at: `${"POST" | "PUT" | "PATCH" | "DELETE"} /${string}`; readonly needs: Need };
 
+/** `P`, `Q`, `B` and `R` are the schemas of the path parameters, query, body and response. */
 interface Description<P, Q, B, R> {
   readonly summary: string;
   /** The heading for it in `/openapi.json` and the docs. The default is the feature's tag. */
@@ -166,7 +167,7 @@ export function operation<
   B extends Schema | undefined = undefined,
   R extends Schema | string | undefined = undefined,
 >(
-  declared: Place &
+  declared: Route &
     Description<P, Q, B, R> & {
       /** Filters for the array that `run` returns. Their parameters are added to `query`. */
       readonly filters?: NoInfer<readonly ListFilter<ItemOf<R>>[]>;
@@ -189,9 +190,10 @@ export function operation<
   const { at, needs = "view", answers = {}, returns, filters = [] } = declared;
   const [method = "", path = ""] = at.split(" ");
 
-  const [lowest = 400] = Object.keys(answers).map(Number);
+  // JavaScript lists integer keys in ascending order, so the first status is the lowest.
+  const [lowestStatus = 400] = Object.keys(answers).map(Number);
   const defaultStatus = returns === undefined ? 204 : 200;
-  const status = lowest < 400 ? lowest : defaultStatus;
+  const status = lowestStatus < 400 ? lowestStatus : defaultStatus;
   const unfiltered = { ...declared, method, path, needs, status } as Operation<T>;
   return filters.reduce<Operation<T>>(addFilter, unfiltered);
 }

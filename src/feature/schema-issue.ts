@@ -12,6 +12,7 @@ export function explainIssue(issue: v.BaseIssue<unknown>): string {
     return furthest === undefined ? messageOf(issue) : explainIssue(furthest);
   }
 
+  // Valibot reports an unknown field as one whose expected type is "never".
   if (issue.type === "strict_object" && issue.expected === "never")
     return `The field "${path}" is unknown. Check its spelling, or remove it.`;
   return issue.received === "undefined"

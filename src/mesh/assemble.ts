@@ -76,6 +76,7 @@ export interface AssembledNode {
 export function assembleNode(parts: AssemblyOptions): AssembledNode {
   const { identity, rules, clock, random, store, log, parameters, addresses } = parts;
   const { self, boot } = identity;
+
   const replica = new Replica({ ...portsWith(parts.trust, rules.tables), self });
   parts.prepare?.(replica);
   const persistence = new Persistence(store, replica, self, clock, rules.tables);
@@ -83,9 +84,12 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
   persistence.restore(snapshot, parts.entryCodec);
   replica.dropObsolete();
   replica.applyRemovals();
+
+  // Detect whether the data folder was created on another machine.
   const { machine } = snapshot.meta;
   if (machine === undefined) store.commit({ meta: { machine: identity.machine } }, "durable");
   const moved = machine !== undefined && machine !== identity.machine;
+
   const writer = new EntryWriter(replica, {
     self,
     credential: identity.credential,
@@ -101,11 +105,15 @@ export function assembleNode(parts: AssemblyOptions): AssembledNode {
       store.commit({ meta: { incarnation: String(incarnation) } }, "durable");
     },
   });
+
   const silentNodes = (nowMs: number) => rules.silentNodes(replica, self, nowMs);
   const overlay = new Overlay({ self, addresses, replica, parameters, random, clock, silentNodes });
+
+  // Suggest the peers that we were connected to before the restart.
   for (const { id, addresses: known } of snapshot.remembered) {
     overlay.handle({ type: "hint", peer: { id, addresses: known } }, clock.monotonicMs());
   }
+
   const counters = new Counters(log, clock);
   const node = new MeshDriver({
     ...parts,
@@ -131,6 +139,7 @@ function loadForMesh(store: Store, mesh: NodeId | undefined): Snapshot {
     store.commit({ meta: { mesh } }, "durable");
     return snapshot;
   }
+
   const forget = snapshot.origins.map(({ origin }) => origin);
   store.commit({ forget, meta: { mesh } }, "durable");
   return { ...snapshot, origins: [], remembered: [] };

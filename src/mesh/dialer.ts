@@ -12,7 +12,7 @@ const DIALS_MAX = 8;
 
 interface Attempt {
   readonly peer: NodeId | undefined;
-  readonly rest: readonly Address[];
+  readonly remainingAddresses: readonly Address[];
 }
 
 /**
@@ -26,18 +26,19 @@ export class Dialer {
 
   /** Dials a peer, unless a dial is already in progress. Returns false if it has no address. */
   dialPeer({ id, addresses }: Peer): boolean {
-    const [first, ...rest] = addresses;
+    const [first, ...remainingAddresses] = addresses;
     if (first === undefined) return false;
 
     const attempts = [...this.active.values(), ...this.waiting.map(({ attempt }) => attempt)];
-    if (!attempts.some(({ peer }) => peer === id)) this.start(first, { peer: id, rest });
+    if (!attempts.some(({ peer }) => peer === id))
+      this.start(first, { peer: id, remainingAddresses });
     return true;
   }
 
   /** Dials an address without knowing which node will answer. */
   dialAddress(address: Address): void {
     if (this.active.has(address) || this.waiting.some((dial) => dial.address === address)) return;
-    this.start(address, { peer: undefined, rest: [] });
+    this.start(address, { peer: undefined, remainingAddresses: [] });
   }
 
   /**
@@ -49,9 +50,9 @@ export class Dialer {
     this.active.delete(address);
     let unreachable: NodeId | undefined;
     if (attempt !== undefined) {
-      const [next, ...rest] = attempt.rest;
+      const [next, ...remainingAddresses] = attempt.remainingAddresses;
       if (next === undefined) unreachable = attempt.peer;
-      else this.start(next, { peer: attempt.peer, rest });
+      else this.start(next, { peer: attempt.peer, remainingAddresses });
     }
     this.startWaiting();
     return unreachable;

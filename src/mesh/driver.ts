@@ -2,6 +2,11 @@
 // that it takes events and returns effects without doing any I/O. The driver feeds it events from
 // sockets, discovery and timers, and carries out the effects. Services reach the driver as
 // `context.mesh`, usually through a table (see `tables/`).
+//
+// The overlay is the state machine that chooses neighbours and spreads entries, and the replica is
+// this node's copy of the data. "Forgotten" and "retired" both describe a node that was removed
+// from the mesh. Its "survivors" are those of its entries that stay valid. A clone is a second
+// process with this node's key (see `own-incarnations.ts`).
 
 import type { Counters } from "#base/counters";
 import type { Address, NodeId } from "#base/id";
@@ -96,10 +101,10 @@ export class MeshDriver {
   private stopped = false;
   private cancelWake: () => void = () => {};
   private wakeAtMs: Millis = Number.POSITIVE_INFINITY;
-  private readonly cancels = new Set<() => void>();
+  private readonly timerCancellers = new Set<() => void>();
   private readonly tasks = new RegularTasks();
   /** The entries that the current `writeTogether` call has written so far. */
-  private together: Entry[] | undefined;
+  private batchedEntries: Entry[] | undefined;
   private wroteMs: Millis = Number.NEGATIVE_INFINITY;
 
   private readonly entryListeners = new Set<(entries: readonly Entry[]) => void>();
@@ -150,7 +155,7 @@ export class MeshDriver {
     this.stopped = true;
     this.cancelWake();
     this.incarnations.stop();
-    for (const cancel of this.cancels) cancel();
+    for (const cancel of this.timerCancellers) cancel();
     this.perform(this.parts.overlay.flush());
     this.perform(this.parts.overlay.stop());
     this.parts.persistence.flush("all", "durable");
@@ -178,8 +183,9 @@ export class MeshDriver {
     if (value !== undefined && !this.hasRoom(key, value, durability)) {
       return { ok: false, error: "too-many" };
     }
+
     this.wroteMs = this.now();
-    if (durability === "durable" && this.together === undefined) {
+    if (durability === "durable" && this.batchedEntries === undefined) {
       return this.writeDurably(key, value);
     }
     const { writer, clock } = this.parts;
@@ -194,17 +200,17 @@ export class MeshDriver {
   writeTogether(writeAll: () => void): Result<void, StoreFailure> {
     // Calls can be nested, because a write can trigger a removal. The entries that the removal
     // copies then join the outer batch.
-    if (this.together !== undefined) {
+    if (this.batchedEntries !== undefined) {
       writeAll();
       return ok(undefined);
     }
 
     const entries: Entry[] = [];
-    this.together = entries;
+    this.batchedEntries = entries;
     try {
       writeAll();
     } finally {
-      this.together = undefined;
+      this.batchedEntries = undefined;
       this.notifyEntries(entries);
     }
     return this.parts.persistence.flush("own", "durable");
@@ -266,6 +272,8 @@ export class MeshDriver {
   /** True if this node has used up its quota for readings and devices. */
   get isFull(): boolean {
     const { self, replica } = this.parts;
+
+    // No entry has the empty key, so this asks whether a new entry of the largest size would fit.
     return replica.state(self)?.hasRoom("", VALUE_BYTES_MAX, QUOTAS.measurements) === false;
   }
 
@@ -324,12 +332,16 @@ export class MeshDriver {
       if (admitted.length === 0) return;
       return this.enqueue({ type: "hint", peer: { id, addresses: admitted } });
     }
+
+    // A hint without an ID lists configured addresses, which we dial without asking the overlay.
     const connected = [...this.hellos.values()].flatMap((hello) => hello.addresses);
     const remotes = this.parts.transport.stats().map(({ remote }) => remote);
     const isAlone = this.parts.overlay.membership.views.active.size === 0;
     for (const address of addresses) {
       if (connected.includes(address) || remotes.includes(address)) continue;
       const answeredMs = this.answeredMs.get(address) ?? Number.NEGATIVE_INFINITY;
+
+      // Register the address, because `noteAnswer` only updates the addresses in this map.
       this.answeredMs.set(address, answeredMs);
       if (isAlone || this.now() - answeredMs > ANSWERED_MS) this.dialer.dialAddress(address);
     }
@@ -426,6 +438,7 @@ export class MeshDriver {
       if (!this.hasEnded) this.perform(overlay.process(next, this.now()));
     }
     this.isDraining = false;
+
     const removals = replica.takeRemovals();
     if (removals !== undefined) this.handleRemovals(removals);
     if (this.hasUnsavedRevocation) this.saveAll();
@@ -470,6 +483,8 @@ export class MeshDriver {
         return this.notifyOverlay();
       case "deliver":
         this.inspect(effect.entries);
+
+        // The tables that may use the reserved quota are those on which revoking access depends.
         this.hasUnsavedRevocation ||= effect.entries.some(({ key }) =>
           this.tables.usesReserve(key),
         );
@@ -501,6 +516,7 @@ export class MeshDriver {
     this.enqueue({ type: "dial-failed", peer: peer.id });
   }
 
+  /** Checks received entries for invalid values, for clones, and for this node's own identity. */
   private inspect(entries: readonly Entry[]): void {
     const { self, log, rules, counters } = this.parts;
     for (const entry of entries) {
@@ -519,12 +535,13 @@ export class MeshDriver {
     }
   }
 
+  /** Reports entries that this node has written to its listeners, and broadcasts them. */
   private announce(entries: readonly Entry[]): void {
     this.queue.push({ type: "written", entries });
 
     // Notify the listeners first, so that a lamp on this Pi switches before the entries are sent.
-    if (this.together === undefined) this.notifyEntries(entries);
-    else this.together.push(...entries);
+    if (this.batchedEntries === undefined) this.notifyEntries(entries);
+    else this.batchedEntries.push(...entries);
 
     if (!this.isDraining) this.drain([]);
   }
@@ -536,8 +553,8 @@ export class MeshDriver {
   /** Checks the quota before a write, because every node would drop an entry that exceeds it. */
   private hasRoom(key: string, value: Uint8Array, durability: Durability): boolean {
     const { self, replica, rules, counters } = this.parts;
-    const usual = durability === "durable" ? QUOTAS.settings : QUOTAS.measurements;
-    const quota = rules.tables.usesReserve(key) ? QUOTAS.revocations : usual;
+    const usualQuota = durability === "durable" ? QUOTAS.settings : QUOTAS.measurements;
+    const quota = rules.tables.usesReserve(key) ? QUOTAS.revocations : usualQuota;
     // Other nodes refuse an oversized value, and eventually disconnect the node that sends it.
     const isShort = value.length <= VALUE_BYTES_MAX;
     const hasRoom = isShort && replica.state(self)?.hasRoom(key, value.length, quota) !== false;
@@ -596,8 +613,8 @@ export class MeshDriver {
    * and peers can't fetch that entry once the node has left.
    */
   private sendPartingEntries(survivors: readonly Entry[]): void {
-    const newest = survivors.toSorted((one, other) => compareDots(one.dot, other.dot));
-    for (const entry of newest.slice(-PARTING_ENTRIES_MAX)) {
+    const oldestFirst = survivors.toSorted((left, right) => compareDots(left.dot, right.dot));
+    for (const entry of oldestFirst.slice(-PARTING_ENTRIES_MAX)) {
       const broadcasts = [{ entry, round: 0 }];
       for (const peer of this.peers) this.send(peer, { type: "gossip", broadcasts });
     }
@@ -628,7 +645,7 @@ export class MeshDriver {
 
   /** Writes the copies, with revocations first. Reports a problem if some of them don't fit. */
   private writeCopies(copies: readonly ToWrite[]): void {
-    const rank = ({ key }: ToWrite) => Number(!this.tables.usesReserve(key));
+    const rank = ({ key }: ToWrite) => (this.tables.usesReserve(key) ? 0 : 1);
     let lost = 0;
     for (const { key, value } of copies.toSorted((left, right) => rank(left) - rank(right))) {
       if (!this.write(key, value, "durable").ok) lost += 1;
@@ -656,22 +673,25 @@ export class MeshDriver {
 
   private later(afterMs: Millis, callback: () => void): void {
     const cancel = this.parts.timers.set(afterMs, () => {
-      this.cancels.delete(cancel);
+      this.timerCancellers.delete(cancel);
       callback();
     });
-    this.cancels.add(cancel);
+    this.timerCancellers.add(cancel);
   }
 
+  /** Sets the timer for the next time at which the overlay or a regular task has work to do. */
   private scheduleWake(): void {
     if (this.stopped || this.hasLeftAsRemoved) return;
     const nowMs = this.now();
     const overlayMs = this.hasEnded ? Number.POSITIVE_INFINITY : this.parts.overlay.wakeAtMs();
     const atMs = Math.min(overlayMs, this.tasks.latestMs());
+
     // Round up, because Node.js truncates fractional delays. The timer would otherwise fire just
     // too early, and have to be set again.
     const afterMs = Math.max(1, Math.ceil(atMs - nowMs));
     // Waking too early costs less than resetting the timer for every frame.
     if (this.wakeAtMs <= nowMs + afterMs) return;
+
     this.cancelWake();
     this.wakeAtMs = nowMs + afterMs;
     this.cancelWake = this.parts.timers.set(afterMs, () => {

@@ -19,6 +19,10 @@ export interface KeyRules {
   silentNodes(replica: Replica, self: NodeId, nowMs: Millis): readonly NodeId[];
 }
 
+/**
+ * Extends the replica's dependencies with the tables' rules: which replaced values are erased
+ * (`redaction`), and which entries stay valid after their node is removed (`survives`).
+ */
 export function portsWith(trust: ReplicaPorts, tables: TableSet): ReplicaPorts {
   return {
     ...trust,

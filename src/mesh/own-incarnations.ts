@@ -24,7 +24,9 @@ const MERGE_MS_MAX = 3 * SECOND_MS;
 const YIELD_MS_MAX = 8 * SECOND_MS;
 
 export interface OwnIncarnationsParts {
+  /** A random ID that is generated each time the process starts. */
   readonly boot: string;
+  /** True if the data folder was created on another machine. */
   readonly moved: boolean;
   readonly writer: EntryWriter;
   readonly clock: Clock;
@@ -44,6 +46,7 @@ export interface OwnIncarnationsParts {
  */
 export class OwnIncarnations {
   private state: "normal" | "yielding" | "left" = "normal";
+  /** When the first entry of a former incarnation arrived, if a merge is waiting to happen. */
   private firstFormerMs: Millis | undefined;
   private cancelTimer: () => void = () => {};
   private isCloneReported = false;
@@ -63,9 +66,9 @@ export class OwnIncarnations {
   /** Handles a received entry with this node's identity. */
   onEntry(entry: Entry): void {
     if (this.hasLeft) return;
-    const foreign = this.parts.writer.onForeignEntry(entry);
-    if (foreign === "clone" && this.onClone(entry)) return;
-    if (foreign !== "none" && this.state === "normal") this.mergeFormerSoon();
+    const writtenBy = this.parts.writer.onForeignEntry(entry);
+    if (writtenBy === "clone" && this.onClone(entry)) return;
+    if (writtenBy !== "none" && this.state === "normal") this.mergeFormerSoon();
   }
 
   /**
@@ -86,14 +89,17 @@ export class OwnIncarnations {
   private onClone(entry: Entry): boolean {
     const start = entry.key === INCARNATION_KEY ? decodeIncarnationStart(entry.value) : undefined;
     if (start === undefined) return false;
+
     if (this.state === "yielding") {
       if (this.parts.writer.isMergedInto(start, entry.dot)) this.leave();
       return true;
     }
+
     if (mustYield(this.parts, start)) {
       this.yieldToClone();
       return true;
     }
+
     if (!this.isCloneReported) {
       this.parts.log.write("error", "another Pi is running with a copy of this Pi's SD card");
     }
@@ -104,8 +110,8 @@ export class OwnIncarnations {
   private mergeFormerSoon(): void {
     const nowMs = this.parts.clock.monotonicMs();
     this.firstFormerMs ??= nowMs;
-    const lastMs = this.firstFormerMs + MERGE_MS_MAX;
-    const afterMs = Math.max(0, Math.min(MERGE_AFTER_MS, lastMs - nowMs));
+    const deadlineMs = this.firstFormerMs + MERGE_MS_MAX;
+    const afterMs = Math.max(0, Math.min(MERGE_AFTER_MS, deadlineMs - nowMs));
     this.cancelTimer();
     this.cancelTimer = this.parts.timers.set(afterMs, () => this.mergeFormer());
   }

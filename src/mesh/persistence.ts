@@ -1,6 +1,8 @@
 // Saves the in-memory replica to the store, and restores it at startup. SD cards wear out, so most
 // changes are collected and written in batches (write-behind). Durable writes, such as the settings
 // that people change, are saved immediately.
+//
+// Entries are grouped by origin, which is the node that wrote them. To "flush" is to save changes.
 
 import type { NodeId } from "#base/id";
 import { ok, type Result } from "#base/result";
@@ -39,6 +41,7 @@ type OriginFilter = (origin: NodeId) => boolean;
 
 /** Writes the changes of the replica to the store, in batches. */
 export class Persistence {
+  /** For each origin, the names of the rows that have changed since they were last saved. */
   private readonly dirty = new Map<NodeId, Set<string>>();
   /** Origins that the replica has dropped, but that are still in the store. */
   private readonly droppedOrigins = new Set<NodeId>();
@@ -48,6 +51,7 @@ export class Persistence {
   private pendingScrub: Scrub | undefined;
   /** The entry that `writeAhead` is currently saving, keyed by its row name. */
   private readonly ahead = new Map<string, HeldEntry>();
+  /** How often the store had been reopened when we last checked. */
   private reopened = 0;
   private flushedMs: Millis;
 
@@ -111,6 +115,7 @@ export class Persistence {
   writeAhead(entry: Entry): Result<void, StoreFailure> {
     const state = this.replica.state(this.self);
     if (state === undefined) return this.flush("own", "durable");
+
     const row = state.rowNameOf(entry);
     state.markKnown(entry);
     this.ahead.set(row, { entry, heardMs: this.clock.monotonicMs() });
@@ -125,6 +130,7 @@ export class Persistence {
 
   /** Writes all changes, and wipes replaced and deleted values from the files. */
   erase(scrub: Scrub): Result<void, StoreFailure> {
+    // "file" is the more thorough wipe, so a pending one is never downgraded.
     if (this.pendingScrub !== "file") this.pendingScrub = scrub;
     const flushed = this.flush("all", "durable");
     const done = flushed.ok ? this.store.commit({ scrub: this.pendingScrub }, "durable") : flushed;
@@ -145,6 +151,7 @@ export class Persistence {
     return this.store.state().failure;
   }
 
+  /** Whether all of an origin's unsaved changes can wait for SELDOM_FLUSH_MS. */
   private canWait(origin: NodeId): boolean {
     const rows = this.replica.state(origin)?.rows;
     return [...(this.dirty.get(origin) ?? [])].every((row) => {
@@ -153,6 +160,7 @@ export class Persistence {
     });
   }
 
+  /** Saves the origins that are due. If the store was reopened, it then saves all origins again. */
   private flushOrigins(isDue: OriginFilter, durability: Durability): Result<void, StoreFailure> {
     const done = this.flushOnce(isDue, durability);
     this.flushedMs = this.clock.monotonicMs();
@@ -178,6 +186,7 @@ export class Persistence {
     // Retry a failing store even if there are no changes, because it may have recovered.
     const isIdle = changed.length + remember.length + forget.length === 0;
     if (isIdle && this.failure() === undefined && durability === "batched") return ok(undefined);
+
     const changes = changed.map((origin) => this.changeOf(origin));
     const done = this.store.commit({ origins: changes, forget, remember }, durability);
     if (!done.ok) return done;
@@ -194,6 +203,7 @@ export class Persistence {
   private markAllIfReopened(): boolean {
     const { reopened } = this.store.state();
     if (reopened === this.reopened) return false;
+
     this.reopened = reopened;
     for (const { origin, entries } of this.store.load().origins) {
       if (this.replica.state(origin) === undefined) this.droppedOrigins.add(origin);

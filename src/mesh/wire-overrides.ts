@@ -13,6 +13,7 @@ import type { Replica } from "./protocol/replica/replica.ts";
 export interface WireOverrides {
   /** The newest wire version that the simulated node supports. */
   readonly version: number;
+  /** This method and the next three receive the node's real part, and return its replacement. */
   hello(own: Uint8Array): Uint8Array;
   frames(own: FrameCodec): FrameCodec;
   entries(own: EntryCodec): EntryCodec;

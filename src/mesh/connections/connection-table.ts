@@ -1,6 +1,9 @@
 // Keeps track of a node's connections, and makes sure that there is at most one per peer. The logic
 // doesn't depend on sockets, so the WebSocket transport shares it with the in-memory transport that
 // the tests use.
+//
+// A "hello" is the first message that each end sends. It contains the sender's boot ID, which is a
+// random ID that changes on every restart. `peer-connection.ts` describes the handshake.
 
 import type { NodeId } from "#base/id";
 import type { Millis } from "#base/time/time";
@@ -19,7 +22,7 @@ import {
 
 interface EstablishedConnection extends Omit<ExistingConnection, "ageMs"> {
   readonly connection: PeerConnection;
-  readonly upMs: Millis;
+  readonly establishedMs: Millis;
 }
 
 /** Receives the result of a handshake. It is called once per connection. */
@@ -135,15 +138,19 @@ export class ConnectionTable {
     const { peer, initiator } = connection.info;
     const existing = this.established.get(peer);
     if (existing !== undefined) {
-      const ageMs = this.monotonicMs() - existing.upMs;
-      const smaller = this.identity.self < peer ? "self" : "peer";
-      const chosen = chooseConnection({ ...existing, ageMs }, { boot, initiator }, smaller);
+      const ageMs = this.monotonicMs() - existing.establishedMs;
+      const endWithSmallerId = this.identity.self < peer ? "self" : "peer";
+      const chosen = chooseConnection(
+        { ...existing, ageMs },
+        { boot, initiator },
+        endWithSmallerId,
+      );
       if (chosen === "existing") return "replaced";
       existing.connection.close("replaced");
     }
     // The listener may have called `stop` when the old connection closed.
     if (this.stopped) return "local";
-    this.established.set(peer, { connection, boot, initiator, upMs: this.monotonicMs() });
+    this.established.set(peer, { connection, boot, initiator, establishedMs: this.monotonicMs() });
     return "up";
   }
 }
@@ -162,18 +169,18 @@ export interface ExistingConnection {
  * Decides which of two connections to the same peer to keep. Normally the newer one wins.
  *
  * The exception is when two nodes dial each other at the same time. Both ends then keep the
- * connection that the node with the smaller ID opened, and `smaller` identifies that end. A node
- * never sends a hello while it is connected to the same process (see `ConnectionTable`). So if the
- * peer opens a connection much later, it must have lost the old one.
+ * connection that the node with the smaller ID opened, and `endWithSmallerId` identifies that end.
+ * A node never sends a hello while it is connected to the same process (see `ConnectionTable`). So
+ * if the peer opens a connection much later, it must have lost the old one.
  */
 export function chooseConnection(
   existing: ExistingConnection,
   added: { readonly boot: string; readonly initiator: Initiator },
-  smaller: Initiator,
+  endWithSmallerId: Initiator,
 ): "existing" | "added" {
   const isSimultaneous =
     existing.boot === added.boot &&
     existing.initiator !== added.initiator &&
     existing.ageMs < SIMULTANEOUS_MS_MAX;
-  return isSimultaneous && existing.initiator === smaller ? "existing" : "added";
+  return isSimultaneous && existing.initiator === endWithSmallerId ? "existing" : "added";
 }

@@ -52,13 +52,15 @@ export function requestJoin(options: JoinRequestOptions): Promise<Result<Uint8Ar
       const reason = explainFailure(code, { ...splitListen(address), service: "mesh" });
       finish(err({ code, text: `No Pi can be reached at ${address}. ${reason}` }));
     };
-    let isSent = false;
+
+    // The member's first message is its greeting, and its second is the answer to our request.
+    let isRequestSent = false;
     socket.on("error", (error) => fail(failureCode(error)));
     socket.on("close", () => fail("ECONNRESET"));
     socket.on("message", (data, isBinary) => {
       if (!isBinary || !Buffer.isBuffer(data)) return fail(OTHER_PROGRAM);
-      if (isSent) return finish(ok(new Uint8Array(data)));
-      isSent = true;
+      if (isRequestSent) return finish(ok(new Uint8Array(data)));
+      isRequestSent = true;
       const message = request(data);
       if (message.ok) socket.send(message.value, { binary: true }, () => {});
       else finish(err({ code: WRONG_MEMBER, text: message.error }));

@@ -81,21 +81,28 @@ export class MeshListener {
       secureOptions: constants.SSL_OP_NO_TICKET,
       maxHeaderSize: HEADER_BYTES_MAX,
     });
+
     server.on("connection", (socket: Socket) => this.pending.admit(socket));
     // This listener runs before Node's HTTP parser, so we never parse data from an unverified peer.
     server.prependListener("secureConnection", (stream) => {
       stream.on("error", () => {});
       const pending = this.pending.of(stream);
+
+      // TLS is done. Each stage is named after the failure that we report if it never completes.
       pending?.advance("not-websocket", stream);
       const peer = peerIdOf(stream);
       if (!peer.ok) pending?.refuse(peer.error);
     });
+
     // Failed TLS handshakes raise this event too.
     server.on("clientError", (_, stream) => this.refuse(stream));
+
+    // A plain HTTP request gets the status 426 (Upgrade Required).
     server.on("request", (request, response) => {
       response.once("close", () => this.pending.of(request.socket)?.refuse());
       response.writeHead(426, { connection: "close" }).end();
     });
+
     server.on("upgrade", (request, duplex, head) => {
       const stream = request.socket as TLSSocket;
       const purpose = request.url === JOIN_PATH ? "join" : "connection";
@@ -110,12 +117,14 @@ export class MeshListener {
     const pending = this.pending.of(stream);
     const peer = peerIdOf(stream);
     if (pending === undefined || !peer.ok) return socket.terminate();
+
     pending.advance("no-hello", stream);
     if (peer.value === this.options.self) {
       // The upgrade has already been answered, so the dialling side can see that it reached itself.
       pending.accept();
       return socket.terminate();
     }
+
     const remote = addressOf(plainHost(stream.remoteAddress), stream.remotePort ?? 0);
     const connection = { socket, stream, peer: peer.value, remote, pending };
     if (purpose === "join") this.options.onJoinRequest(connection);

@@ -64,6 +64,7 @@ export class PendingConnections {
       socket.destroy();
       return this.onRefused(remote, "busy");
     }
+
     this.handshakes.set(socket, remote);
     const tracked = this.track(socket, remote);
     this.connections.set(key, tracked);
@@ -85,20 +86,22 @@ export class PendingConnections {
 
   private hasRoomFor(remote: string): boolean {
     if (this.handshakes.size >= HANDSHAKES_MAX) return false;
-    const fromThere = [...this.handshakes.values()].filter((host) => host === remote);
-    return fromThere.length < HANDSHAKES_PER_ADDRESS_MAX;
+    const fromSameHost = [...this.handshakes.values()].filter((host) => host === remote);
+    return fromSameHost.length < HANDSHAKES_PER_ADDRESS_MAX;
   }
 
   private track(socket: Socket, remote: string): TrackedConnection {
-    let top = socket;
+    // This is the TCP socket at first, and later the TLS socket that wraps it.
+    let outerSocket = socket;
     let stage: HandshakeStage = "no-tls";
     let state: "pending" | "accepted" | "refused" = "pending";
+
     const tracked: TrackedConnection = {
       isAccepted: () => state === "accepted",
-      destroy: () => top.destroy(),
+      destroy: () => outerSocket.destroy(),
       advance: (next, stream) => {
         stage = next;
-        top = stream;
+        outerSocket = stream;
       },
       accept: () => {
         state = "accepted";
@@ -119,6 +122,7 @@ export class PendingConnections {
         release();
       },
     };
+
     const timeout = setTimeout(() => tracked.refuse(), HANDSHAKE_MS_MAX);
     const release = () => {
       clearTimeout(timeout);

@@ -79,6 +79,7 @@ export function openSocket(address: Address, path: string, secureContext: Secure
 
 /** The length of a DER-encoded Ed25519 public key. The last 32 bytes are the key (RFC 8410). */
 const SPKI_BYTES = 44;
+const SPKI_HEADER_BYTES = 12;
 
 /**
  * Returns the node ID in the peer's certificate. TLS has already proved that the peer holds the
@@ -92,7 +93,7 @@ export function peerIdOf(socket: TLSSocket): Result<NodeId, "no-certificate" | "
     if (key.asymmetricKeyType !== "ed25519") return err("wrong-key");
     const der = key.export({ type: "spki", format: "der" });
     if (der.length !== SPKI_BYTES) return err("wrong-key");
-    return ok(nodeIdOfKey(new Uint8Array(der.subarray(12))));
+    return ok(nodeIdOfKey(new Uint8Array(der.subarray(SPKI_HEADER_BYTES))));
   } catch {
     // OpenSSL could not read the key.
     return err("wrong-key");
@@ -184,6 +185,6 @@ function failureOfError(code: string): ConnectionFailure {
 
 /** Maps a close code to a failure. A normal, missing or unknown code becomes "closed". */
 function failureOfClose(code: number): ConnectionFailure {
-  const reason = Object.entries(CLOSE_CODES).find(([, one]) => one === code)?.[0];
+  const reason = Object.entries(CLOSE_CODES).find(([, closeCode]) => closeCode === code)?.[0];
   return reason === undefined || reason === "local" ? "closed" : (reason as SentReason);
 }

@@ -81,14 +81,17 @@ export class WebSocketTransport implements ConnectionTransport {
 
   dial(address: Address, expected: NodeId | undefined): void {
     if (this.stopped || this.dialling.has(address)) return;
+
     const failed = (reason: ConnectionFailure) =>
       this.table.emit({ type: "dial-failed", address, reason });
     if (expected !== undefined && this.table.has(expected)) {
       return queueMicrotask(() => failed("replaced"));
     }
+
     const socket = openSocket(address, "/", this.context);
     this.track(socket);
     this.dialling.set(address, socket);
+
     // We need our own deadline for the handshake, because the timeout in `ws` restarts with every
     // byte that arrives.
     const timeout = setTimeout(() => socket.terminate(), HANDSHAKE_MS_MAX);
@@ -98,19 +101,25 @@ export class WebSocketTransport implements ConnectionTransport {
       this.dialling.delete(address);
       if (outcome !== "up") failed(outcome === "closed" ? "unreachable" : outcome);
     };
+
     // A "close" event follows every error. After the upgrade, the PeerConnection reports a more
     // precise reason.
     socket.on("error", () => {});
     const onClose = () => finish("unreachable");
     socket.on("close", onClose);
+
+    // Check who has answered, and then start the exchange of hellos.
     socket.on("upgrade", (response) => {
       const stream = response.socket as TLSSocket;
       const peer = peerIdOf(stream);
       const rejection = peer.ok ? this.table.rejection(peer.value, expected) : peer.error;
       if (rejection !== undefined) finish(rejection);
       if (!peer.ok || rejection === "self") return socket.terminate();
+
+      // For any other rejection, we wait until the socket is open, so that we can send the reason.
       const pipe = new WebSocketPipe(socket, stream);
       if (rejection !== undefined) return socket.once("open", () => pipe.close(rejection));
+
       const info = { peer: peer.value, remote: address, initiator: "self" } as const;
       socket.off("close", onClose);
       pipe.feed(this.table.add(pipe, info, finish));

@@ -1,5 +1,9 @@
 // Rate-limits the dials that discovery hints cause. Hints aren't authenticated, so without a limit
 // an attacker could keep the nodes busy with fake peers, or make them flood another host.
+//
+// A dial is an attempt to connect, and a hint says that a node might be at certain addresses. An
+// address is "confirmed" once its node has connected and reported it. A "candidate" is a node with
+// hinted addresses that aren't confirmed yet.
 
 import { type Address, type NodeId, splitAddress } from "#base/id";
 import { setNewest } from "#base/set-newest";
@@ -11,6 +15,7 @@ import { ADDRESSES_MAX } from "../protocol/overlay/parameters.ts";
 export const RETRY_MS_FIRST = 30 * SECOND_MS;
 /** The maximum backoff. A Pi that was switched off is found again within this time. */
 export const RETRY_MS_LAST = 10 * MINUTE_MS;
+const DOUBLINGS_MAX = 10;
 /**
  * The maximum number of unconfirmed nodes that we track. Together with the backoff, this limits the
  * total number of dials that hints can cause.
@@ -63,21 +68,23 @@ export class DialBudget {
    */
   admit({ id, addresses }: Peer, nowMs: Millis): readonly Address[] {
     const confirmed = this.confirmed.get(id) ?? [];
-    const staying = confirmed
+    const retained = confirmed
       .slice(0, CONFIRMED_MIN)
       .filter((address) => !addresses.includes(address));
-    const hinted = [...new Set(addresses)].slice(0, ADDRESSES_MAX - staying.length);
-    if (hinted.every((address) => confirmed.includes(address))) return [...hinted, ...staying];
+    const hinted = [...new Set(addresses)].slice(0, ADDRESSES_MAX - retained.length);
+    if (hinted.every((address) => confirmed.includes(address))) return [...hinted, ...retained];
+
     const candidate = this.candidates.get(id) ?? this.addCandidate(id, nowMs);
     if (candidate !== undefined) {
       candidate.hintedMs = nowMs;
       const fresh = hinted.filter((address) => !confirmed.includes(address));
       for (const address of fresh) addAddress(candidate.tries, address, nowMs);
     }
+
     const known = hinted.filter(
       (address) => confirmed.includes(address) || candidate?.tries.has(address),
     );
-    return known.length > 0 ? [...known, ...staying] : [];
+    return known.length > 0 ? [...known, ...retained] : [];
   }
 
   /** Returns the addresses that can be dialled now, and records an attempt for each of them. */
@@ -86,9 +93,10 @@ export class DialBudget {
     const confirmed = this.confirmed.get(id) ?? [];
     return addresses.filter((address) => {
       if (!confirmed.includes(address) && !this.mayDial(id, address, nowMs)) return false;
+
       const known = tries?.get(address);
       if (known === undefined) return true;
-      if (known.count > 0 && nowMs - known.lastMs < pauseMs(known.count)) return false;
+      if (known.count > 0 && nowMs - known.lastMs < backoffMs(known.count)) return false;
       known.lastMs = nowMs;
       known.count += 1;
       return true;
@@ -100,9 +108,12 @@ export class DialBudget {
     const candidate = this.candidates.get(id);
     for (const address of addresses) candidate?.tries.delete(address);
     if (candidate?.tries.size === 0) this.candidates.delete(id);
+
+    // Deleting the node first moves it to the end of the map, so the first key is the oldest.
     const known = this.confirmed.get(id) ?? [];
     this.confirmed.delete(id);
     this.confirmed.set(id, [...new Set([...addresses, ...known])].slice(0, ADDRESSES_MAX));
+
     const [oldest] = this.confirmed.keys();
     if (this.confirmed.size <= CONFIRMED_MAX || oldest === undefined) return;
     this.confirmed.delete(oldest);
@@ -111,16 +122,19 @@ export class DialBudget {
 
   private mayDial(id: NodeId, address: Address, nowMs: Millis): boolean {
     const host = splitAddress(address)?.host ?? "";
-    if (!this.countAt(address, id, UNCONFIRMED_MAX.address, nowMs)) return false;
+    if (!this.claimSlot(address, id, UNCONFIRMED_MAX.address, nowMs)) return false;
     // Loopback is exempt from the limit per machine, because the demo runs many nodes there.
-    const isHere = host.startsWith("127.") || host === "::1";
-    return isHere || this.countAt(host, id, UNCONFIRMED_MAX.machine, nowMs);
+    const isLoopback = host.startsWith("127.") || host === "::1";
+    return isLoopback || this.claimSlot(host, id, UNCONFIRMED_MAX.machine, nowMs);
   }
 
-  private countAt(place: string, id: NodeId, max: number, nowMs: Millis): boolean {
+  /**
+   * Counts a node at an address or host. Returns false if `max` others are already counted there.
+   */
+  private claimSlot(place: string, id: NodeId, max: number, nowMs: Millis): boolean {
     const nodes = this.unconfirmed.get(place) ?? new Map<NodeId, Millis>();
-    for (const [each, firstMs] of nodes) {
-      if (nowMs - firstMs >= UNCONFIRMED_MS) nodes.delete(each);
+    for (const [node, firstMs] of nodes) {
+      if (nowMs - firstMs >= UNCONFIRMED_MS) nodes.delete(node);
     }
     if (nodes.has(id)) return true;
     if (nodes.size >= max) return false;
@@ -135,6 +149,7 @@ export class DialBudget {
     return candidate;
   }
 
+  /** Whether another candidate fits. If the list is full, stale candidates are deleted first. */
   private hasRoom(nowMs: Millis): boolean {
     const unconfirmed = [...this.candidates].filter(([id]) => !this.confirmed.has(id));
     if (unconfirmed.length < CANDIDATES_MAX) return true;
@@ -150,14 +165,15 @@ function addAddress(tries: Map<Address, Tries>, address: Address, nowMs: Millis)
   if (tries.size >= ADDRESSES_MAX) {
     // Never evict an address that was dialled recently. Otherwise, new addresses would be dialled
     // as fast as an attacker can send them.
-    const isSpare = ({ count, lastMs }: Tries) => count === 0 || nowMs - lastMs >= RETRY_MS_FIRST;
-    const [spare] = [...tries].find(([, each]) => isSpare(each)) ?? [];
-    if (spare === undefined) return;
-    tries.delete(spare);
+    const isEvictable = ({ count, lastMs }: Tries) =>
+      count === 0 || nowMs - lastMs >= RETRY_MS_FIRST;
+    const [evictable] = [...tries].find(([, attempts]) => isEvictable(attempts)) ?? [];
+    if (evictable === undefined) return;
+    tries.delete(evictable);
   }
   tries.set(address, { count: 0, lastMs: nowMs });
 }
 
-function pauseMs(count: number): Millis {
-  return Math.min(RETRY_MS_LAST, RETRY_MS_FIRST * 2 ** Math.min(count - 1, 10));
+function backoffMs(count: number): Millis {
+  return Math.min(RETRY_MS_LAST, RETRY_MS_FIRST * 2 ** Math.min(count - 1, DOUBLINGS_MAX));
 }

@@ -1,5 +1,7 @@
 // Remembers the nodes that DNS-SD has found. The cache filters out repeated announcements, and
 // supplies the "known answers" that keep mDNS queries from triggering needless responses.
+//
+// A segment is one address of a network interface. A hint tells the mesh where to dial a node.
 
 import type { Address, NodeId } from "#base/id";
 import { setNewest } from "#base/set-newest";
@@ -38,17 +40,21 @@ export class DiscoveryCache {
     { id, instance, addresses, ttlS }: AdvertisedNode,
     nowMs: Millis,
   ): Hint | undefined {
+    // A time to live (TTL) of 0 means that the node is withdrawing its announcement.
     if (ttlS === 0) {
       this.remove(id, segment);
       return undefined;
     }
+
     const untilMs = nowMs + ttlS * SECOND_MS;
     const fresh = addresses.map((address) => ({ address, instance, segment, untilMs }));
     const valid = (this.nodes.get(id) ?? []).filter((entry) => entry.untilMs > nowMs);
     const others = valid.filter(({ address }) => !addresses.includes(address));
     const cached = [...fresh, ...others].slice(0, ADDRESSES_MAX);
     setNewest(this.nodes, id, cached, NODES_MAX);
-    return valid.length - others.length < addresses.length ? hintOf(id, cached) : undefined;
+
+    const alreadyCachedCount = valid.length - others.length;
+    return alreadyCachedCount < addresses.length ? hintOf(id, cached) : undefined;
   }
 
   /** Returns a hint for every node whose records are still valid. */
@@ -76,7 +82,7 @@ export class DiscoveryCache {
   nodesOn(segment: string, nowMs: Millis): readonly NodeId[] {
     this.expire(nowMs);
     const isThere = (entry: CachedAddress) => entry.segment === segment;
-    return [...this.nodes].flatMap(([id, cached]) => (cached.some(isThere) ? [id] : []));
+    return [...this.nodes].filter(([, cached]) => cached.some(isThere)).map(([id]) => id);
   }
 
   /** Removes everything announced on a segment that no longer exists. */

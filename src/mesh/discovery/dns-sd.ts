@@ -2,6 +2,9 @@
 // DNS-Based Service Discovery (DNS-SD), just as a network printer does, and listens for the others.
 // This file manages the sockets. `mdns-querier.ts` asks the questions, `mdns-responder.ts` answers
 // them, and `shared-host.ts` answers for the office's host name.
+//
+// A segment is one address of a network interface, and a scan lists the current segments. A hint
+// tells the mesh where to dial a node. A mesh tag is the short ID of an office.
 
 import { Counters } from "#base/counters";
 import { splitAddress } from "#base/id";
@@ -47,7 +50,7 @@ import { hostAddresses, SharedHost } from "./shared-host.ts";
  * The interval at which we poll the network interfaces. It grows as long as nothing changes and the
  * node has a neighbour.
  */
-const SCAN_MS = { first: 2 * SECOND_MS, more: SECOND_MS / 2, last: 15 * SECOND_MS };
+const SCAN_MS = { first: 2 * SECOND_MS, step: SECOND_MS / 2, last: 15 * SECOND_MS };
 /** The minimum gap between two refreshes. It doubles each time, up to REFRESH_MS_LAST. */
 const REFRESH_MS_FIRST = 5 * SECOND_MS;
 const REFRESH_MS_LAST = MINUTE_MS;
@@ -102,8 +105,8 @@ export class DnsSd implements Discovery {
   private cancelScan: () => void = () => {};
   private scanMs: Millis = SCAN_MS.first;
   private refreshedMs: Millis = Number.NEGATIVE_INFINITY;
-  private requestedMs: Millis = Number.NEGATIVE_INFINITY;
-  private gapMs: Millis = REFRESH_MS_FIRST;
+  private refreshRequestedMs: Millis = Number.NEGATIVE_INFINITY;
+  private refreshGapMs: Millis = REFRESH_MS_FIRST;
   private stopped = false;
   /** Why the last socket failed or could not be opened. */
   private socketError = "";
@@ -130,14 +133,17 @@ export class DnsSd implements Discovery {
   refresh(): void {
     const { clock, random } = this.options;
     const nowMs = clock.monotonicMs();
-    if (nowMs - this.requestedMs > REFRESH_RESET_MS) this.gapMs = REFRESH_MS_FIRST;
-    this.requestedMs = nowMs;
-    const isScanFar = this.scanMs > 2 * SCAN_MS.first;
+    if (nowMs - this.refreshRequestedMs > REFRESH_RESET_MS) this.refreshGapMs = REFRESH_MS_FIRST;
+    this.refreshRequestedMs = nowMs;
+
+    // Go back to frequent scans, and scan now if the next one could be a long way off.
+    const hasScanSlowedDown = this.scanMs > 2 * SCAN_MS.first;
     this.scanMs = SCAN_MS.first;
-    if (isScanFar && !this.stopped) this.scan();
-    if (this.stopped || nowMs - this.refreshedMs < this.gapMs) return;
+    if (hasScanSlowedDown && !this.stopped) this.scan();
+
+    if (this.stopped || nowMs - this.refreshedMs < this.refreshGapMs) return;
     this.refreshedMs = nowMs;
-    this.gapMs = Math.min(REFRESH_MS_LAST, jittered(random, this.gapMs * 2, 0.2));
+    this.refreshGapMs = Math.min(REFRESH_MS_LAST, jittered(random, this.refreshGapMs * 2, 0.2));
     for (const hint of this.cache.all(nowMs)) this.emit(hint);
     for (const { querier } of this.sockets.values()) querier.start();
   }
@@ -170,6 +176,7 @@ export class DnsSd implements Discovery {
     const listener = (server: AnnouncedServer) => {
       if (found.size < SERVERS_MAX && isWanted(server)) found.set(server.address, server);
     };
+
     const asked = [...this.sockets.values()].filter(
       ({ segment: { family, key } }) =>
         family === "IPv4" && shouldAsk(this.cache.nodesOn(key, clock.monotonicMs())),
@@ -178,6 +185,7 @@ export class DnsSd implements Discovery {
       serverListeners.add(listener);
       for (const type of types) querier.askFor(type);
     }
+
     await pause(timers, SERVERS_MS);
     for (const { serverListeners } of asked) serverListeners.delete(listener);
     return [...found.values()];
@@ -198,8 +206,10 @@ export class DnsSd implements Discovery {
     const { office } = this;
     return this.otherMeshes().filter(({ tag, claim }) => {
       if (office === undefined || claim?.name !== office.name) return false;
-      const olderS = office.sinceS() - claim.sinceS;
-      return olderS === 0 ? tag < this.options.announcement.meshTag : olderS > 0;
+
+      // If both offices were created in the same second, the smaller tag counts as older.
+      const olderByS = office.sinceS() - claim.sinceS;
+      return olderByS === 0 ? tag < this.options.announcement.meshTag : olderByS > 0;
     });
   }
 
@@ -235,6 +245,7 @@ export class DnsSd implements Discovery {
     return `mesh.listen is ${host}, which can't be reached on ${names}`;
   }
 
+  /** Opens a socket for each new segment, closes obsolete sockets, and schedules the next scan. */
   private scan(): void {
     this.cancelScan();
     const found = scanSegments(this.options.interfaces ?? []);
@@ -244,13 +255,15 @@ export class DnsSd implements Discovery {
     const segments = new Map(found.map((segment) => [`${segment.key} ${sinceS}`, segment]));
     for (const [key, socket] of this.sockets) if (!segments.has(key)) this.drop(key, socket);
     for (const [key, segment] of segments) if (!this.sockets.has(key)) this.open(key, segment);
+
     this.cancelScan = this.options.timers.set(this.scanMs, () => this.scan());
-    this.scanMs = Math.min(this.scanMs + SCAN_MS.more, SCAN_MS.last);
+    this.scanMs = Math.min(this.scanMs + SCAN_MS.step, SCAN_MS.last);
   }
 
   private open(key: string, segment: InterfaceAddress): void {
     if (this.createMdns === undefined) return;
     this.scanMs = SCAN_MS.first;
+
     let opened: SegmentSocket | undefined;
     try {
       const socket: MdnsSocket = new MdnsSocket(this.createMdns, segment, {
@@ -280,6 +293,7 @@ export class DnsSd implements Discovery {
     } catch (error) {
       return this.reportSocketError(segment, error as Error);
     }
+
     this.sockets.set(key, opened);
     opened.responder.announce();
     opened.querier.start();
@@ -300,12 +314,14 @@ export class DnsSd implements Discovery {
         }),
       reply: (packet: OutgoingPacket, to: OneShotSource) => socket.reply(packet, to),
     };
+
     const budget = new PacketBudget();
     const parts = { sender, budget, clock, timers, random };
     const responder = new Responder(recordsOf(announcement, segment, this.office), parts);
     const cached = () => this.cache.known(segment.key, clock.monotonicMs());
     const querier = new Querier(parts, instanceOf(announcement.id), cached);
     const sharedHost = this.createSharedHost(segment, parts);
+
     const created: SegmentSocket = {
       segment,
       socket,
@@ -325,6 +341,7 @@ export class DnsSd implements Discovery {
       ...parts,
       names: () => this.hostNames(),
       addresses: () => hostAddresses(segment, office.listen),
+      // The first 32 bits of the node's fingerprint, scaled to a number from 0 to 1.
       turn: Number.parseInt(fingerprintOf(this.options.announcement.id).slice(0, 8), 16) / 2 ** 32,
       office,
     });
@@ -339,6 +356,7 @@ export class DnsSd implements Discovery {
     this.cache.removeSegment(dropped.segment.key);
   }
 
+  /** Remembers the other meshes in a response, and emits hints for the nodes of our own mesh. */
   private onResponse(
     segment: InterfaceAddress,
     { answers = [], additionals = [] }: IncomingPacket,
@@ -348,6 +366,7 @@ export class DnsSd implements Discovery {
     const found = advertisedNodesIn([...answers, ...additionals], announcement.meshTag, segment);
     if (found.malformed > 0)
       this.counters.warn("mDNS received a malformed packet", "ignored a Pi's DNS-SD records");
+
     for (const other of found.others) {
       const known = this.others.get(other.tag);
       if (known === undefined && this.otherMeshes().length >= OTHERS_MAX) continue;
@@ -355,6 +374,7 @@ export class DnsSd implements Discovery {
       const address = (segment.family === "IPv6" && known?.address) || other.address;
       this.others.set(other.tag, { ...other, address, heardMs: clock.monotonicMs() });
     }
+
     for (const node of found.nodes) {
       if (node.id === announcement.id) continue;
       // If a Pi has moved to this office, its address no longer represents its former office.

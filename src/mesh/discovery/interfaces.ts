@@ -48,12 +48,14 @@ export function scanSegments(
       const { family, address, internal } = info;
       if (family === "IPv6" && info !== linkLocal) continue;
       const segment = { key: `${name} ${index} ${address}`, name, family, address, subnets };
-      (internal && !wanted.includes(name) ? loopback : found).push(segment);
+      if (internal && !wanted.includes(name)) loopback.push(segment);
+      else found.push(segment);
     }
   }
+
   // Sort container interfaces last, so that they can't push the office network out of the list.
-  const isLast = ({ name }: InterfaceAddress) => Number(isContainerInterface(name));
-  const sorted = found.sort((left, right) => isLast(left) - isLast(right));
+  const rank = ({ name }: InterfaceAddress) => (isContainerInterface(name) ? 1 : 0);
+  const sorted = found.sort((left, right) => rank(left) - rank(right));
   return (sorted.length > 0 ? sorted : loopback).slice(0, SEGMENTS_MAX);
 }
 
@@ -77,6 +79,7 @@ export function isLinkLocalAddress(address: string): boolean {
  * check.
  */
 export function isFromSegment(segment: InterfaceAddress, source: string): boolean {
+  // An IPv6 source names its interface as a "zone", as in `fe80::1%eth0`.
   const [address = "", zone] = source.split("%");
   if (segment.family === "IPv4") return isIPv4(address) && isWithin(segment.subnets, address);
   return isLinkLocalAddress(address) && zone === segment.name;
@@ -102,15 +105,16 @@ const MACHINE_STARTED_MS = 3 * MINUTE_MS;
  */
 export class NetworkWatch {
   private addresses: string;
+  /** When the addresses last changed, or -Infinity if the network is "old" (see `state`). */
   private changedMs: Millis;
 
   constructor(
     private readonly clock: Clock,
     private readonly read: () => string = usableAddresses,
-    machineMs: Millis = uptime() * SECOND_MS,
+    uptimeMs: Millis = uptime() * SECOND_MS,
   ) {
     this.addresses = read();
-    const isOld = this.addresses !== "" && machineMs > MACHINE_STARTED_MS;
+    const isOld = this.addresses !== "" && uptimeMs > MACHINE_STARTED_MS;
     this.changedMs = isOld ? Number.NEGATIVE_INFINITY : clock.monotonicMs();
   }
 
@@ -119,14 +123,14 @@ export class NetworkWatch {
    * its addresses have changed since this node started, or if the machine had only just booted.
    */
   state(): { readonly network: "none" | "new" | "old"; readonly sinceMs: Millis } {
-    const now = this.read();
-    if (now !== this.addresses) {
-      this.addresses = now;
+    const currentAddresses = this.read();
+    if (currentAddresses !== this.addresses) {
+      this.addresses = currentAddresses;
       this.changedMs = this.clock.monotonicMs();
     }
     const isOld = this.changedMs === Number.NEGATIVE_INFINITY;
     const sinceMs = this.clock.monotonicMs() - this.changedMs;
-    if (now === "") return { network: "none", sinceMs };
+    if (currentAddresses === "") return { network: "none", sinceMs };
     return { network: isOld ? "old" : "new", sinceMs };
   }
 }

@@ -1,6 +1,8 @@
 // Finds nodes with the mDNS module of js-libp2p. It runs beside DNS-SD (`dns-sd.ts`), and a node
 // dials whichever hint arrives first. The packets are specified in "Multicast DNS (mDNS)",
 // https://github.com/libp2p/specs/blob/master/discovery/mdns.md.
+//
+// A "multiaddr" is an address in libp2p's notation, such as `/ip4/192.168.1.5/tcp/7946/tls/ws`.
 
 import type { Socket } from "node:dgram";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
@@ -184,6 +186,7 @@ function usableAddresses(multiaddrs: readonly string[]): readonly Address[] {
   const subnets = subnetsOf(machineAddresses());
   const found = new Set<Address>();
   for (const text of multiaddrs) {
+    // Captures the host and the port of `/ip4/192.168.1.5/tcp/7946/tls/ws`.
     const match = /^\/ip[46]\/([0-9a-f.:]+)\/tcp\/(\d{1,5})(?:\/tls)?\/wss?(?:\/|$)/i.exec(text);
     const host = match?.[1] ?? "";
     const port = Number(match?.[2]);

@@ -1,5 +1,8 @@
 // The asking side of mDNS. It regularly asks one network segment which nodes are there. Multicast
 // is slow on Wi-Fi, so most of this file is about sending as few packets as possible.
+//
+// A query lists its "known answers", which are the nodes that the sender already knows, and those
+// nodes don't reply. Our query is "suppressed" (skipped) if another node has just asked the same.
 
 import type { Answer } from "dns-packet";
 import { jittered, sample } from "#base/random";
@@ -55,7 +58,7 @@ const FLAG_TRUNCATED = 1 << 9;
  * Another node's query that has suppressed ours. We undo the suppression if its follow-up packets
  * list a node that we don't know.
  */
-interface ReplacingQuery {
+interface SuppressingQuery {
   readonly source: string;
   readonly receivedMs: Millis;
   /** When our query was due. */
@@ -71,15 +74,15 @@ export class Querier {
   private cancel: () => void = () => {};
   private pauseMs: Millis = QUERY_MS_FIRST;
   private dueMs: Millis = 0;
-  private replacing: ReplacingQuery | undefined;
+  private suppressor: SuppressingQuery | undefined;
   /** Since when this node has left querying to others, and its limit for that in a small office. */
   private suppression: { readonly sinceMs: Millis; readonly limitMs: Millis } | undefined;
   private queriedMs: Millis = Number.NEGATIVE_INFINITY;
 
-  /** `own` is this node's instance name, which is always treated as known. */
+  /** `ownInstance` is this node's instance name, which is always treated as known. */
   constructor(
     private readonly parts: SegmentParts,
-    private readonly own: string,
+    private readonly ownInstance: string,
     private readonly known: () => readonly CachedInstance[],
   ) {}
 
@@ -99,18 +102,22 @@ export class Querier {
   onQuery({ questions = [], answers = [] }: IncomingPacket, source: string): void {
     const nowMs = this.parts.clock.monotonicMs();
     if (nowMs - this.queriedMs < ECHO_MS) return;
+
     if (questions.some(({ name, type }) => type === "PTR" && lower(name) === SERVICE_TYPE)) {
-      if (this.mustQuery(nowMs) || !this.isCovered(answers)) return;
-      this.replacing = { source, receivedMs: nowMs, dueMs: this.dueMs, pauseMs: this.pauseMs };
+      if (this.mustQuery(nowMs) || !this.knowsAll(answers)) return;
+      this.suppressor = { source, receivedMs: nowMs, dueMs: this.dueMs, pauseMs: this.pauseMs };
       this.scheduleNext();
       return;
     }
-    const { replacing } = this;
-    const isMore = replacing?.source === source && nowMs - replacing.receivedMs < MORE_ANSWERS_MS;
-    if (!isMore || questions.length > 0 || this.isCovered(answers)) return;
-    this.replacing = undefined;
-    this.pauseMs = replacing.pauseMs;
-    this.queryAfter(Math.max(0, replacing.dueMs - nowMs));
+
+    // Undo the suppression if a follow-up packet of that query lists a node that we don't know.
+    const { suppressor } = this;
+    const isFollowUp =
+      suppressor?.source === source && nowMs - suppressor.receivedMs < MORE_ANSWERS_MS;
+    if (!isFollowUp || questions.length > 0 || this.knowsAll(answers)) return;
+    this.suppressor = undefined;
+    this.pauseMs = suppressor.pauseMs;
+    this.queryAfter(Math.max(0, suppressor.dueMs - nowMs));
   }
 
   /** Sends a single query for the servers of another service type. */
@@ -140,8 +147,8 @@ export class Querier {
     return nowMs - sinceMs >= limitMs * scale;
   }
 
-  private isCovered(answers: readonly Answer[]): boolean {
-    const known = new Set([this.own, ...this.known().map(({ instance }) => instance)]);
+  private knowsAll(answers: readonly Answer[]): boolean {
+    const known = new Set([this.ownInstance, ...this.known().map(({ instance }) => instance)]);
     return answers.every((answer) => answer.type !== "PTR" || known.has(lower(answer.data)));
   }
 
@@ -162,7 +169,7 @@ export class Querier {
     const known = sample(random, this.known(), PACKETS_MAX * KNOWN_PER_PACKET);
     const packets = Math.max(1, Math.ceil(known.length / KNOWN_PER_PACKET));
     const granted = budget.acquire(clock.monotonicMs(), packets);
-    this.replacing = undefined;
+    this.suppressor = undefined;
     this.queriedMs = clock.monotonicMs();
     this.resetSuppression();
     this.scheduleNext();
@@ -171,12 +178,12 @@ export class Querier {
 
   private sendQuery(known: readonly CachedInstance[], packets: number): void {
     const { sender } = this.parts;
-    for (let at = 0; at < packets; at++) {
-      const from = at * KNOWN_PER_PACKET;
+    for (let index = 0; index < packets; index++) {
+      const from = index * KNOWN_PER_PACKET;
       const part = known.slice(from, from + KNOWN_PER_PACKET);
       const answers = part.map(({ instance, ttlS }) => knownAnswer(instance, ttlS));
-      const flags = at < packets - 1 ? FLAG_TRUNCATED : 0;
-      const questions = at === 0 ? [{ name: SERVICE_TYPE, type: "PTR" as const }] : [];
+      const flags = index < packets - 1 ? FLAG_TRUNCATED : 0;
+      const questions = index === 0 ? [{ name: SERVICE_TYPE, type: "PTR" as const }] : [];
       sender.send({ type: "query", flags, questions, answers });
     }
   }

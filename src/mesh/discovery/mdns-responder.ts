@@ -1,5 +1,8 @@
 // The answering side of mDNS. It tells the hosts on one network segment that this node exists,
 // using the records from `records.ts`.
+//
+// A query can list "known answers", which are records that its sender already has. We leave those
+// out. A "truncated" query (`flag_tc`) continues that list in further packets.
 
 import type { Answer, Question } from "dns-packet";
 import { jittered, type Random } from "#base/random";
@@ -68,23 +71,27 @@ export class Responder {
 
   /** Schedules an answer to a query. `source` is the address of the sender. */
   onQuery({ questions = [], answers = [], flag_tc = false }: IncomingPacket, source: string): void {
+    // A known answer only counts while it has at least half of its time to live (TTL) left.
     const isKnown = (record: Answer) =>
       answers.some((known) => ttlOf(known) >= TTL_S / 2 && isSameRecord(known, record));
     const matching = this.records.filter((record) =>
-      questions.some((each) => matches(each, record)),
+      questions.some((question) => matches(question, record)),
     );
     const wanted = matching.filter((record) => !isKnown(record));
-    const before = this.pending.get(source);
-    if (before?.isTruncated) {
-      for (const record of before.wanted) if (isKnown(record)) before.wanted.delete(record);
+
+    const earlierQuery = this.pending.get(source);
+    if (earlierQuery?.isTruncated) {
+      for (const record of earlierQuery.wanted)
+        if (isKnown(record)) earlierQuery.wanted.delete(record);
     }
+
     if (wanted.length > 0) {
-      if (before === undefined && this.pending.size >= PENDING_MAX) return;
-      const all = new Set([...(before?.wanted ?? []), ...wanted]);
+      if (earlierQuery === undefined && this.pending.size >= PENDING_MAX) return;
+      const all = new Set([...(earlierQuery?.wanted ?? []), ...wanted]);
       this.pending.set(source, { wanted: all, isTruncated: flag_tc });
       const [soonMs, lateMs] = flag_tc ? ANSWER_DELAY_MS_TRUNCATED : ANSWER_DELAY_MS;
       this.answerAfter(soonMs, lateMs);
-    } else if (before?.wanted.size === 0) this.pending.delete(source);
+    } else if (earlierQuery?.wanted.size === 0) this.pending.delete(source);
     if (this.pending.size === 0) this.cancelPendingAnswer();
   }
 
@@ -112,6 +119,7 @@ export class Responder {
     this.close();
     if (this.records.length === 0) return done();
     const answers = this.records
+      // Leave out `_services._dns-sd._udp.local`, a record that is the same for all nodes.
       .filter(({ name }) => name === SERVICE_TYPE || !lower(name).startsWith("_"))
       .map((record) => ({ ...record, ttl: 0 }) as Answer);
     // The goodbye bypasses the budget, because it is our last packet and saves other nodes from
@@ -151,11 +159,15 @@ export class Responder {
     this.cancelAnswer = undefined;
   }
 
+  /**
+   * Multicasts records. The outcome is "delayed" at the rate limit, and "unsent" after an error.
+   */
   private send(answers: readonly Answer[], done: (outcome: "sent" | "unsent" | "delayed") => void) {
     const { budget, clock, sender } = this.parts;
     const nowMs = clock.monotonicMs();
     if (budget.acquire(nowMs) === 0) return done("delayed");
     this.sentMs = nowMs;
+
     // A client that lists instances will need their hosts and ports next, so we include them
     // (RFC 6763, section 12.1).
     const isList = answers.some(({ type, name }) => type === "PTR" && name === SERVICE_TYPE);

@@ -2,6 +2,10 @@
 //
 // The library trusts the counts and lengths in a packet. A forged length can make it read the same
 // record up to 65,535 times, so a packet of only 1.3 kB could block a node and fill its memory.
+//
+// A packet consists of a header, questions and records (RFC 1035, section 4.1). Each question and
+// record starts with a name. A name is a series of labels, each preceded by its length, so
+// `pi.local` is `2 p i 5 l o c a l 0`. It can also end with a pointer to an earlier name.
 
 import type { Socket } from "node:dgram";
 
@@ -18,6 +22,17 @@ const RECORDS_MAX = 256;
  */
 const JUMPS_MAX = 8;
 const NAME_BYTES_MAX = 255;
+const LABEL_BYTES_MAX = 63;
+/** The two highest bits of a length byte mark a pointer. The next 14 bits are its target. */
+const POINTER_MARK = 0xc0;
+/** A question's name is followed by its type and class. */
+const QUESTION_FIELDS_BYTES = 4;
+/** A record's name is followed by its type, class, time to live and data length. */
+const RECORD_FIELDS_BYTES = 10;
+const DATA_LENGTH_OFFSET = 8;
+/** The data of an SRV record has a priority, a weight and a port before its host name. */
+const SRV_FIELDS_BYTES = 6;
+
 const TYPE_A = 1;
 const TYPE_PTR = 12;
 const TYPE_TXT = 16;
@@ -39,11 +54,12 @@ export function checkPackets(socket: Socket, rejected: (detail: string) => void)
  * returns false.
  */
 export function makeHarmless(packet: Uint8Array): boolean {
-  const foreign = foreignTypesIn(packet);
-  for (const at of foreign ?? []) packet.set([0, TYPE_NULL], at);
+  const unusedTypes = unusedTypesIn(packet);
+  for (const offset of unusedTypes ?? []) packet.set([0, TYPE_NULL], offset);
 
   // Check the packet again, because a compressed name could point at the bytes that we changed.
-  const isWellFormed = foreign?.length === 0 || (foreign && foreignTypesIn(packet)) !== undefined;
+  const isWellFormed =
+    unusedTypes !== undefined && (unusedTypes.length === 0 || unusedTypesIn(packet) !== undefined);
   if (!isWellFormed) packet.fill(0, COUNTS_AT);
   return isWellFormed;
 }
@@ -52,32 +68,34 @@ export function makeHarmless(packet: Uint8Array): boolean {
  * Returns the offsets of the type fields of all records that we don't use. Returns undefined if the
  * packet's counts, names and lengths are inconsistent.
  */
-function foreignTypesIn(packet: Uint8Array): number[] | undefined {
+function unusedTypesIn(packet: Uint8Array): number[] | undefined {
   if (packet.length < HEADER_BYTES || packet.length > PACKET_BYTES_MAX) return undefined;
-  const [questions = 0, ...records] = [4, 6, 8, 10].map((at) => uint16(packet, at));
-  const rest = records.reduce((sum, count) => sum + count, 0);
-  if (questions + rest > RECORDS_MAX) return undefined;
 
-  let at = HEADER_BYTES;
+  // The header has four 16-bit counts: one for the questions, and one for each section of records.
+  const [questions = 0, ...records] = [4, 6, 8, 10].map((offset) => uint16(packet, offset));
+  const recordCount = records.reduce((sum, count) => sum + count, 0);
+  if (questions + recordCount > RECORDS_MAX) return undefined;
+
+  let offset = HEADER_BYTES;
   for (let question = 0; question < questions; question++) {
-    at = nameEnd(packet, at) + 4;
-    if (!(at <= packet.length)) return undefined;
+    offset = nameEnd(packet, offset) + QUESTION_FIELDS_BYTES;
+    if (Number.isNaN(offset) || offset > packet.length) return undefined;
   }
 
-  const foreign: number[] = [];
-  for (let record = 0; record < rest; record++) {
-    const head = nameEnd(packet, at);
-    const data = head + 10;
-    // `data` is NaN if the name is malformed.
-    if (!(data <= packet.length)) return undefined;
-    const end = data + uint16(packet, head + 8);
+  const unusedTypes: number[] = [];
+  for (let record = 0; record < recordCount; record++) {
+    const fieldsStart = nameEnd(packet, offset);
+    const dataStart = fieldsStart + RECORD_FIELDS_BYTES;
+    // `dataStart` is NaN if the name is malformed.
+    if (Number.isNaN(dataStart) || dataStart > packet.length) return undefined;
+    const end = dataStart + uint16(packet, fieldsStart + DATA_LENGTH_OFFSET);
     if (end > packet.length) return undefined;
-    const kind = contentKind(packet, uint16(packet, head), data, end);
+    const kind = contentKind(packet, uint16(packet, fieldsStart), dataStart, end);
     if (kind === "bad") return undefined;
-    if (kind === "foreign") foreign.push(head);
-    at = end;
+    if (kind === "unused") unusedTypes.push(fieldsStart);
+    offset = end;
   }
-  return foreign;
+  return unusedTypes;
 }
 
 /** Checks that a record's data has exactly the length that its type requires. */
@@ -86,7 +104,7 @@ function contentKind(
   type: number,
   from: number,
   to: number,
-): "good" | "bad" | "foreign" {
+): "good" | "bad" | "unused" {
   switch (type) {
     case TYPE_A:
       return to - from === 4 ? "good" : "bad";
@@ -95,41 +113,41 @@ function contentKind(
     case TYPE_PTR:
       return nameEnd(packet, from) === to ? "good" : "bad";
     case TYPE_SRV:
-      return nameEnd(packet, from + 6) === to ? "good" : "bad";
+      return nameEnd(packet, from + SRV_FIELDS_BYTES) === to ? "good" : "bad";
     case TYPE_TXT: {
-      let at = from;
-      while (at < to) at += 1 + (packet[at] ?? 0);
-      return at === to ? "good" : "bad";
+      let offset = from;
+      while (offset < to) offset += 1 + (packet[offset] ?? 0);
+      return offset === to ? "good" : "bad";
     }
     default:
-      return "foreign";
+      return "unused";
   }
 }
 
 /** Returns the offset just after the name that starts at `from`, or NaN if it is malformed. */
 function nameEnd(packet: Uint8Array, from: number): number {
-  let at = from;
+  let offset = from;
   let end: number | undefined;
   let length = 0;
   for (let jumps = 0; jumps <= JUMPS_MAX; ) {
-    const size = packet[at];
+    const size = packet[offset];
     if (size === undefined) return Number.NaN;
-    if (size === 0) return end ?? at + 1;
-    if (size >= 0xc0) {
-      end ??= at + 2;
-      const to = uint16(packet, at) - 0xc000;
-      if (end > packet.length || to >= at) return Number.NaN;
-      at = to;
+    if (size === 0) return end ?? offset + 1;
+    if (size >= POINTER_MARK) {
+      end ??= offset + 2;
+      const to = uint16(packet, offset) - (POINTER_MARK << 8);
+      if (end > packet.length || to >= offset) return Number.NaN;
+      offset = to;
       jumps += 1;
       continue;
     }
     length += size + 1;
-    if (size > 63 || length > NAME_BYTES_MAX) return Number.NaN;
-    at += size + 1;
+    if (size > LABEL_BYTES_MAX || length > NAME_BYTES_MAX) return Number.NaN;
+    offset += size + 1;
   }
   return Number.NaN;
 }
 
-function uint16(packet: Uint8Array, at: number): number {
-  return (packet[at] ?? 0) * 256 + (packet[at + 1] ?? 0);
+function uint16(packet: Uint8Array, offset: number): number {
+  return (packet[offset] ?? 0) * 256 + (packet[offset + 1] ?? 0);
 }

@@ -138,13 +138,15 @@ export function advertisedNodesIn(
   const nodes: AdvertisedNode[] = [];
   const others: OtherMesh[] = [];
   if (records.length > RECORDS_MAX) return { nodes, others, malformed: 1 };
+
   const byName = groupBy(records, ({ name }) => lower(name));
-  for (const [name, same] of byName) {
-    const text = same.find(({ type }) => type === "TXT");
+  for (const [name, instanceRecords] of byName) {
+    const text = instanceRecords.find(({ type }) => type === "TXT");
     if (text === undefined || !name.endsWith(`.${SERVICE_TYPE}`)) continue;
+
     const pairs = pairsOf(contentOf(text));
     const id = parseNodeId(pairs.get("id") ?? "");
-    const server = serverOf(same.find(({ type }) => type === "SRV"));
+    const server = serverOf(instanceRecords.find(({ type }) => type === "SRV"));
     if (id === undefined || server === undefined || name !== instanceOf(id)) malformed += 1;
     else {
       const hosts = byName.get(server.target) ?? [];
@@ -174,12 +176,16 @@ export function serversIn(
   return records.flatMap((record) => {
     const server = ttlOf(record) > 0 ? serverOf(record) : undefined;
     if (server === undefined) return [];
+
     const hosts = byName.get(`A ${server.target}`)?.slice(0, ADDRESSES_MAX) ?? [];
     const [address] = addressesIn(hosts, server.port, segment);
     if (address === undefined || /^127\./.test(address)) return [];
+
     const instance = lower(record.name);
     const [text] = byName.get(`TXT ${instance}`) ?? [];
     const mac = text && macIn(text).mac;
+
+    // The service type is the last three labels, such as `_http._tcp.local`.
     return { type: instance.split(".").slice(-3).join("."), host: server.target, address, mac };
   });
 }
@@ -220,6 +226,7 @@ function contentOf(record: Answer): string {
   return server === undefined ? lower(data) : `${server.target}:${server.port}`;
 }
 
+/** Parses the lines of a TXT record, such as `v=3`, into a map. */
 function pairsOf(text: string): ReadonlyMap<string, string> {
   const pairs = new Map<string, string>();
   for (const part of text.split("\n")) {

@@ -89,11 +89,11 @@ export class SharedHost {
   private pending: PendingQuestion[] = [];
   private cancel: (() => void) | undefined;
   /** The names that another machine owns, each with the time at which that claim expires. */
-  private readonly foreign = new Map<string, Millis>();
+  private readonly foreignNames = new Map<string, Millis>();
   /** The names that a node of this office has already answered to. */
-  private readonly held = new Set<string>();
+  private readonly answeredNames = new Set<string>();
   /** Unknown addresses that appeared in answers, and when we first and last saw each of them. */
-  private heard: (NameConflict & { readonly firstMs: Millis; lastMs: Millis })[] = [];
+  private suspectedConflicts: (NameConflict & { readonly firstMs: Millis; lastMs: Millis })[] = [];
   /** The time of the last unanswered query for each name. */
   private readonly askedMs = new Map<string, Millis>();
 
@@ -102,14 +102,14 @@ export class SharedHost {
   /** The names that another machine currently owns. */
   get taken(): readonly string[] {
     const nowMs = this.parts.clock.monotonicMs();
-    return [...this.foreign].flatMap(([name, untilMs]) => (untilMs > nowMs ? [name] : []));
+    return [...this.foreignNames].flatMap(([name, untilMs]) => (untilMs > nowMs ? [name] : []));
   }
 
   /** The machines outside the office that have recently answered to one of our names. */
   get conflicts(): readonly NameConflict[] {
     const nowMs = this.parts.clock.monotonicMs();
     this.forgetConflicts(nowMs);
-    return this.heard
+    return this.suspectedConflicts
       .filter(({ firstMs }) => nowMs - firstMs >= NEW_ADDRESS_MS)
       .map(({ name, address }) => ({ name, address }));
   }
@@ -121,14 +121,16 @@ export class SharedHost {
     // section 8.1). If we answer, it has to choose another name. We only give way to a Pi of this
     // office, which is allowed to use the name as its own host name.
     for (const { name, address } of this.addressesIn(authorities)) {
-      if (office.hasAddress(address)) this.leaveTo(name);
+      if (office.hasAddress(address)) this.giveUpName(name);
     }
+
     const names = this.parts.names().filter((name) => !this.taken.includes(name));
     const oneShot = source === undefined ? undefined : { id, source };
     for (const { name, type } of questions as readonly Question[]) {
       const asked = lower(name);
       if (!["A", "AAAA", "ANY"].includes(type as string) || !names.includes(asked)) continue;
       if (office.isInSmallerPart() && !this.isRepeated(asked, type)) continue;
+
       const isFirstChoice = office.hasShortPort() && !office.isInSmallerPart();
       const afterMs = turn * SPREAD_MS + (isFirstChoice ? 0 : SECOND_CHOICE_MS);
       this.answerAfter(afterMs, { name: asked, type, oneShot });
@@ -141,9 +143,12 @@ export class SharedHost {
     for (const { name, address, ttlS } of this.addressesIn([...answers, ...additionals])) {
       const isOurs = office.hasAddress(address);
       if (!isOurs) this.noteConflict({ name, address });
+
+      // A short TTL marks an answer for a shared name. A longer one means that a machine uses the
+      // name as its own. We give way if that is one of our Pis, or if it had the name before us.
       if (ttlS <= SHARED_TTL_S) {
         if (isOurs) this.answered(name);
-      } else if (isOurs || !this.held.has(name)) this.leaveTo(name);
+      } else if (isOurs || !this.answeredNames.has(name)) this.giveUpName(name);
       else {
         // Correct the answer, or clients would cache the wrong address for minutes.
         const afterMs = REPLACE_AFTER_MS + turn * SPREAD_MS;
@@ -169,8 +174,8 @@ export class SharedHost {
       const name = lower(record.name);
       const address = record.data;
       const ttlS = ttlOf(record);
-      const counts = names.includes(name) && ttlS > 0 && !isLinkLocalAddress(address);
-      return counts ? [{ name, address, ttlS }] : [];
+      const isRelevant = names.includes(name) && ttlS > 0 && !isLinkLocalAddress(address);
+      return isRelevant ? [{ name, address, ttlS }] : [];
     });
   }
 
@@ -193,18 +198,20 @@ export class SharedHost {
    */
   private forgetConflicts(nowMs: Millis): void {
     const { office } = this.parts;
-    this.heard = this.heard.filter(
-      (one) => nowMs - one.lastMs < FOREIGN_MS && !office.hasAddress(one.address),
+    this.suspectedConflicts = this.suspectedConflicts.filter(
+      (conflict) => nowMs - conflict.lastMs < FOREIGN_MS && !office.hasAddress(conflict.address),
     );
   }
 
   private noteConflict({ name, address }: NameConflict): void {
     const nowMs = this.parts.clock.monotonicMs();
     this.forgetConflicts(nowMs);
-    const known = this.heard.find((one) => one.name === name && one.address === address);
+    const known = this.suspectedConflicts.find(
+      (conflict) => conflict.name === name && conflict.address === address,
+    );
     if (known !== undefined) known.lastMs = nowMs;
-    else if (this.heard.length < CONFLICTS_MAX) {
-      this.heard.push({ name, address, firstMs: nowMs, lastMs: nowMs });
+    else if (this.suspectedConflicts.length < CONFLICTS_MAX) {
+      this.suspectedConflicts.push({ name, address, firstMs: nowMs, lastMs: nowMs });
     }
   }
 
@@ -214,13 +221,13 @@ export class SharedHost {
   }
 
   private answered(name: string): void {
-    this.held.add(name);
+    this.answeredNames.add(name);
     this.askedMs.delete(name);
     this.drop(name);
   }
 
-  private leaveTo(name: string): void {
-    this.foreign.set(name, this.parts.clock.monotonicMs() + FOREIGN_MS);
+  private giveUpName(name: string): void {
+    this.foreignNames.set(name, this.parts.clock.monotonicMs() + FOREIGN_MS);
     this.drop(name);
   }
 
@@ -235,6 +242,7 @@ export class SharedHost {
     this.close();
     const addresses = this.parts.addresses();
     if (questions.length === 0 || addresses.length === 0) return;
+
     for (const { name, type, oneShot } of questions) {
       if (oneShot === undefined) continue;
       const asked = { name, type } as Question;
@@ -246,13 +254,14 @@ export class SharedHost {
         oneShot.source,
       );
     }
+
     if (budget.acquire(clock.monotonicMs()) === 0) return;
     const names = [...new Set(questions.map(({ name }) => name))];
     const answers = names.flatMap((name) =>
       recordsOf(name, addresses).map((record) => ({ ...record, flush: true }) as Answer),
     );
     // Without an NSEC record, Apple devices wait 5 s for an address of the other IP family.
-    const additionals = names.map((name) => onlyThese(name, addresses));
+    const additionals = names.map((name) => nsecRecord(name, addresses));
     sender.send({ type: "response", answers, additionals });
   }
 }
@@ -265,7 +274,7 @@ function recordsOf(name: string, addresses: readonly HostAddress[]): readonly An
  * Builds an NSEC record, which says that the name has no records of other types (RFC 6762,
  * section 6.1).
  */
-function onlyThese(name: string, addresses: readonly HostAddress[]): Answer {
+function nsecRecord(name: string, addresses: readonly HostAddress[]): Answer {
   const rrtypes = [...new Set(addresses.map(({ type }) => type))];
   const data = { nextDomain: name, rrtypes };
   return { type: "NSEC", name, ttl: SHARED_TTL_S, flush: true, data } as Answer;

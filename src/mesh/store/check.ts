@@ -8,6 +8,7 @@ import { connect, Damage, NewerSchema } from "./connection.ts";
  */
 export function unusable(path: string): string | undefined {
   try {
+    // Opening the file as an existing ("old") database runs all checks.
     connect(path, "old").db.close();
     return undefined;
   } catch (error) {

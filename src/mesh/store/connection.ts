@@ -92,6 +92,8 @@ function configure(db: Database): void {
   db.pragma("secure_delete = ON");
   db.pragma(`wal_autocheckpoint = ${LOG_PAGES_MAX}`);
   db.pragma(`journal_size_limit = ${LOG_FILE_BYTES_MAX}`);
+
+  // A negative size is in KiB instead of pages.
   db.pragma(`cache_size = -${CACHE_KIB_MAX}`);
   db.pragma("temp_store = MEMORY");
   db.pragma("cell_size_check = ON");
@@ -122,6 +124,6 @@ function refuseNewer(version: number, highest: number): void {
  * version in its header must be a flipped bit.
  */
 function wasMigrated(path: string): boolean {
-  const files = [path, `${path}-wal`].filter((one) => existsSync(one));
-  return files.some((one) => readFileSync(one).includes(VERSIONS_TABLE));
+  const files = [path, `${path}-wal`].filter((file) => existsSync(file));
+  return files.some((file) => readFileSync(file).includes(VERSIONS_TABLE));
 }

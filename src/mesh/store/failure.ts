@@ -49,8 +49,9 @@ export function invalidatesConnection(error: unknown, failure: StoreFailure): bo
 export function probeDisk(path: string): StoreFailure {
   try {
     closeSync(openSync(`${path}.probe`, "a"));
-    const { bavail, files, ffree } = statfsSync(dirname(path));
-    return bavail === 0 || (files > 0 && ffree === 0) ? "full" : "broken";
+    const { bavail: freeBlocks, files: inodes, ffree: freeInodes } = statfsSync(dirname(path));
+    const isOutOfInodes = inodes > 0 && freeInodes === 0;
+    return freeBlocks === 0 || isOutOfInodes ? "full" : "broken";
   } catch (error) {
     const code = codeOf(error);
     if (code === "ENOSPC" || code === "EDQUOT") return "full";

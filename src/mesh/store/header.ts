@@ -10,19 +10,19 @@ import { closeSync, openSync, readSync, writeSync } from "node:fs";
 export const STORE_FILE = "state.db";
 
 const HEADER_BYTES = 100;
-const SCHEMA_AT = 60;
+const SCHEMA_VERSION_OFFSET = 60;
 /**
  * The offset and highest valid value of the "write version" byte. The value 2 means WAL mode, and
  * SQLite treats a file with any higher value as read-only.
  */
-const WRITE_VERSION = { at: 18, max: 2 };
+const WRITE_VERSION = { offset: 18, max: 2 };
 
 /**
  * Returns the schema version in the header, or 0 if the file has no valid header. Throws if the
  * file can't be read.
  */
 export function headerVersion(path: string): number {
-  return readHeader(path)?.readInt32BE(SCHEMA_AT) ?? 0;
+  return readHeader(path)?.readInt32BE(SCHEMA_VERSION_OFFSET) ?? 0;
 }
 
 /**
@@ -30,10 +30,10 @@ export function headerVersion(path: string): number {
  * can't be read or written.
  */
 export function repairWriteVersion(path: string): void {
-  if ((readHeader(path)?.[WRITE_VERSION.at] ?? 0) <= WRITE_VERSION.max) return;
+  if ((readHeader(path)?.[WRITE_VERSION.offset] ?? 0) <= WRITE_VERSION.max) return;
   const file = openSync(path, "r+");
   try {
-    writeSync(file, Uint8Array.of(WRITE_VERSION.max), 0, 1, WRITE_VERSION.at);
+    writeSync(file, Uint8Array.of(WRITE_VERSION.max), 0, 1, WRITE_VERSION.offset);
   } finally {
     closeSync(file);
   }

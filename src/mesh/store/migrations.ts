@@ -74,22 +74,22 @@ export function repairVersion(db: Database): number {
 }
 
 function versionOfTables(db: Database): number {
-  const named = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all();
-  if (named.length === 0) return 0;
-  if (!named.some((row) => (row as { name: string }).name === VERSIONS_TABLE)) return 1;
+  const tables = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all();
+  if (tables.length === 0) return 0;
+  if (!tables.some((row) => (row as { name: string }).name === VERSIONS_TABLE)) return 1;
   const newest = db.prepare(`SELECT max(version) AS version FROM ${VERSIONS_TABLE}`).get();
   return (newest as { version: number | null }).version ?? 1;
 }
 
 /** Migrates an older database to the latest version. Each step runs in its own transaction. */
 export function migrate(db: Database, steps: readonly Step[]): void {
-  for (const [at, step] of steps.entries()) {
-    if (at < schemaVersion(db)) continue;
+  for (const [fromVersion, step] of steps.entries()) {
+    if (fromVersion < schemaVersion(db)) continue;
 
     db.transaction(() => {
       db.exec(step);
-      if (at > 0) recordVersion(db, at + 1);
-      db.pragma(`user_version = ${at + 1}`);
+      if (fromVersion > 0) recordVersion(db, fromVersion + 1);
+      db.pragma(`user_version = ${fromVersion + 1}`);
     })();
   }
 }

@@ -36,6 +36,7 @@ export function openStore(path: string, log: Log): Result<SqliteStore, OpenFailu
   } catch (error) {
     return err({ message: folderError(folder, error), disk: undefined });
   }
+
   const lock = acquireLock(path);
   if (!lock.ok) {
     const { message, isHeld } = lock.error;
@@ -92,7 +93,7 @@ function create(path: string): StoreConnection {
     return connect(path, "new");
   } catch (error) {
     // Clean up, because the next startup would treat an empty file as corrupt.
-    for (const end of FILE_ENDS) rmSync(path + end, { force: true });
+    for (const suffix of FILE_ENDS) rmSync(path + suffix, { force: true });
     throw error;
   }
 }

@@ -18,16 +18,19 @@ export const FILE_ENDS = ["", "-wal", "-shm"] as const;
  */
 export function quarantine(path: string): string {
   const used = usedNumbers(path);
-  const aside = quarantinePath(path, (used.at(-1) ?? 0) + 1);
+  const newPath = quarantinePath(path, (used.at(-1) ?? 0) + 1);
   // Move the database first. If we are interrupted, the next startup treats a WAL without a
   // database as corruption.
-  for (const end of FILE_ENDS) {
-    if (existsSync(path + end)) renameSync(path + end, aside + end);
+  for (const suffix of FILE_ENDS) {
+    if (existsSync(path + suffix)) renameSync(path + suffix, newPath + suffix);
   }
-  for (const number of used.slice(0, Math.max(0, used.length + 1 - ASIDE_FILES_MAX))) {
-    for (const end of FILE_ENDS) rmSync(quarantinePath(path, number) + end, { force: true });
+
+  // Delete the oldest databases. The one that we have just moved counts towards the limit.
+  const excessCount = Math.max(0, used.length + 1 - ASIDE_FILES_MAX);
+  for (const number of used.slice(0, excessCount)) {
+    for (const suffix of FILE_ENDS) rmSync(quarantinePath(path, number) + suffix, { force: true });
   }
-  return aside;
+  return newPath;
 }
 
 function quarantinePath(path: string, number: number): string {
@@ -39,6 +42,7 @@ function usedNumbers(path: string): number[] {
   const prefix = `${basename(path)}.corrupt-`;
   const numbers = readdirSync(dirname(path))
     .filter((name) => name.startsWith(prefix))
+    // Extracts the 2 from `state.db.corrupt-2` or `state.db.corrupt-2-wal`.
     .map((name) => /^(\d+)(?:-wal|-shm)?$/.exec(name.slice(prefix.length))?.[1])
     .filter((digits) => digits !== undefined)
     .map(Number);

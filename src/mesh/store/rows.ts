@@ -1,5 +1,8 @@
 // The SQL queries that read and write the store's tables. Every row carries a CRC-32 checksum, so
 // that corruption on the SD card is detected when the store is opened.
+//
+// That checksum is the column `sum`. An origin is a node that has written entries, and entries
+// refer to it by its `number`. Its `coverage` records which of its writes we have received.
 
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
@@ -87,17 +90,17 @@ export class Rows {
     const names = new Map<number, string>();
     for (const row of origins.iterate()) {
       names.set(row.number, row.origin);
-      if (row.sum !== sumOfOrigin(row)) return "an origin's row does not match its checksum";
+      if (row.sum !== originChecksum(row)) return "an origin's row does not match its checksum";
     }
     for (const row of entries.iterate()) {
-      const sum = sumOfEntry(names.get(row.origin) ?? "", row, row.heard_wall_ms);
+      const sum = entryChecksum(names.get(row.origin) ?? "", row, row.heard_wall_ms);
       if (row.sum !== sum) return "an entry's row does not match its checksum";
     }
     for (const row of peers.iterate()) {
-      if (row.sum !== sumOfPeer(row)) return "a peer's row does not match its checksum";
+      if (row.sum !== peerChecksum(row)) return "a peer's row does not match its checksum";
     }
     for (const row of meta.iterate()) {
-      if (row.sum !== sumOfMeta(row)) return "a metadata row does not match its checksum";
+      if (row.sum !== metaChecksum(row)) return "a metadata row does not match its checksum";
     }
     return undefined;
   }
@@ -111,12 +114,12 @@ export class Rows {
     }
     for (const { id, addresses: list, lastConnectedWallMs } of remember) {
       const addresses = JSON.stringify(list);
-      const sum = sumOfPeer({ id, addresses, last_linked_wall_ms: lastConnectedWallMs });
+      const sum = peerChecksum({ id, addresses, last_linked_wall_ms: lastConnectedWallMs });
       peer.run(id, addresses, lastConnectedWallMs, sum);
     }
     if (remember.length > 0) trimPeers.run(REMEMBERED_MAX);
     for (const [key, value] of Object.entries(meta)) {
-      setMeta.run(key, value, sumOfMeta({ key, value }));
+      setMeta.run(key, value, metaChecksum({ key, value }));
     }
   }
 
@@ -124,10 +127,10 @@ export class Rows {
     const { origin, coverage, put: entries, drop: keys } = change;
     const { numberOf, highest, setOrigin, put, drop } = this.statements;
     const number = numberOf.get(origin) ?? (highest.get() ?? 0) + 1;
-    setOrigin.run(origin, number, coverage, sumOfOrigin({ origin, number, coverage }));
+    setOrigin.run(origin, number, coverage, originChecksum({ origin, number, coverage }));
     for (const entry of entries) {
       const { key, body, signature, heardWallMs } = entry;
-      put.run(number, key, body, signature, heardWallMs, sumOfEntry(origin, entry, heardWallMs));
+      put.run(number, key, body, signature, heardWallMs, entryChecksum(origin, entry, heardWallMs));
     }
     for (const key of keys) drop.run(number, key);
   }
@@ -144,8 +147,8 @@ function prepare(db: Database) {
     ),
     peers: select<PeerRow>("id, addresses, last_linked_wall_ms", "peers"),
     meta: select<MetaRow>("key, value", "meta"),
-    numberOf: single<[string]>(db, "SELECT number FROM origins WHERE origin = ?"),
-    highest: single<[]>(db, "SELECT MAX(number) FROM origins"),
+    numberOf: prepareScalar<[string]>(db, "SELECT number FROM origins WHERE origin = ?"),
+    highest: prepareScalar<[]>(db, "SELECT MAX(number) FROM origins"),
     setOrigin: db.prepare("INSERT OR REPLACE INTO origins VALUES (?, ?, ?, ?)"),
     put: db.prepare("INSERT OR REPLACE INTO entries VALUES (?, ?, ?, ?, ?, ?)"),
     drop: db.prepare("DELETE FROM entries WHERE origin = ? AND key = ?"),
@@ -154,43 +157,51 @@ function prepare(db: Database) {
     ),
     forgetOrigin: db.prepare("DELETE FROM origins WHERE origin = ?"),
     peer: db.prepare("INSERT OR REPLACE INTO peers VALUES (?, ?, ?, ?)"),
+    // Deletes all but the most recent peers. `LIMIT -1` means that there is no limit.
     trimPeers: db.prepare(
       `DELETE FROM peers WHERE id IN
            (SELECT id FROM peers ORDER BY last_linked_wall_ms DESC LIMIT -1 OFFSET ?)`,
     ),
     setMeta: db.prepare("INSERT OR REPLACE INTO meta VALUES (?, ?, ?)"),
-    changes: single<[]>(db, "SELECT total_changes()"),
+    changes: prepareScalar<[]>(db, "SELECT total_changes()"),
   };
 }
 
 /** Prepares a statement that returns a single number or nothing. */
-function single<Parameters extends unknown[]>(db: Database, sql: string) {
+function prepareScalar<Parameters extends unknown[]>(db: Database, sql: string) {
   return db.prepare<Parameters, number | null>(sql).pluck();
 }
 
 // Encoding the parts as JSON keeps them separate, so different rows never produce the same text.
-function sumOf(parts: readonly (string | number)[], bytes: readonly Uint8Array[] = []): number {
+function checksumOf(
+  parts: readonly (string | number)[],
+  bytes: readonly Uint8Array[] = [],
+): number {
   // Skip empty buffers, because they make `crc32` reset its running value.
   const filled = bytes.filter(({ length }) => length > 0);
   return filled.reduce((sum, part) => crc32(part, sum), crc32(JSON.stringify(parts)));
 }
 
-function sumOfOrigin({ origin, number, coverage }: Omit<OriginRow, "sum">): number {
-  return sumOf([origin, number, coverage]);
+function originChecksum({ origin, number, coverage }: Omit<OriginRow, "sum">): number {
+  return checksumOf([origin, number, coverage]);
 }
 
-function sumOfEntry(
+function entryChecksum(
   origin: string,
   { key, body, signature }: Pick<StoredEntry, "key" | "body" | "signature">,
   heardWallMs: number,
 ): number {
-  return sumOf([origin, key, heardWallMs, body.length], [body, signature]);
+  return checksumOf([origin, key, heardWallMs, body.length], [body, signature]);
 }
 
-function sumOfPeer({ id, addresses, last_linked_wall_ms: at }: Omit<PeerRow, "sum">): number {
-  return sumOf([id, addresses, at]);
+function peerChecksum({
+  id,
+  addresses,
+  last_linked_wall_ms: connectedMs,
+}: Omit<PeerRow, "sum">): number {
+  return checksumOf([id, addresses, connectedMs]);
 }
 
-function sumOfMeta({ key, value }: Omit<MetaRow, "sum">): number {
-  return sumOf([key, value]);
+function metaChecksum({ key, value }: Omit<MetaRow, "sum">): number {
+  return checksumOf([key, value]);
 }

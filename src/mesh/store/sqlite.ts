@@ -37,6 +37,7 @@ export class SqliteStore implements Store, Copyable {
   private syncs = 0;
   private reopened = 0;
   private failure: StoreFailure | undefined;
+  /** "invalid" means that the database must be reopened before the next commit. */
   private status: "open" | "invalid" | "closed" = "open";
   private lock: Lock | undefined;
   private fileId: string | undefined;
@@ -52,7 +53,7 @@ export class SqliteStore implements Store, Copyable {
    */
   private hasUnsynced = true;
   /** Whether the WAL may contain deleted data. This also starts as true. */
-  private hasResidue = true;
+  private hasDeletedDataInLog = true;
 
   constructor(
     private connection: StoreConnection,
@@ -69,13 +70,16 @@ export class SqliteStore implements Store, Copyable {
   commit(batch: Batch, durability: Durability): Result<void, StoreFailure> {
     if (this.status === "closed") return err("broken");
     try {
+      // First recover from anything that has happened to the files or the connection.
       if (this.failure !== undefined && this.isReplaced()) this.moveToReplacement();
       if (this.connection.db.open && this.hasLostFiles()) this.writeFileAgain();
       if (this.status === "invalid") this.reopen();
+
       this.setDurability(durability);
       const changes = this.connection.rows.changes();
       this.connection.rows.commit(batch);
-      if (removesData(batch)) this.hasResidue = true;
+      if (removesData(batch)) this.hasDeletedDataInLog = true;
+
       const unchanged = changes === this.connection.rows.changes();
       if (durability === "durable") this.countSync(unchanged);
       else this.hasUnsynced = true;
@@ -84,9 +88,10 @@ export class SqliteStore implements Store, Copyable {
     } catch (error) {
       return err(this.reportFailure(error));
     }
+
     this.commits += 1;
     const rewritten = batch.scrub === "file" ? this.wipe((db) => db.exec("VACUUM")) : ok(undefined);
-    if (durability === "durable" && this.hasResidue) this.emptyLog();
+    if (durability === "durable" && this.hasDeletedDataInLog) this.emptyLog();
     this.reportRecovery();
     return rewritten;
   }
@@ -134,6 +139,7 @@ export class SqliteStore implements Store, Copyable {
     this.syncs += 1;
   }
 
+  /** Makes SQLite write to the disk without changing any data. */
   private forceWrite(): void {
     this.connection.db.pragma(`user_version = ${SCHEMA_VERSION}`);
   }
@@ -142,7 +148,7 @@ export class SqliteStore implements Store, Copyable {
   private emptyLog(): void {
     this.wipe((db) => {
       // The first column is "busy", which is 0 if the checkpoint completed.
-      this.hasResidue = db.pragma("wal_checkpoint(TRUNCATE)", { simple: true }) !== 0;
+      this.hasDeletedDataInLog = db.pragma("wal_checkpoint(TRUNCATE)", { simple: true }) !== 0;
     });
   }
 
@@ -191,10 +197,13 @@ export class SqliteStore implements Store, Copyable {
    */
   private writeFileAgain(): void {
     const { path, log } = this.parts;
+
+    // A file ID has the form `DEVICE:INODE`.
     const diskOf = (fileId = "") => fileId.split(":")[0];
     if (diskOf(fileIdOf(dirname(path))) !== diskOf(this.fileId)) {
       throw new Error("the data folder was deleted, or its disk is no longer mounted");
     }
+
     writeFileSync(`${path}.new`, this.connection.db.serialize(), { mode: 0o600, flush: true });
     if (this.isReplaced()) quarantine(path);
     this.connection.db.close();
@@ -204,6 +213,7 @@ export class SqliteStore implements Store, Copyable {
     this.moveToReplacement();
   }
 
+  /** Locks and opens the file that is now at the store's path. */
   private moveToReplacement(): void {
     const { path } = this.parts;
     this.lock?.release();
@@ -223,7 +233,7 @@ export class SqliteStore implements Store, Copyable {
     this.status = "open";
     this.synchronous = "durable";
     this.hasUnsynced = true;
-    this.hasResidue = true;
+    this.hasDeletedDataInLog = true;
     this.reopened += 1;
   }
 

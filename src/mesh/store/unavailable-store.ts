@@ -34,8 +34,10 @@ const EMPTY: Snapshot = { origins: [], remembered: [], meta: {} };
 export function openOrUnavailable(path: string, log: Log): Result<Store & Copyable> {
   const opened = openStore(path, log);
   if (opened.ok) return opened;
+
   const { message, disk } = opened.error;
   if (disk === undefined || lacksPermission(path)) return err(message);
+
   const snapshot = readFromCopy(path);
   if (!snapshot.ok) return err(`${message} The file can't be read either (${snapshot.error}).`);
   log.write("error", "can't write to the database, so data is being kept in memory", {
@@ -61,15 +63,16 @@ function lacksPermission(path: string): boolean {
 
 /** Reads the store from a temporary copy, because SQLite needs write access to read a WAL. */
 function readFromCopy(path: string): Result<Snapshot> {
-  if (!FILE_ENDS.some((end) => existsSync(path + end))) return ok(EMPTY);
+  if (!FILE_ENDS.some((suffix) => existsSync(path + suffix))) return ok(EMPTY);
   let folder: string | undefined;
   try {
     const root = existsSync(MEMORY_FOLDER) ? MEMORY_FOLDER : tmpdir();
     folder = mkdtempSync(join(root, "watercooler-"));
     const copy = join(folder, STORE_FILE);
-    for (const end of FILE_ENDS) {
-      if (existsSync(path + end)) copyFileSync(path + end, copy + end);
+    for (const suffix of FILE_ENDS) {
+      if (existsSync(path + suffix)) copyFileSync(path + suffix, copy + suffix);
     }
+
     const opened = openStore(copy, silentLog);
     if (!opened.ok) return err(opened.error.message);
     const snapshot = opened.value.load();

@@ -14,9 +14,9 @@ interface Source extends WatchedKeys {
 }
 
 interface Cache<T> {
-  kept: { readonly result: T; readonly revisions: number } | undefined;
+  memo: { readonly result: T; readonly revisionSum: number } | undefined;
   /** True if an LWW map has received a new entry since the result was last checked. */
-  isInDoubt: boolean;
+  mayBeStale: boolean;
 }
 
 /**
@@ -32,26 +32,29 @@ export function ofTables<T>(
 ): (replica: Replica) => T {
   const lwwMaps = tables.filter((table) => table.revisionIn !== undefined);
   const others = tables.filter((table) => table.revisionIn === undefined);
+
+  // Revisions only increase, so their sum changes whenever one of the maps does.
   const revisionsIn = (replica: Replica) =>
     lwwMaps.reduce((sum, table) => sum + (table.revisionIn?.(replica) ?? 0), 0);
 
   const cacheOf = oncePer((replica: Replica) => {
-    const cache: Cache<T> = { kept: undefined, isInDoubt: false };
+    const cache: Cache<T> = { memo: undefined, mayBeStale: false };
     replica.onKeyChange(others, () => {
-      cache.kept = undefined;
+      cache.memo = undefined;
     });
     replica.onKeyChange(lwwMaps, () => {
-      cache.isInDoubt = true;
+      cache.mayBeStale = true;
     });
     return cache;
   });
 
   return (replica) => {
     const cache = cacheOf(replica);
-    if (cache.isInDoubt && cache.kept?.revisions !== revisionsIn(replica)) cache.kept = undefined;
-    cache.isInDoubt = false;
+    if (cache.mayBeStale && cache.memo?.revisionSum !== revisionsIn(replica))
+      cache.memo = undefined;
+    cache.mayBeStale = false;
 
-    cache.kept ??= { result: compute(replica), revisions: revisionsIn(replica) };
-    return cache.kept.result;
+    cache.memo ??= { result: compute(replica), revisionSum: revisionsIn(replica) };
+    return cache.memo.result;
   };
 }

@@ -56,8 +56,12 @@ export function keyOfParts<K extends object>(
     parse: (text) => {
       const texts = text.split("/");
       if (texts.length < names.length) return undefined;
+
+      // Rejoin the pieces of the last part. With two parts, `a/b/c` becomes `["a", "b/c"]`.
       texts.push(texts.splice(names.length - 1).join("/"));
-      const parts = names.map((name, at) => [name, shapes[name].parse(texts[at] ?? "")] as const);
+      const parts = names.map(
+        (name, index) => [name, shapes[name].parse(texts[index] ?? "")] as const,
+      );
       const isValid = parts.every(([, part]) => part !== undefined);
       return isValid ? (Object.fromEntries(parts) as K) : undefined;
     },

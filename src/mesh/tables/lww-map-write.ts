@@ -1,5 +1,9 @@
 // Defines how a single write to an LWW map is stored in an entry.
 // `lww-map.ts` builds the public API on top of this file.
+//
+// In a last-writer-wins (LWW) map, any node can write any key. A write holds the new value, the
+// writes that it replaces, and its "edits", which record who last changed each field. When a node
+// is removed, another node stores a "copy" of its writes.
 
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
@@ -62,7 +66,9 @@ export const writeRecord = record({
   /** A write has its own timestamp, because its entry gets a new one on every restart. */
   wallMs: uint(2, WALL_MS_MAX),
   counter: uint(3),
+  /** The writes that this write replaces. */
   seen: seenWrites(4),
+  /** All versions up to this one are replaced too. */
   below: uint(5),
   /** The value as JSON. A write without this field is a tombstone, which deletes the key. */
   json: optional(text(6, JSON_BYTES_MAX)),
@@ -118,10 +124,10 @@ export function encodeWrite(write: StoredWrite): Uint8Array {
   const fields = { ...stamp, version, seen, below, json, author };
   if (edits === undefined) return writeRecord.encode({ ...fields, copyOf });
 
-  const listed = JSON.stringify(edits);
-  const size = writeRecord.encode(fields).length + utf8(listed).length + COPY_BYTES;
+  const editsJson = JSON.stringify(edits);
+  const size = writeRecord.encode(fields).length + utf8(editsJson).length + COPY_BYTES;
   const isWholeRow = size > VALUE_BYTES_MAX || isSameJson(edits, editRow(write));
-  return writeRecord.encode({ ...fields, copyOf, edits: isWholeRow ? WHOLE_ROW : listed });
+  return writeRecord.encode({ ...fields, copyOf, edits: isWholeRow ? WHOLE_ROW : editsJson });
 }
 
 /** Whether a JSON value has at most `depth` levels, and only finite numbers. */
@@ -144,5 +150,5 @@ export function concurrentWrites<W extends StoredWrite>(writes: readonly W[]): r
 
   return unreplaced(writes)
     .sort(latestFirst)
-    .filter((write, at, all) => all.findIndex((one) => isSameWrite(one, write)) === at);
+    .filter((write, index, all) => all.findIndex((other) => isSameWrite(other, write)) === index);
 }

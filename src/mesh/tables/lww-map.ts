@@ -3,6 +3,10 @@
 //
 // A node can only write its own entries, so each node stores its own latest write for a key.
 // Readers merge the writes from all nodes with the rule in `protocol/crdt/remove-wins-map.ts`.
+//
+// Two writes are "concurrent" if neither Pi had seen the other's write. A tombstone is a write that
+// deletes a key, and an edit is a change to one field. An entry key is a row's key with the table's
+// name in front, such as `note/lab`.
 
 import * as v from "valibot";
 import { utf8 } from "#base/bytes/bytes";
@@ -140,11 +144,12 @@ export interface Conflict<K> {
 
 /** A stored write whose key and value are valid. */
 interface ValidWrite<K, V> extends StoredWrite {
-  readonly shown: LwwMapWrite<K, V>;
+  /** The write with its parsed key and value, as the map's methods return it. */
+  readonly publicWrite: LwwMapWrite<K, V>;
 }
 
 /** The outcome of merging the concurrent writes to one key. */
-interface Decided<K, V> {
+interface MergeOutcome<K, V> {
   /** The winning write, with the merged value. */
   readonly winner: LwwMapWrite<K, V>;
   /** Undefined if the winner is a tombstone. */
@@ -262,7 +267,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   /** Returns all writes that no other write has replaced, including those that lost. */
   writes(replica: Replica): readonly LwwMapWrite<K, V>[] {
     const decided = [...this.current(replica).values()];
-    return decided.flatMap(({ writes }) => writes.map(({ shown }) => shown));
+    return decided.flatMap(({ writes }) => writes.map(({ publicWrite }) => publicWrite));
   }
 
   /** Returns the changes that lost to concurrent ones, until their fields are changed again. */
@@ -351,8 +356,9 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     if (write === undefined) return false;
 
     return concurrentWrites(this.validWrites(replica, entry.key)).some((later) => {
-      const [stays, other] = concurrentWrites([later, write]);
-      return stays === later && other === undefined && !isSameWrite(later, write);
+      // If only `later` remains of the two writes, it has replaced `write`.
+      const [survivor, other] = concurrentWrites([later, write]);
+      return survivor === later && other === undefined && !isSameWrite(later, write);
     });
   }
 
@@ -391,9 +397,10 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
       const others = this.validWrites(replica, entry.key).filter(({ by }) => by !== removed.by);
       const candidates = concurrentWrites([...others, removed]);
-      if (others.some((one) => isSameWrite(one, removed)) || !candidates.includes(removed))
-        return [];
+      const isAlreadyCopied = others.some((other) => isSameWrite(other, removed));
+      if (isAlreadyCopied || !candidates.includes(removed)) return [];
 
+      // Store a plain copy, unless this Pi has a concurrent write of its own for the key.
       const own = others.filter(({ by }) => by === self);
       const replaced = replacing([removed, ...own]);
       const merging = concurrentWrites([removed, ...own]);
@@ -419,7 +426,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
   /** Returns the key and value in an entry, whether or not they win, or undefined if invalid. */
   writtenIn(entry: Entry): Written<K, V> | undefined {
-    return this.has(entry.key) ? this.read(entry)?.shown : undefined;
+    return this.has(entry.key) ? this.read(entry)?.publicWrite : undefined;
   }
 
   /**
@@ -428,10 +435,10 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
    */
   parse(entryKey: string, json: string | undefined): Result<Written<K, V>, WriteRefusal> {
     const { schema } = this;
-    const wrong = (detail: string) => err(invalid(entryKey, detail));
+    const refuse = (detail: string) => err(invalid(entryKey, detail));
     const key = this.keyOf(entryKey);
     if (key === undefined || utf8(entryKey).length > KEY_BYTES_MAX)
-      return wrong("This name or ID isn't valid.");
+      return refuse("This name or ID isn't valid.");
     if (json === undefined) return ok({ key, value: undefined });
 
     const excessBytes = utf8(json).length - JSON_BYTES_MAX;
@@ -447,19 +454,19 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     try {
       const input: unknown = JSON.parse(json);
       if (!isBounded(input, JSON_DEPTH_MAX))
-        return wrong("The value is nested too deeply, or contains a number that is too large.");
+        return refuse("The value is nested too deeply, or contains a number that is too large.");
       const parsed = v.safeParse(typeof schema === "function" ? schema(key) : schema, input);
       if (parsed.success) return ok({ key, value: parsed.output });
       const [issue] = parsed.issues;
       return err(invalid(entryKey, issue.message, mistakeOf(issue)));
     } catch {
-      return wrong("The value isn't valid.");
+      return refuse("The value isn't valid.");
     }
   }
 
   /** Returns the edits for a new write, which follows the merged state `before`. */
   private listEdits(
-    before: Decided<K, V> | undefined,
+    before: MergeOutcome<K, V> | undefined,
     { key, value }: Written<K, V>,
     write: Authored,
     defaults: unknown,
@@ -485,17 +492,17 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     return value === undefined || this.rules.isDeletion?.(value) === true;
   }
 
-  private priorityOf({ edits, shown: { value } }: ValidWrite<K, V>): number {
+  private priorityOf({ edits, publicWrite: { value } }: ValidWrite<K, V>): number {
     if (edits === undefined) return value === undefined ? PRIORITY.formerDeletion : PRIORITY.value;
     return this.deletes(value) ? PRIORITY.deletion : PRIORITY.value;
   }
 
   /** Merges the result of `concurrentWrites`. Returns undefined if there are no writes. */
-  private merge(writes: readonly ValidWrite<K, V>[]): Decided<K, V> | undefined {
+  private merge(writes: readonly ValidWrite<K, V>[]): MergeOutcome<K, V> | undefined {
     const ranked = rankWrites(
       writes.map((write) => ({
         ...write,
-        value: write.shown.value,
+        value: write.publicWrite.value,
         edits: write.edits ?? editRow(write),
         priority: this.priorityOf(write),
       })),
@@ -503,17 +510,19 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
     const [first, ...others] = ranked;
     if (first === undefined) return undefined;
 
-    const { key } = first.shown;
+    const { key } = first.publicWrite;
     const merged = others.length === 0 ? first : mergeWrites(first, ranked);
+
+    // Validate the merged value. If it is invalid, the first write wins as a whole.
     const parsed =
       merged.value === first.value
-        ? ok(first.shown)
+        ? ok(first.publicWrite)
         : this.parse(this.entryKey(key), JSON.stringify(merged.value));
     const { value } = parsed.ok ? parsed.value : first;
     const { edits } = parsed.ok ? merged : recordLosses(first, ranked);
 
-    const winner = { ...first.shown, value };
-    const concurrent = others.map(({ shown }) => shown);
+    const winner = { ...first.publicWrite, value };
+    const concurrent = others.map(({ publicWrite }) => publicWrite);
     const isMergeInvalid = !parsed.ok;
     const row = value === undefined ? undefined : { ...winner, value, concurrent, isMergeInvalid };
     const conflicts = this.findConflicts(key, { ...first, value, edits });
@@ -544,7 +553,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
 
     const { origin, version, stamp, by, author } = stored;
     const id = `${origin} ${version} ${stamp.wallMs} ${stamp.counter}`;
-    return { ...stored, shown: { ...parsed.value, id, by, author, wallMs: stamp.wallMs } };
+    return { ...stored, publicWrite: { ...parsed.value, id, by, author, wallMs: stamp.wallMs } };
   });
 
   private entriesOf(replica: Replica, entryKey: string): Entry[] {
@@ -556,7 +565,7 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   }
 
   /** Returns the outcome for each entry key. Only keys that have changed are resolved again. */
-  private current(replica: Replica): ReadonlyMap<string, Decided<K, V>> {
+  private current(replica: Replica): ReadonlyMap<string, MergeOutcome<K, V>> {
     const index = this.indexOf(replica);
     for (const entryKey of index.changed) {
       index.changed.delete(entryKey);
@@ -579,9 +588,10 @@ export class LwwMap<K, V> extends KeyedTable<K> implements Table {
   });
 }
 
+/** The cached rows of one replica. `changed` holds the entry keys that must be merged again. */
 interface RowIndex<K, V> {
   readonly changed: Set<string>;
-  readonly decided: Map<string, Decided<K, V>>;
+  readonly decided: Map<string, MergeOutcome<K, V>>;
   sorted: readonly LwwMapRow<K, V>[] | undefined;
   revision: number;
 }
@@ -590,9 +600,13 @@ function hasSameWrites<K, V>(
   writes: readonly ValidWrite<K, V>[],
   others: readonly ValidWrite<K, V>[],
 ): boolean {
-  const isSame = ({ shown, value }: ValidWrite<K, V>, other: ValidWrite<K, V> | undefined) =>
-    shown.id === other?.shown.id && shown.by === other.shown.by && value === other.value;
-  return writes.length === others.length && writes.every((one, at) => isSame(one, others[at]));
+  const isSame = ({ publicWrite, value }: ValidWrite<K, V>, other: ValidWrite<K, V> | undefined) =>
+    publicWrite.id === other?.publicWrite.id &&
+    publicWrite.by === other.publicWrite.by &&
+    value === other.value;
+  return (
+    writes.length === others.length && writes.every((write, index) => isSame(write, others[index]))
+  );
 }
 
 function invalid(

@@ -129,13 +129,13 @@ export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
   }
 
   row(replica: Replica, origin: NodeId, key: K): HeardRow<K, V> | undefined {
-    return this.heard(replica.get(origin, this.entryKey(key)));
+    return this.toHeardRow(replica.get(origin, this.entryKey(key)));
   }
 
   rowsIn(state: OriginState | undefined): HeardRow<K, V>[] {
     const rows: HeardRow<K, V>[] = [];
     for (const key of state?.keys.of(this.name) ?? []) {
-      const row = this.heard(state?.held.get(key));
+      const row = this.toHeardRow(state?.held.get(key));
       if (row !== undefined) rows.push(row);
     }
     return rows;
@@ -188,6 +188,7 @@ export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
     return this.passes(this.declaration.isSavedSeldom, entry);
   }
 
+  /** Applies the declaration's `afterRestart` to an encoded value. */
   carryOver(encoded: Uint8Array): Uint8Array | undefined {
     const { record, afterRestart } = this.declaration;
     if (afterRestart === undefined) return encoded;
@@ -196,6 +197,7 @@ export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
     return value === undefined ? undefined : record.encode(value);
   }
 
+  /** Applies the declaration's `aged` to an encoded value. */
   aged(encoded: Uint8Array, ageMs: Millis): Uint8Array {
     const { record, aged } = this.declaration;
     if (aged === undefined) return encoded;
@@ -203,7 +205,7 @@ export class SingleWriterTable<K, V> extends KeyedTable<K> implements Table {
     return stored.ok ? record.encode(aged(stored.value, Math.floor(ageMs))) : encoded;
   }
 
-  private heard(held: HeldEntry | undefined): HeardRow<K, V> | undefined {
+  private toHeardRow(held: HeldEntry | undefined): HeardRow<K, V> | undefined {
     const row = held && this.decodeOnce(held.entry);
     return (
       row && {

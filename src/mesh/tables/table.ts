@@ -62,6 +62,10 @@ export interface Table {
     | undefined;
 }
 
+/**
+ * Why a write failed. "too-many" means that it exceeds this Pi's quota, "clone" that another Pi is
+ * using this Pi's identity, and "forgotten" that this Pi was removed from the office.
+ */
 export type WriteFailure = StoreFailure | "too-many" | "clone" | "forgotten";
 
 /** The parts of a `NodeContext` that writing to a table needs. */

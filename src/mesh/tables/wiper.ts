@@ -10,7 +10,8 @@ const PAUSE_MS = 1_000;
 
 /** Wipes this Pi's database files when a private value of an LWW map is replaced or deleted. */
 export class Wiper implements Service {
-  private stored: ReadonlySet<string> = new Set();
+  /** The private values at the last poll, as "KEY VALUE". A wipe is due when one disappears. */
+  private previousValues: ReadonlySet<string> = new Set();
   private isDue = false;
   private isPausing = false;
   private cancelErasure: (() => void) | undefined;
@@ -22,7 +23,9 @@ export class Wiper implements Service {
 
   start(): void {
     const { mesh, replica } = this.context;
-    // The previous process may have exited before it could wipe the files.
+
+    // `seen` lists the writes that a write has replaced. If there are any, we wipe now, because the
+    // previous process may have exited before it could do so.
     if (this.table.privateWrites(replica).some(({ seen }) => seen.length > 0)) mesh.erase("file");
     this.poll();
     mesh.onEntries((entries) => {
@@ -42,15 +45,17 @@ export class Wiper implements Service {
 
     const values = this.table
       .privateWrites(this.context.replica)
-      .flatMap(({ key, value }) => (value === undefined ? [] : `${key} ${value}`));
+      .filter(({ value }) => value !== undefined)
+      .map(({ key, value }) => `${key} ${value}`);
     const current = new Set(values);
-    this.isDue ||= [...this.stored].some((one) => !current.has(one));
-    this.stored = current;
+    this.isDue ||= [...this.previousValues].some((value) => !current.has(value));
+    this.previousValues = current;
     if (!this.isPausing) this.wipe();
   }
 
   /** Wipes the files if a wipe is due. We can ignore failures, because the mesh retries them. */
   private wipe(): void {
+    // Every wipe starts a pause. The pause ends when the timer finds that no further wipe is due.
     this.isPausing = this.isDue;
     if (!this.isDue) return;
     this.isDue = false;

@@ -86,14 +86,16 @@ export async function enterOffice(
       }
 
       // Someone may run the installer or `watercooler join` while we are searching.
-      const hasNews = () => {
+      const haveFilesChanged = () => {
         const now = readMembership(dataDir);
         return !now.ok || now.value !== undefined || readIfThere(path) !== joinFileText;
       };
 
+      // The first word is a join code, or "new" to create an office without searching for one.
       const [word = "", host] = (joinFileText ?? "").trim().split(/\s+/);
       const intent = word === "" || word === "new" ? ok(undefined) : readJoinIntent(word, host);
-      const found = word === "new" ? "none" : await search(entering, intent, { ...ports, hasNews });
+      const found =
+        word === "new" ? "none" : await search(entering, intent, { ...ports, haveFilesChanged });
       if (found === "none") makeOffice(entering, ports.log);
       else if (found !== undefined) saveMembership(dataDir, found, ports.log);
     }
@@ -110,7 +112,7 @@ export async function enterOffice(
 async function search(
   entering: Entering,
   intent: Result<JoinIntent | undefined>,
-  ports: EnterPorts & { hasNews(): boolean },
+  ports: EnterPorts & { haveFilesChanged(): boolean },
 ): Promise<Membership | "none" | undefined> {
   const { mesh, isInstalled, isAdHoc } = entering.config;
   const { clock, log, signal } = ports;
@@ -125,18 +127,24 @@ async function search(
   const startedMs = clock.monotonicMs();
   let lastMessage = { text: "", ms: 0 };
   try {
-    while (!signal.aborted && !ports.hasNews() && seeker.membership === undefined) {
+    while (!signal.aborted && !ports.haveFilesChanged() && seeker.membership === undefined) {
       seeker.poll();
       const nowMs = clock.monotonicMs();
       const { network, sinceMs } = watch?.state() ?? { network: "old", sinceMs: Infinity };
-      const patienceMs =
+
+      // `isAdHoc` means that someone is only trying Watercooler. `sinceMs` is the time since the
+      // network last changed, so the wait starts again after every change.
+      const waitMsMax =
         isAdHoc && !seeker.hasHints ? TRIAL_LOOK_AROUND_MS : LOOK_AROUND_MS[network];
       const isAlone = !hasCode && seeker.seen === undefined;
-      if (isAlone && Math.min(nowMs - startedMs, sinceMs) > patienceMs) {
-        const silent = otherPeers(mesh).join(", ");
+      if (isAlone && Math.min(nowMs - startedMs, sinceMs) > waitMsMax) {
+        const unansweredPeers = otherPeers(mesh).join(", ");
         const fix = "Check the address, and make sure that the Pi at that address is running.";
-        if (silent !== "")
-          log.write("warn", `There was no response from ${silent} (in mesh.peers). ${fix}`);
+        if (unansweredPeers !== "")
+          log.write(
+            "warn",
+            `There was no response from ${unansweredPeers} (in mesh.peers). ${fix}`,
+          );
         return "none";
       }
 
@@ -211,8 +219,8 @@ export async function askToJoin(
       seeker.poll();
       if (refusal === undefined) continue;
       refusedMs ??= clock.monotonicMs();
-      const patienceMs = refusal.isUnknown ? UNKNOWN_MS : REFUSED_MS;
-      if (clock.monotonicMs() - refusedMs > patienceMs) return err(refusal.text);
+      const waitMsMax = refusal.isUnknown ? UNKNOWN_MS : REFUSED_MS;
+      if (clock.monotonicMs() - refusedMs > waitMsMax) return err(refusal.text);
     }
 
     return err(`Couldn't join the office. ${seeker.problem ?? NONE_FOUND}`);

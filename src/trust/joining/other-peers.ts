@@ -7,6 +7,7 @@ import type { Config } from "#config/config";
 
 /** Returns the addresses in `mesh.peers` except this node's own, so all Pis can share one list. */
 export function otherPeers({ peers, listen }: Config["mesh"]): readonly Address[] {
+  // `listen` ends with the port, as in `0.0.0.0:7946`.
   const ownPort = /\d+$/.exec(listen)?.[0];
   const interfaces = machineAddresses();
   const ownHosts = [
@@ -16,6 +17,9 @@ export function otherPeers({ peers, listen }: Config["mesh"]): readonly Address[
   return peers.flatMap((text) => {
     const { host = "", port } = splitAddress(text) ?? {};
     const isOwn = String(port) === ownPort && ownHosts.includes(host.toLowerCase());
-    return (isOwn ? undefined : parseAddress(text)) ?? [];
+    if (isOwn) return [];
+
+    const address = parseAddress(text);
+    return address === undefined ? [] : [address];
   });
 }

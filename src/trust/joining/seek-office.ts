@@ -1,5 +1,7 @@
 // The new Pi's side of the join protocol. It discovers possible members, sends each a permit, and
 // verifies the credential that comes back. `enter-office.ts` decides how long to keep trying.
+//
+// A permit is a request that is signed with the join code. A credential is proof of membership.
 
 import { toHex } from "#base/bytes/bytes";
 import { type Address, addressOf, type NodeId, parseAddress, splitListen } from "#base/id";
@@ -62,11 +64,12 @@ export function readJoinIntent(text: string, host: string | undefined): Result<J
   const code = decodeJoinCode(text);
   if (!code.ok) return code;
 
-  const address =
-    host === undefined
-      ? undefined
-      : (parseAddress(host) ?? parseAddress(addressOf(host.replace(/^\[|\]$/g, ""), MESH_PORT)));
-  if (host === undefined || address !== undefined) return ok({ code: code.value, address });
+  if (host === undefined) return ok({ code: code.value, address: undefined });
+
+  // Removes the brackets from an IPv6 address such as `[fd00::1]`.
+  const bareHost = host.replace(/^\[|\]$/g, "");
+  const address = parseAddress(host) ?? parseAddress(addressOf(bareHost, MESH_PORT));
+  if (address !== undefined) return ok({ code: code.value, address });
   return err(`"${host}" is not a valid address. Use HOST or HOST:PORT.`);
 }
 
@@ -170,6 +173,8 @@ export class OfficeSeeker {
 
     const given = this.intent?.address;
     if (given === undefined || given === address) {
+      // If the Pi has answered, we assume that it is busy. A credential or a refusal in its answer
+      // is recorded below, and takes precedence over `problem`.
       const busy = `The Pi at ${address} can't accept a new Pi right now. Try again in a minute.`;
       this.problem = answered.ok ? busy : answered.error.text;
     }

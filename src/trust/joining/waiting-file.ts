@@ -25,6 +25,7 @@ export function endWaiting(dataDir: string): void {
 
 /** Returns the status of a Pi that is waiting to join. Undefined if none is, or it's unreadable. */
 export function waitingLine(dataDir: string): string | undefined {
+  // The file's text is, for example, "812 Looking for an office on this network".
   const [, pid, line] = /^([1-9]\d*) (.+)$/s.exec(textOrEmpty(join(dataDir, WAITING_FILE))) ?? [];
   try {
     // A killed process leaves its file behind. Signal 0 only tests whether the process exists.

@@ -48,6 +48,8 @@ export async function mintCertificates(
   mintScript: string,
 ): Promise<void> {
   const keys = nodes.map(({ identity }) => identity.privateKeyPem).join("");
+
+  // The script prints the certificates in the order of the keys. Each starts with "-----BEGIN".
   const minted = (await mint(keys, mintScript)).split(/(?=-----BEGIN)/);
   for (const [index, { dataDir }] of nodes.entries()) {
     writeSecret(join(dataDir, CERTIFICATE_FILE), minted[index] ?? "");

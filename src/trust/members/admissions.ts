@@ -1,5 +1,7 @@
 // Decides whether to admit a new Pi. Any member can do this on its own, by checking the Pi's permit
 // against the replicated join codes, and then signing a credential for it.
+//
+// The permit is the Pi's request, signed with a join code. The credential proves its membership.
 
 import type { NodeId } from "#base/id";
 import { err, ok, type Result } from "#base/result";
@@ -42,7 +44,8 @@ export class Admissions {
     const state = decideCodeState(context, code, users.size);
     if (state !== "open") return err(state);
 
-    // If this Pi is ever removed, all the Pis that it admitted must fit into the removal.
+    // If this Pi is ever removed, the record of its removal must list all the Pis that it admitted.
+    // That list has room for STAYING_MAX Pis, so we admit no more than that.
     const admissions = admittedTable.rows(replica).filter(({ key }) => key.node !== node);
     if (admissions.filter(({ key }) => key.admitter === self).length >= STAYING_MAX) {
       return err("busy");
@@ -53,8 +56,10 @@ export class Admissions {
       ...[...replica.origins()].map(({ origin }) => origin),
       ...replica.retiredNodes(),
     ]);
+    // The rank records the order in which Pis joined, so the new Pi comes after all known ones.
+    const rank = known.size + 1;
     const admitter = { office: mesh.id, signer, credential: identity.credential };
-    const credential = issueCredential(admitter, node, permit.names, known.size + 1);
+    const credential = issueCredential(admitter, node, permit.names, rank);
     if (credential === undefined || !mesh.admits(node, credential)) return err("busy");
 
     const recorded = admittedTable.set(context, { node, admitter: self }, { code: code.key });

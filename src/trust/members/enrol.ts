@@ -8,6 +8,9 @@ import { readMembership, writeMembership } from "./membership-file.ts";
  * Makes a data folder a member of an office, by signing its admission directly with the office's
  * private key. A folder that already has a membership is left unchanged. Returns the Pi's identity.
  * Throws if the folder can't be read or written.
+ *
+ * @param names The Pi's name, followed by its rooms.
+ * @param rank The Pi's position in the order of joining.
  */
 export function enrol(
   dataDir: string,

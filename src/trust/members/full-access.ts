@@ -1,8 +1,9 @@
 // The list of everything that has full access to the office. Administrators review it when they
 // remove a person or a Pi, and after a password change.
 //
-// A removal only marks items, and never filters them. Somebody with full access can act under
-// another name or through another Pi, so an item's origin doesn't prove that it is harmless.
+// If the query names a person or a Pi to remove, each item says what that removal would do to it.
+// Unrelated items are still listed. Somebody with full access can act under another name or through
+// another Pi, so an item's origin doesn't prove that it is harmless.
 
 import * as v from "valibot";
 import { type NodeId, shortId } from "#base/id";
@@ -46,6 +47,7 @@ const removalQuery = v.strictObject({
 });
 type Removal = v.InferOutput<typeof removalQuery>;
 
+/** Whoever gave the access, by creating an item or by choosing a password. */
 type Grantor = Pick<Creation, "name" | "administrator" | "token">;
 
 /** One way into the office. */
@@ -73,28 +75,34 @@ export const fullAccessOperation: Operation = operation({
     const pi = query.node && findNode(query.node, use(nodesFeature));
     const removal = pi ? { ...query, node: pi.id } : query;
 
-    return [collectAdministrators, collectSessions, collectTokens, collectCodes, collectPis]
-      .flatMap((collect) => collect(context))
-      .sort((left, right) => (right.sinceMs ?? 0) - (left.sinceMs ?? 0))
-      .map(
-        (grant): FullAccessDocument => ({
-          ...grant.fields,
-          created_at: grant.sinceMs === undefined ? null : instant(grant.sinceMs),
-          ...(grant.created && describeOrigin(replica, grant.created)),
-          is_in_use: inUse.includes(grant.fields.id),
-          on_removal: predictEffect(grant, removal),
-        }),
-      )
-      .filter(({ role = "admin", on_removal }) => role === "admin" || on_removal !== "stays");
+    return (
+      [collectAdministrators, collectSessions, collectTokens, collectCodes, collectPis]
+        .flatMap((collect) => collect(context))
+        .sort((left, right) => (right.sinceMs ?? 0) - (left.sinceMs ?? 0))
+        .map(
+          (grant): FullAccessDocument => ({
+            ...grant.fields,
+            created_at: grant.sinceMs === undefined ? null : instant(grant.sinceMs),
+            ...(grant.created && describeOrigin(replica, grant.created)),
+            is_in_use: inUse.includes(grant.fields.id),
+            on_removal: predictEffect(grant, removal),
+          }),
+        )
+        // Only tokens have a role. One without full access is only listed if the removal affects
+        // it.
+        .filter(({ role = "admin", on_removal }) => role === "admin" || on_removal !== "stays")
+    );
   },
 });
 
+/** Returns what the removal of an administrator or a Pi would do to a grant. */
 function predictEffect(
   { fields: { kind, id }, created, owner, sponsor }: Grant,
   removal: Removal,
 ): FullAccessDocument["on_removal"] {
-  const isRemoved = (one: string | undefined) =>
-    one !== undefined && (one === removal.administrator || one === removal.node);
+  const isRemoved = (candidateId: string | undefined) =>
+    candidateId !== undefined &&
+    (candidateId === removal.administrator || candidateId === removal.node);
 
   if (isRemoved(id) || isRemoved(owner)) return "ends";
   if (kind === "join-code" && removal.lost === "yes") return "ends";

@@ -6,9 +6,11 @@ import { type Address, keyOfNodeId, type NodeId, nodeIdOfKey } from "#base/id";
 import { err, ok, type Result } from "#base/result";
 import type { ConnectionFailure, PeerHello } from "#mesh/connections/port";
 import { addresses, WIRE_VERSION, WIRE_VERSION_MIN } from "#mesh/protocol/overlay/codec";
+import { ADDRESSES_MAX } from "#mesh/protocol/overlay/parameters";
 import { CREDENTIAL_BYTES_MAX } from "#mesh/protocol/replica/incarnation-start";
 import type { Mesh } from "./membership.ts";
 
+/** Each field's first argument is its number on the wire. The others limit its value or length. */
 const hello = record({
   versionMin: uint(1, 255),
   versionMax: uint(2, 255),
@@ -20,6 +22,7 @@ const hello = record({
 
 export interface OwnHello {
   readonly mesh: Pick<Mesh, "id">;
+  /** A random ID that is generated each time the process starts. */
   readonly boot: string;
   readonly credential: Uint8Array;
   readonly addresses: readonly Address[];
@@ -33,7 +36,7 @@ export function encodeHello(sender: OwnHello): Uint8Array {
     versionMax: sender.version ?? WIRE_VERSION,
     mesh: keyOfNodeId(sender.mesh.id) ?? new Uint8Array(32),
     boot: sender.boot,
-    addresses: sender.addresses.slice(0, 8),
+    addresses: sender.addresses.slice(0, ADDRESSES_MAX),
     credential: sender.credential,
   });
 }

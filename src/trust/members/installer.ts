@@ -7,6 +7,7 @@ import { isTailnetHost } from "#base/network/private-networks";
 import type { PackageFile } from "./kept-package.ts";
 import { type InstallerDocument, installerSchema } from "./schemas.ts";
 
+/** Matches URLs such as `http://127.0.0.1` and `http://[::1]`. */
 const LOOPBACK = /\/\/(?:127\.|\[::1\])/;
 
 interface InstallerFacts {
@@ -24,6 +25,8 @@ interface InstallerFacts {
 /** Returns the download sources. A source is null if it's missing or unsafe in a shell command. */
 export function installerDocument(facts: InstallerFacts): InstallerDocument {
   const { entries } = installerSchema;
+
+  // The source file has a line such as `URIs: https://example.com/releases`.
   const release = /^URIs: (\S+)$/m.exec(facts.aptSource)?.[1];
   const { name, sha256 } = facts.file ?? {};
   const file = { name, sha256, origin: originFor(facts) };
@@ -42,6 +45,9 @@ export function installerDocument(facts: InstallerFacts): InstallerDocument {
  */
 function originFor({ urls, host }: InstallerFacts): string | undefined {
   const external = urls.filter((url) => !LOOPBACK.test(url));
+
+  // Prefer the address that the administrator used, then a Tailscale address if they came through
+  // Tailscale, and then one that isn't IPv6 (which has brackets).
   return (
     external.find((url) => url.endsWith(`//${host}`)) ??
     external.find((url) => isInTailnet(`http://${host}`) && isInTailnet(url)) ??

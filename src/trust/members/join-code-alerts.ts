@@ -35,9 +35,13 @@ export function reportNewCodes(context: FeatureContext): readonly Problem[] {
 
 /** Whether a code was created while a single administrator was setting up the office. */
 function isSetup(replica: Replica, { wallMs }: Creation): boolean {
-  const [first, second] = administratorTable
+  const [firstAccountMs, secondAccountMs] = administratorTable
     .rows(replica)
     .map(({ value }) => value.created.wallMs)
     .filter((createdMs) => createdMs < wallMs);
-  return first !== undefined && second === undefined && wallMs - first < SETUP_MS;
+  return (
+    firstAccountMs !== undefined &&
+    secondAccountMs === undefined &&
+    wallMs - firstAccountMs < SETUP_MS
+  );
 }

@@ -11,6 +11,7 @@ export const SECRET_BYTES = 16;
 /** This is long enough that no one can find another office key with the same prefix. */
 const TAG_BYTES = 8;
 const CHECK_BYTES = 1;
+const CHECK_BITS = 8;
 /** Pads a code to the 32 bytes of a private key. */
 const SEED_END = utf8("joincode");
 
@@ -37,7 +38,7 @@ export function seedOf({ secret, officeTag }: JoinCode): Uint8Array {
 /** Encodes a code as eight groups of five characters. */
 export function encodeJoinCode({ secret, officeTag }: JoinCode): string {
   const content = concatBytes([secret, officeTag]);
-  return crockford(concatBytes([content, checksum(content, 8)]));
+  return crockford(concatBytes([content, checksum(content, CHECK_BITS)]));
 }
 
 /** Parses a code as someone typed it. On failure, returns a one-line message for that person. */
@@ -48,7 +49,7 @@ export function decodeJoinCode(text: string): Result<JoinCode> {
   }
 
   const content = bytes.value.subarray(0, SECRET_BYTES + TAG_BYTES);
-  if (!equalBytes(checksum(content, 8), bytes.value.subarray(content.length))) {
+  if (!equalBytes(checksum(content, CHECK_BITS), bytes.value.subarray(content.length))) {
     return err("The join code contains a typo. Check it and try again.");
   }
   return ok({ secret: content.slice(0, SECRET_BYTES), officeTag: content.slice(SECRET_BYTES) });

@@ -41,6 +41,7 @@ interface Member {
   /** The name and the room are null if the Pi has never started. */
   readonly name: string | null;
   readonly room: string | null;
+  /** The Pi through which this Pi joined the office, if it is known. */
   readonly admitter: NodeId | undefined;
 }
 
@@ -154,6 +155,7 @@ export function membersOf(context: FeatureContext): Member[] {
     if (isKnown && replica.isAdmissionValid(admitter, node)) admitters.set(node, admitter);
   }
   for (const { origin } of replica.origins()) {
+    // A chain of admissions ends with the Pi itself, so its admitter is the last but one.
     admitters.set(origin, joinedAs(origin)?.chain?.at(-2));
   }
   for (const node of replica.retiredNodes()) admitters.delete(node);

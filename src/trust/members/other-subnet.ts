@@ -29,16 +29,17 @@ export function otherSubnetNotice(context: FeatureContext): readonly Problem[] {
   const recent = admittedTable.rows(replica).filter(({ wallMs }) => nowMs - wallMs < NOTICE_MS);
   if (visitors === "none" || recent.length === 0) return [];
 
-  const present = subnetTable.rows(replica).filter(({ value }) => value.role !== "left");
-  const subnetsOf = (pi: NodeId) => present.flatMap((row) => (row.origin === pi ? row.key : []));
+  const currentSubnets = subnetTable.rows(replica).filter(({ value }) => value.role !== "left");
+  const subnetsOf = (pi: NodeId) =>
+    currentSubnets.filter((row) => row.origin === pi).map((row) => row.key);
 
   for (const { key } of recent) {
-    const joined = subnetsOf(key.node);
-    const known = subnetsOf(key.admitter);
-    if (joined.length === 0 || known.length === 0) continue;
-    if (joined.some((subnet) => known.includes(subnet))) continue;
+    const newPiSubnets = subnetsOf(key.node);
+    const admitterSubnets = subnetsOf(key.admitter);
+    if (newPiSubnets.length === 0 || admitterSubnets.length === 0) continue;
+    if (newPiSubnets.some((subnet) => admitterSubnets.includes(subnet))) continue;
 
-    const missing = [...known, ...joined].filter(
+    const missing = [...admitterSubnets, ...newPiSubnets].filter(
       (subnet) => !networks.some((network) => isPartOf(subnet, network)),
     );
     if (missing.length === 0) continue;

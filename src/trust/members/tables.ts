@@ -18,7 +18,10 @@ import { usesField } from "./schemas.ts";
  * would not fit into its entry. These characters hold 70 bits of the member's key.
  */
 const ID_SUFFIX_LENGTH = 12;
-/** The number of suffixes that fit into one value, even with the longest name. */
+/**
+ * How many Pis a removal can list as staying members after the Pi that admitted them is removed.
+ * This many ID suffixes fit into one value, even with the longest name.
+ */
 export const STAYING_MAX = 240;
 
 const codeKey = textKey((id) => ID_PATTERN.test(id));

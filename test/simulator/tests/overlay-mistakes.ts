@@ -54,25 +54,25 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "an urgent NEIGHBOR is refused",
     file: "protocol/overlay/hyparview.ts",
-    from: 'priority === "high" ? "forced" : "free"',
-    to: 'priority === "high" ? "free" : "free"',
+    from: 'priority === "high" ? "rate-limited" : "never"',
+    to: 'priority === "high" ? "never" : "never"',
   },
   {
     name: "an ordinary NEIGHBOR evicts somebody",
     file: "protocol/overlay/hyparview.ts",
-    from: 'priority === "high" ? "forced" : "free"',
-    to: 'priority === "high" ? "forced" : "forced"',
+    from: 'priority === "high" ? "rate-limited" : "never"',
+    to: 'priority === "high" ? "rate-limited" : "rate-limited"',
   },
   {
     name: "a node without neighbours asks with low priority",
     file: "protocol/overlay/hyparview.ts",
-    from: 'priority: isIsolated ? "high" : "low"',
+    from: 'priority: isUrgent ? "high" : "low"',
     to: 'priority: "low"',
   },
   {
     name: "every NEIGHBOR has high priority",
     file: "protocol/overlay/hyparview.ts",
-    from: 'priority: isIsolated ? "high" : "low"',
+    from: 'priority: isUrgent ? "high" : "low"',
     to: 'priority: "high"',
   },
   {
@@ -109,7 +109,7 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
     name: "others can force any number of evictions",
     scenario: "many-joins-at-once",
     file: "protocol/overlay/hyparview.ts",
-    from: '    if (means === "forced" && !this.forcedEvictions.take(1, nowMs)) return false;',
+    from: '    if (eviction === "rate-limited" && !this.forcedEvictions.take(1, nowMs)) return false;',
     to: "",
   },
   {
@@ -151,8 +151,8 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "one-sided views are not repaired",
     file: "protocol/overlay/hyparview.ts",
-    from: '      if (!this.makeRoomFor(peer.id, "free", nowMs)) return this.disconnect(peer, nowMs);',
-    to: '      if (!this.makeRoomFor(peer.id, "free", nowMs)) return;',
+    from: '      if (!this.makeRoomFor(peer.id, "never", nowMs)) return this.disconnect(peer, nowMs);',
+    to: '      if (!this.makeRoomFor(peer.id, "never", nowMs)) return;',
   },
   {
     name: "no PING is sent",
@@ -333,8 +333,8 @@ export const OVERLAY_MISTAKES: readonly NamedMistake[] = [
   {
     name: "a node evicts a neighbour only to fill its view",
     file: "protocol/overlay/hyparview.ts",
-    from: 'request !== undefined && request.purpose !== "fill" ? "own" : "free"',
-    to: 'request !== undefined ? "own" : "free"',
+    from: 'request !== undefined && request.purpose !== "fill" ? "always" : "never"',
+    to: 'request !== undefined ? "always" : "never"',
   },
   {
     name: "silent neighbours stay",

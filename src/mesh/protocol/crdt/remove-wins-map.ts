@@ -9,6 +9,10 @@
 // led to it. An edit has been replaced if another write has seen it and no longer lists it. This is
 // the join of causal CRDTs in Almeida, Shoker and Baquero, "Delta state replicated data types"
 // (JPDC 111, 2018), in which an edit's identity is called its dot.
+//
+// A "register" holds one value, and two writes are "concurrent" if neither writer had seen the
+// other's write. For example, if one Pi renames a sensor while a disconnected Pi moves it to
+// another room, both changes apply. If both rename it, the later name wins and the other is "lost".
 
 import { isMapping, isSameJson, type Values, valueAt, withValue } from "#base/settings/values";
 import { compareStamps } from "#base/time/hlc";
@@ -86,6 +90,8 @@ export function changedFields(before: unknown, after: unknown): (readonly string
  * exists, and which of two concurrent creations it is. Writes that tie keep their order.
  */
 export function rankWrites<W extends RowWrite>(writes: readonly W[]): W[] {
+  // Prefer a write whose root edit (the path `[]`) hasn't been replaced, then the higher priority,
+  // and then the later root edit.
   const hasCurrentRoot = (write: W) => Number(isCurrent(editAt(write, []), writes));
   return writes.toSorted(
     (left, right) =>
@@ -111,7 +117,9 @@ export function mergeWrites(winner: RowWrite, writes: readonly RowWrite[]): RowS
 
   const edited = merging.flatMap(({ edits }) => edits.map(({ path }) => path));
   const paths = distinctPaths([...fieldsOf(winner.value), ...edited]);
-  const chosen = paths.flatMap((path) => (path.length === 0 ? [] : chooseValue(path, merging)));
+  const chosen = paths
+    .filter((path) => path.length > 0)
+    .flatMap((path) => chooseValue(path, merging));
   const applied = chosen.filter((field) => !chosen.some((other) => displaces(other, field)));
 
   let value: Values = {};
@@ -129,19 +137,21 @@ export function recordLosses(state: RowState, writes: readonly RowWrite[]): RowS
   const priority = writes[0]?.priority;
 
   for (const write of writes) {
-    const open = write.edits.filter(
+    const unlisted = write.edits.filter(
       (edit) => isCurrent(edit, writes) && !edits.some((known) => isSameEdit(known, edit)),
     );
     // If a whole row has lost, its value already includes the edits of its fields.
-    const hasLostRow = open.some(({ path, lost }) => path.length === 0 && lost === undefined);
+    const hasLostRow = unlisted.some(({ path, lost }) => path.length === 0 && lost === undefined);
 
-    for (const edit of open) {
+    for (const edit of unlisted) {
       if (hasLostRow && edit.path.length > 0 && edit.lost === undefined) continue;
 
       const value = valueAt(write.value, edit.path);
       // A value that marks its row as deleted can still have fields, but they aren't in effect.
       const isComparable = write.priority === priority || edit.path.length === 0;
       const inEffect = isComparable ? valueAt(state.value, edit.path) : undefined;
+
+      // An edit hasn't lost if the merged row has the same value anyway.
       if (edit.lost === undefined && isSameJson(value, inEffect)) continue;
 
       edits.push({ ...edit, lost: edit.lost ?? { value } });
@@ -163,6 +173,7 @@ function chooseValue(path: readonly string[], writes: readonly RowWrite[]): Cand
     edit: editAt(write, path),
   }));
 
+  // Prefer an edit that hasn't been replaced, then a removal of the field, and then the later edit.
   const isUnreplaced = ({ edit }: Candidate) => Number(isCurrent(edit, writes));
   const isRemoval = ({ edit, value }: Candidate) =>
     Number(edit !== undefined && value === undefined);
@@ -179,7 +190,8 @@ function chooseValue(path: readonly string[], writes: readonly RowWrite[]): Cand
 function displaces(field: Candidate, other: Candidate): boolean {
   if (field.value === undefined || other.value === undefined) return false;
 
-  const overlaps = field.path.every((name, at) => name === (other.path[at] ?? name));
+  // Two paths overlap if one starts with the other, as `["offsets"]` and `["offsets", "co2"]` do.
+  const overlaps = field.path.every((name, depth) => name === (other.path[depth] ?? name));
   return overlaps && compareEdits(field.edit, other.edit) > 0;
 }
 
@@ -200,9 +212,8 @@ function isSameEdit(left: Edit, right: Edit): boolean {
 
 /** Orders edits by their hybrid logical clock timestamps. A missing edit is the earliest. */
 function compareEdits(left: Edit | undefined, right: Edit | undefined): number {
-  if (left === undefined || right === undefined) {
-    return Number(left !== undefined) - Number(right !== undefined);
-  }
+  if (left === undefined) return right === undefined ? 0 : -1;
+  if (right === undefined) return 1;
 
   return (
     compareStamps(left.stamp, right.stamp) ||
@@ -211,6 +222,9 @@ function compareEdits(left: Edit | undefined, right: Edit | undefined): number {
   );
 }
 
+/**
+ * Lists the paths of all fields. For `{ a: 1, b: { c: 2 } }`, these are `["a"]` and `["b", "c"]`.
+ */
 function fieldsOf(value: unknown, path: readonly string[] = []): (readonly string[])[] {
   if (!isMapping(value)) return value === undefined ? [] : [path];
   return Object.entries(value).flatMap(([name, inner]) => fieldsOf(inner, [...path, name]));

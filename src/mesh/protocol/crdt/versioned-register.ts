@@ -1,6 +1,9 @@
 // Works out which writes to a key have been replaced, and which are concurrent. Each key of an LWW
 // map (`tables/lww-map.ts`) is such a register. Clocks can't be trusted, so every write lists the
 // writes that its author had seen. Two writes are concurrent if neither had seen the other.
+//
+// A write's `origin` is the node that made it, and its `stamp` is its timestamp. When a node is
+// removed, other nodes store "copies" of its writes, so that the values aren't lost.
 
 import { bytes, many, nested, type RecordOf, record, uint } from "#base/bytes/tlv";
 import { keyOfNodeId, type NodeId } from "#base/id";
@@ -72,11 +75,15 @@ export function replacing(writes: readonly Replacing<unknown>[]): {
   readonly below: number;
 } {
   const known = seenBy(writes);
-  const rest = known.slice(SEEN_COUNT_MAX);
+  const overflow = known.slice(SEEN_COUNT_MAX);
   return {
     version: Math.min(VERSION_MAX, Math.max(0, ...known.map(({ version }) => version)) + 1),
     seen: known.slice(0, SEEN_COUNT_MAX),
-    below: Math.max(0, ...rest.map(({ version }) => version), ...writes.map(({ below }) => below)),
+    below: Math.max(
+      0,
+      ...overflow.map(({ version }) => version),
+      ...writes.map(({ below }) => below),
+    ),
   };
 }
 
@@ -107,17 +114,23 @@ export function hasSeenVersion(later: Replacing<unknown>, { origin, version }: W
   return version <= later.below || seenOf(later, origin).some((seen) => seen.version >= version);
 }
 
+/** Whether `later` lists exactly the write `earlier` as replaced. */
 function hasSeen(later: Replacing<unknown>, earlier: Replacing<unknown>): boolean {
-  return seenOf(later, earlier.origin).some((one) => isExactly(one, earlier));
+  return seenOf(later, earlier.origin).some((seenWrite) => isExactly(seenWrite, earlier));
 }
 
+/**
+ * Whether `later` replaces `earlier` indirectly, because it lists a newer write by the same origin,
+ * or because its `below` covers the version.
+ */
 function outdates(later: Replacing<unknown>, earlier: Replacing<unknown>): boolean {
   // The timestamp must be later too, because a node that has lost its data reuses versions. For a
   // copy, the version is enough, because the node that made the copy may have missed the last
   // writes of the removed origin.
   const isOutdated = seenOf(later, earlier.origin).some(
-    (one) =>
-      one.version > earlier.version && (earlier.isCopy || compareStamps(one, earlier.stamp) > 0),
+    (seenWrite) =>
+      seenWrite.version > earlier.version &&
+      (earlier.isCopy || compareStamps(seenWrite, earlier.stamp) > 0),
   );
   const isBelow = earlier.version <= later.below && earlier.version < later.version;
   // Version numbers alone never let `later` replace a write that had already seen it.
@@ -126,7 +139,7 @@ function outdates(later: Replacing<unknown>, earlier: Replacing<unknown>): boole
 
 function seenOf({ seen }: Replacing<unknown>, origin: NodeId): readonly SeenWrite[] {
   const key = String(keyOfNodeId(origin));
-  return seen.filter((one) => String(one.origin) === key);
+  return seen.filter((seenWrite) => String(seenWrite.origin) === key);
 }
 
 function isExactly(
@@ -143,17 +156,25 @@ function isExactly(
  * stay on the list.
  */
 function seenBy(writes: readonly Replacing<unknown>[]): readonly SeenWrite[] {
-  const present: SeenWrite[] = writes.flatMap((write, at) => {
+  const present: SeenWrite[] = writes.flatMap((write, index) => {
     const origin = keyOfNodeId(write.origin);
-    const isFirst = writes.findIndex((one) => isSameWrite(one, write)) === at;
+    const isFirst = writes.findIndex((other) => isSameWrite(other, write)) === index;
     return origin && isFirst ? [{ ...write.stamp, origin, version: write.version }] : [];
   });
-  const newest = new Map<string, SeenWrite>(present.map((one) => [String(one.origin), one]));
-  for (const one of writes.flatMap(({ seen }) => seen)) {
-    const name = String(one.origin);
-    if (one.version > (newest.get(name)?.version ?? 0)) newest.set(name, one);
+
+  // Of the writes that only appear in `seen` lists, we need just the newest of each origin.
+  const newestByOrigin = new Map<string, SeenWrite>(
+    present.map((seenWrite) => [String(seenWrite.origin), seenWrite]),
+  );
+  for (const seenWrite of writes.flatMap(({ seen }) => seen)) {
+    const name = String(seenWrite.origin);
+    if (seenWrite.version > (newestByOrigin.get(name)?.version ?? 0))
+      newestByOrigin.set(name, seenWrite);
   }
-  const missing = [...newest.values()].filter((one) => !present.includes(one));
+
+  const onlyListed = [...newestByOrigin.values()].filter(
+    (seenWrite) => !present.includes(seenWrite),
+  );
   const newestFirst = (left: SeenWrite, right: SeenWrite) => right.version - left.version;
-  return [...present.sort(newestFirst), ...missing.sort(newestFirst)];
+  return [...present.sort(newestFirst), ...onlyListed.sort(newestFirst)];
 }

@@ -1,6 +1,9 @@
 // Anti-entropy is the mesh's safety net. A broadcast can miss a node, for example while the node is
 // offline, so neighbours regularly compare their replicas and exchange what is missing. This file
 // decides when and with whom. `../replica/sync.ts` computes what to send.
+//
+// A large answer is called a transfer. It is requested in parts of about `syncBytesMax` bytes, and
+// each part consists of DELTA messages. If several peers have entries for us, they take turns.
 
 import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -35,6 +38,7 @@ const TURN_MS = 2_000;
  */
 const RECHECK_MS = 400;
 
+/** "one-way" only fetches entries. With "both-ways", the peer may also request entries from us. */
 type Exchange = "both-ways" | "one-way";
 type Delta = Extract<Message, { type: "delta" }>;
 
@@ -45,6 +49,7 @@ interface Backlog {
   hasMore: boolean;
 }
 
+/** An extra comparison with a peer. It is remembered afterwards, to compute the next backoff. */
 interface Recheck {
   readonly atMs: Millis;
   readonly pauseMs: Millis;
@@ -79,7 +84,7 @@ export class AntiEntropy {
   private deadlineMs: Millis = 0;
   private readonly backlogs = new Map<NodeId, Backlog>();
   /** The peers whose last vector showed entries that this node wrote but has lost. */
-  private readonly holdingOwn = new Set<NodeId>();
+  private readonly peersWithOurLostEntries = new Set<NodeId>();
   private readonly rechecks = new Map<NodeId, Recheck>();
 
   constructor(
@@ -92,6 +97,7 @@ export class AntiEntropy {
   }
 
   wakeAtMs(): Millis {
+    // The regular comparison may run late, so that it can share the maintenance timer's wake-up.
     let atMs = this.syncAtMs + this.parameters.maintenanceMs;
     if (this.waiting.size > 0) atMs = Math.min(atMs, this.nextRequestMs());
     for (const recheck of this.rechecks.values()) {
@@ -108,6 +114,7 @@ export class AntiEntropy {
       recheck.isPlanned = false;
       effects.push(...this.compare(peer));
     }
+
     if (nowMs < this.syncAtMs) return effects;
     this.syncAtMs = nowMs + jittered(this.random, this.parameters.syncMs, 0.3);
     const peer = pick(this.random, neighbours);
@@ -130,6 +137,7 @@ export class AntiEntropy {
     return this.request(peer, "both-ways", nowMs);
   }
 
+  /** Sends the entries that a peer's vector lacks. With "both-ways", also requests what we lack. */
   onVector(
     peer: NodeId,
     rows: readonly VectorRow[],
@@ -138,16 +146,16 @@ export class AntiEntropy {
   ): readonly OverlayEffect[] {
     const theirs = new Map(rows.map((row) => [row.origin, row]));
     const { deltas, rest } = deltasFor(this.replica, theirs, this.parameters.syncBytesMax);
-    const effects: OverlayEffect[] = deltas.map((delta, at) => {
-      const last = at === deltas.length - 1;
+    const effects: OverlayEffect[] = deltas.map((delta, index) => {
+      const last = index === deltas.length - 1;
       const message = { type: "delta", ...delta, rest: last ? rest : "none" } as const;
       return { type: "send", to: peer, message };
     });
 
-    if (this.lacksOwn(theirs.get(this.self))) this.holdingOwn.add(peer);
-    else this.holdingOwn.delete(peer);
+    if (this.lacksOwn(theirs.get(this.self))) this.peersWithOurLostEntries.add(peer);
+    else this.peersWithOurLostEntries.delete(peer);
 
-    if (exchange === "both-ways" && this.holdingOwn.has(peer)) {
+    if (exchange === "both-ways" && this.peersWithOurLostEntries.has(peer)) {
       // Skip the queue for entries that this node lost in a power cut, because it may lose power
       // again.
       effects.push(this.sendVector(peer, "one-way"));
@@ -188,7 +196,7 @@ export class AntiEntropy {
 
     if (rest === "more" && outcome === "progress") {
       // Lost entries of our own never wait, because a new incarnation soon supersedes them.
-      const isUrgent = origin === this.self || this.holdingOwn.has(peer);
+      const isUrgent = origin === this.self || this.peersWithOurLostEntries.has(peer);
       if (isUrgent) return [this.sendVector(peer, "one-way")];
       backlog.hasMore = true;
     }
@@ -200,8 +208,8 @@ export class AntiEntropy {
     const last = this.rechecks.get(peer);
     if (last?.isPlanned) return;
     const { syncMs } = this.parameters;
-    const isAgain = last !== undefined && nowMs - last.atMs < syncMs;
-    const pauseMs = isAgain ? Math.min(2 * last.pauseMs, syncMs) : RECHECK_MS;
+    const wasRecheckedRecently = last !== undefined && nowMs - last.atMs < syncMs;
+    const pauseMs = wasRecheckedRecently ? Math.min(2 * last.pauseMs, syncMs) : RECHECK_MS;
     this.rechecks.set(peer, { atMs: nowMs + pauseMs, pauseMs, isPlanned: true });
   }
 
@@ -212,7 +220,7 @@ export class AntiEntropy {
   connectionDown(peer: NodeId): void {
     this.waiting.delete(peer);
     this.backlogs.delete(peer);
-    this.holdingOwn.delete(peer);
+    this.peersWithOurLostEntries.delete(peer);
     if (this.source === peer) this.source = undefined;
   }
 

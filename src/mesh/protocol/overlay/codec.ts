@@ -58,7 +58,7 @@ export const WIRE_VERSION = 3;
  */
 export const WIRE_VERSION_MIN = 3;
 
-const NUMBERS: Readonly<Record<MessageType, number>> = {
+const TYPE_NUMBERS: Readonly<Record<MessageType, number>> = {
   join: 1,
   "forward-join": 2,
   neighbor: 3,
@@ -97,12 +97,12 @@ export interface FrameCodec {
 export function createFrameCodec(table: IdentityTable): FrameCodec {
   const codecs = messageCodecs(table);
   const types = new Map<number, MessageType>();
-  for (const [type, number] of Object.entries(NUMBERS)) types.set(number, type as MessageType);
+  for (const [type, number] of Object.entries(TYPE_NUMBERS)) types.set(number, type as MessageType);
   return {
     encode: (message, version = WIRE_VERSION) => {
       const writer = new ByteWriter();
       writer.byte(version);
-      writer.varint(NUMBERS[message.type]);
+      writer.varint(TYPE_NUMBERS[message.type]);
       (codecs[message.type] as RecordCodec<Message>).put(writer, message);
       return writer.finish();
     },
@@ -149,6 +149,10 @@ function entryField(id: number, table: IdentityTable): Field<Entry, "one"> {
   );
 }
 
+/**
+ * Declares the fields of each message type. In calls such as `uint(2, 255)`, the first argument is
+ * the field's number on the wire, and the others limit its value or its length.
+ */
 function messageCodecs(
   table: IdentityTable,
 ): Readonly<

@@ -1,6 +1,17 @@
 // The path that received entries take into the replica. Checking signatures is expensive on a Pi,
 // so this file queues the entries, shares the CPU fairly between their origins, and rate-limits
 // each origin. To "join" an entry is the CRDT term for merging it into the replica.
+//
+// An entry's origin is the node that wrote it. A job holds the entries of one origin from one
+// message, which is either GOSSIP (a broadcast) or DELTA (a part of a sync). Three limits apply:
+//
+// - Cost measures CPU work. We process entries in batches, and each batch has a maximum cost.
+// - Weight is the estimated memory use of queued entries, in bytes. It is limited for each of two
+//   pools: the origins that the replica knows ("members"), and all "others".
+// - A budget is the rate limit of one origin, in entries and bytes per second.
+//
+// An entry that exceeds the weight limit or a budget is deferred. This means that we drop it for
+// now, and the regular sync between neighbours (anti-entropy) fetches it again later.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -26,8 +37,8 @@ import type { Plumtree } from "./plumtree.ts";
  * checks (about 25 ms on a Pi Zero), or for 512 entries that we already know.
  */
 const BATCH_COST_MAX = 512;
-const CHECKED_COST = 16;
-const KNOWN_COST = 1;
+const SIGNATURE_CHECK_COST = 16;
+const SKIPPED_ENTRY_COST = 1;
 /** The amount of work that we do for one origin before moving on to the next. */
 const QUEUE_COST_MAX = BATCH_COST_MAX / 4;
 /** The most bytes queued per origin (four full frames). Anti-entropy fetches the rest later. */
@@ -67,7 +78,8 @@ interface Job {
   readonly bytes: number;
   readonly weight: number;
   readonly pool: keyof typeof QUEUED_WEIGHT_MAX;
-  next: number;
+  /** The index in `broadcasts` of the next entry to process. */
+  nextIndex: number;
   /** At least one entry changed the replica. */
   hasChanges: boolean;
   /** At least one entry was deferred or refused. */
@@ -93,6 +105,7 @@ export class EntryIntake {
   readonly budgets = new OriginBudgets();
   private readonly queues = new Map<NodeId | typeof SHARED_QUEUE, Job[]>();
   private costLeft = BATCH_COST_MAX;
+  /** The entries to report to the listeners at the end of `process`. */
   private changed: Entry[] = [];
 
   constructor(private readonly parts: IntakeParts) {}
@@ -114,6 +127,7 @@ export class EntryIntake {
       message.type === "delta"
         ? [[message.origin, message.entries.map((entry) => ({ entry, round: 0 }))] as const]
         : [...groupBy(message.broadcasts, ({ entry }) => entry.origin)];
+
     const frame: Frame = { jobsLeft: groups.length, found: undefined };
     const effects = groups.flatMap(([origin, broadcasts]) =>
       this.enqueue(origin, { from, delta, frame, broadcasts }, nowMs),
@@ -146,11 +160,22 @@ export class EntryIntake {
     const hasQueue = this.queues.has(origin) || this.queues.size < QUEUES_MAX;
     const name = hasQueue ? origin : SHARED_QUEUE;
     const jobs = this.queues.get(name) ?? [];
+
     const bytes = broadcasts.reduce((sum, { entry }) => sum + bytesOf(entry), 0);
     const weight = weightOf(Math.max(1, broadcasts.length), bytes);
     const pool = replica.state(origin) === undefined ? "others" : "members";
     const results = { hasChanges: false, isIncomplete: false };
-    const job: Job = { from, delta, frame, broadcasts, bytes, weight, pool, next: 0, ...results };
+    const job: Job = {
+      from,
+      delta,
+      frame,
+      broadcasts,
+      bytes,
+      weight,
+      pool,
+      nextIndex: 0,
+      ...results,
+    };
     if (origin !== self && !this.hasRoomFor(job, jobs)) return [{ type: "deferred", origin }];
 
     if (delta !== undefined) antiEntropy.onDeltaQueued(from, delta, nowMs);
@@ -178,7 +203,7 @@ export class EntryIntake {
    */
   private processAll(job: Job, nowMs: Millis): readonly OverlayEffect[] {
     const effects: OverlayEffect[] = [];
-    for (; job.next < job.broadcasts.length; job.next += 1) {
+    for (; job.nextIndex < job.broadcasts.length; job.nextIndex += 1) {
       effects.push(...this.processNext(job, nowMs));
     }
     return [...effects, ...this.finish(job, nowMs)];
@@ -204,48 +229,55 @@ export class EntryIntake {
     nowMs: Millis,
   ): readonly OverlayEffect[] {
     const effects: OverlayEffect[] = [];
-    const least = Math.max(0, this.costLeft - QUEUE_COST_MAX);
-    let done = 0;
+    const stopAtCostLeft = Math.max(0, this.costLeft - QUEUE_COST_MAX);
+    let finishedJobs = 0;
     for (const job of jobs) {
-      while (job.next < job.broadcasts.length && this.costLeft > least) {
+      while (job.nextIndex < job.broadcasts.length && this.costLeft > stopAtCostLeft) {
         effects.push(...this.processNext(job, nowMs));
-        job.next += 1;
+        job.nextIndex += 1;
       }
-      if (job.next < job.broadcasts.length) break;
+      if (job.nextIndex < job.broadcasts.length) break;
       effects.push(...this.finish(job, nowMs));
-      done += 1;
+      finishedJobs += 1;
     }
+
     this.queues.delete(name);
-    if (done < jobs.length) this.queues.set(name, jobs.slice(done));
+    if (finishedJobs < jobs.length) this.queues.set(name, jobs.slice(finishedJobs));
     return effects;
   }
 
   private processNext(job: Job, nowMs: Millis): readonly OverlayEffect[] {
-    const broadcast = job.broadcasts[job.next];
+    const broadcast = job.broadcasts[job.nextIndex];
     if (broadcast === undefined) return [];
+
     const { replica, clock, self } = this.parts;
     const { entry } = broadcast;
     const { origin } = entry;
     if (replica.isKnown(entry)) {
-      this.costLeft -= KNOWN_COST;
+      this.costLeft -= SKIPPED_ENTRY_COST;
       return this.onDuplicate(job, nowMs);
     }
+
     const status = replica.state(origin) === undefined ? "unknown" : "known";
     if (origin !== self && !this.budgets.admits(entry, status, nowMs)) {
-      this.costLeft -= KNOWN_COST;
+      this.costLeft -= SKIPPED_ENTRY_COST;
       job.isIncomplete = true;
       this.budgets.defer(origin, status, nowMs);
       return [{ type: "deferred", origin }];
     }
-    this.costLeft -= CHECKED_COST;
+
+    this.costLeft -= SIGNATURE_CHECK_COST;
     const outcome = replica.join(entry, nowMs, clock.wallMs());
-    if (outcome.refusal !== "forged" && outcome.refusal !== "unadmitted" && origin !== self) {
+    const isAuthentic = outcome.refusal !== "forged" && outcome.refusal !== "unadmitted";
+    if (isAuthentic && origin !== self) {
       this.budgets.charge(entry, outcome.refusal === "full" ? "surplus" : "stored", nowMs);
     }
+
     if (this.isDelivered(entry, outcome)) this.changed.push(entry);
     return this.reportOutcome(job, broadcast, outcome, nowMs);
   }
 
+  /** Forwards a new entry, records the outcome in its job, and reports any fault of the peer. */
   private reportOutcome(
     job: Job,
     { entry, round }: BroadcastEntry,
@@ -255,6 +287,7 @@ export class EntryIntake {
     const { tree, antiEntropy } = this.parts;
     const { from, delta } = job;
     const isGossip = delta === undefined;
+
     if (fresh) {
       if (isGossip && job.frame.found !== "new") tree.onNews(from);
       job.frame.found = "new";
@@ -262,6 +295,8 @@ export class EntryIntake {
     }
     if (changed) job.hasChanges = true;
     if (refusal !== undefined) job.isIncomplete = true;
+
+    // An equivocation means that an origin has signed two entries with the same sequence number.
     const fault = refusal ?? (equivocation && isGossip ? "equivocation" : undefined);
     // An entry from an unknown origin isn't the peer's fault. We are missing the first entry of the
     // origin's incarnation, so we ask the peer for it.
@@ -277,6 +312,7 @@ export class EntryIntake {
     return [{ type: "misbehaved", peer: from, fault: "excess" }];
   }
 
+  /** Ends a job. If a whole GOSSIP message had only duplicates, Plumtree may prune its sender. */
   private finish(job: Job, nowMs: Millis): readonly OverlayEffect[] {
     const { from, delta, frame } = job;
     if (delta !== undefined) return this.finishDelta(job, delta, nowMs);
@@ -352,6 +388,7 @@ class OriginBudgets {
   );
   private cleanedMs: Millis = 0;
 
+  /** Whether an entry is within budget. `status` says whether the replica knows its origin. */
   admits({ origin, key }: Entry, status: "known" | "unknown", nowMs: Millis): boolean {
     if (status === "unknown") {
       // Only the start of an incarnation can admit an origin. Other entries are free, because the
@@ -369,7 +406,7 @@ class OriginBudgets {
     if (status === "known") this.budgetOf(origin).deferredMs = nowMs;
   }
 
-  /** Charges an origin for an entry with a valid signature. */
+  /** Charges for a validly signed entry. A "surplus" entry exceeded the origin's storage limits. */
   charge(entry: Entry, outcome: "stored" | "surplus", nowMs: Millis): void {
     const { entries, bytes } = this.budgetOf(entry.origin);
     entries.spend(outcome === "surplus" ? SURPLUS_COST : 1, nowMs);

@@ -2,6 +2,13 @@
 // Connecting every node to every other wouldn't scale. Instead, each node keeps connections to a
 // few random neighbours (its active view), and a list of backup peers that can replace them (its
 // passive view). README.md explains the messages, and section numbers refer to the paper.
+//
+// This file uses these terms:
+//
+// - To evict a neighbour is to disconnect from it, usually to make room for another one.
+// - A random walk is a message that passes from neighbour to neighbour for `ttl` hops.
+// - A shuffle swaps some known peers with another node, which keeps the passive views fresh.
+// - A probe is an attempt to reach a node that we don't hear from, in order to heal a partition.
 
 import type { Address, NodeId } from "#base/id";
 import { jittered, type Random } from "#base/random";
@@ -13,12 +20,24 @@ import { type OverlayParameters, PEERS_MAX } from "./parameters.ts";
 import { AddressBook, type Chooser, Views } from "./views.ts";
 
 /**
- * Why we asked a peer to become a neighbour. If the peer accepts while our active view is full, we
- * evict another neighbour, unless the purpose was "fill". With "contact", we haven't asked yet,
- * because a starting node is still dialling the peers through which it could join.
+ * Why we are asking a peer to become a neighbour:
+ *
+ * - "contact": this node is starting, and is dialling a peer that it could join through. It hasn't
+ *   asked that peer yet.
+ * - "join": this node has no neighbours, and has sent JOIN.
+ * - "fill": this node has too few neighbours.
+ * - "walk": the peer is new, and the random walk that introduces it has ended here.
+ * - "probe": we don't hear from the peer, so it may be on the other side of a partition.
  */
 type Purpose = "contact" | "join" | "fill" | "walk" | "probe";
 
+/**
+ * Whether a full active view evicts a neighbour to make room for a new one. Evictions that a peer
+ * forces on us, with JOIN or a high-priority request, are "rate-limited".
+ */
+type Eviction = "never" | "always" | "rate-limited";
+
+/** A request to a peer that hasn't been answered yet. */
 interface Request {
   readonly purpose: Purpose;
   readonly sinceMs: Millis;
@@ -59,15 +78,18 @@ export class Hyparview {
   readonly outbox = new Outbox();
   private readonly requests = new Map<NodeId, Request>();
   readonly keepAlives = new KeepAlive();
-  /** A node is starting until it has its first neighbour, and until then it only sends JOIN. */
+  /** A node is "starting" until it has had its first neighbour. See `approach`. */
   private phase: "starting" | "joined" = "starting";
+  /**
+   * The passive peers that we sent in our last shuffle. The peers in the reply replace them first.
+   */
   private shuffledIds: readonly NodeId[] = [];
   private readonly forcedEvictions = new TokenBucket(1, FORCED_EVICTIONS_MAX);
   private maintainAtMs: Millis = 0;
   private pingAtMs: Millis = 0;
   private shuffleAtMs: Millis;
   /** Extra delay between shuffles. It is reset when the neighbours change or we learn of a peer. */
-  private quietMs: Millis = 0;
+  private shuffleBackoffMs: Millis = 0;
   private probeAtMs: Millis = 0;
   private failedProbes = 0;
 
@@ -86,6 +108,7 @@ export class Hyparview {
 
   /** Returns the monotonic time at which `wake` must next be called. */
   wakeAtMs(): Millis {
+    // `pingAtMs` is one LEEWAY before the planned time, and the deadline is one LEEWAY after it.
     return Math.min(this.maintainAtMs, this.pingAtMs + 2 * LEEWAY * this.parameters.pingMs);
   }
 
@@ -93,6 +116,7 @@ export class Hyparview {
     this.addressBook.add(peer);
     this.addressBook.succeeded(peer.id);
     this.outbox.connectionUp(peer, nowMs);
+
     const isExpected = this.requests.has(peer.id) || this.views.active.has(peer.id);
     if (!isExpected && this.views.active.size === 0) this.requestNeighbor(peer, "join", nowMs);
     if (this.requests.get(peer.id)?.purpose === "contact") this.joinThrough(peer, nowMs);
@@ -146,7 +170,7 @@ export class Hyparview {
   wake(nowMs: Millis, silentNodes: () => readonly NodeId[]): readonly OverlayEffect[] {
     if (nowMs >= this.pingAtMs) this.keepAlive(nowMs);
     if (nowMs >= this.maintainAtMs) this.maintain(nowMs, silentNodes);
-    if (nowMs >= this.shuffleAtMs + this.quietMs) this.shuffle(nowMs);
+    if (nowMs >= this.shuffleAtMs + this.shuffleBackoffMs) this.shuffle(nowMs);
     return this.takeEffects();
   }
 
@@ -154,6 +178,11 @@ export class Hyparview {
   stop(): readonly OverlayEffect[] {
     for (const id of [...this.views.active.keys()]) this.evict(id);
     return this.takeEffects();
+  }
+
+  /** Two nodes that only have each other are as isolated as a node without neighbours. */
+  private get isIsolated(): boolean {
+    return this.views.active.size <= 1;
   }
 
   private onMessage(peer: Peer, message: Message, nowMs: Millis): void {
@@ -187,8 +216,9 @@ export class Hyparview {
    * other neighbours (section 4.2).
    */
   private onJoin(peer: Peer, nowMs: Millis): void {
-    if (!this.makeRoomFor(peer.id, "forced", nowMs)) return this.refuse(peer, nowMs);
+    if (!this.makeRoomFor(peer.id, "rate-limited", nowMs)) return this.refuse(peer, nowMs);
     this.accept(peer, "peer", nowMs);
+
     const ttl = this.parameters.activeWalkLength;
     for (const other of this.views.activePeers()) {
       if (other.id === peer.id) continue;
@@ -205,30 +235,36 @@ export class Hyparview {
     this.addressBook.add(joiner);
     const ttl = Math.min(givenTtl, this.parameters.activeWalkLength);
     if (ttl === this.parameters.passiveWalkLength) this.views.addPassive(joiner);
+
     const next = this.views.randomActive(1, [from.id, joiner.id])[0];
-    if (ttl === 0 || this.views.active.size <= 1 || next === undefined) {
+    if (ttl === 0 || this.isIsolated || next === undefined) {
       return this.requestNeighbor(joiner, "walk", nowMs);
     }
     this.send(next, { type: "forward-join", joiner, ttl: ttl - 1 }, nowMs);
   }
 
   private onNeighbor(peer: Peer, priority: Priority, nowMs: Millis): void {
-    const means = priority === "high" ? "forced" : "free";
-    if (!this.makeRoomFor(peer.id, means, nowMs)) return this.refuse(peer, nowMs);
+    const eviction = priority === "high" ? "rate-limited" : "never";
+    if (!this.makeRoomFor(peer.id, eviction, nowMs)) return this.refuse(peer, nowMs);
     this.accept(peer, this.requests.has(peer.id) ? "self" : "peer", nowMs);
   }
 
   private onReply(peer: Peer, accepted: boolean, nowMs: Millis): void {
     const request = this.requests.get(peer.id);
     this.requests.delete(peer.id);
-    if (!accepted) this.views.addPassive(peer);
-    if (!accepted && this.views.active.size > 1) this.addressBook.refused(peer.id, nowMs);
-    if (!accepted) return this.addressBook.failed(peer.id, nowMs);
+
+    if (!accepted) {
+      this.views.addPassive(peer);
+      // An isolated node needs a neighbour soon, so it skips the longer backoff for refusals.
+      if (!this.isIsolated) this.addressBook.refused(peer.id, nowMs);
+      return this.addressBook.failed(peer.id, nowMs);
+    }
+
     if (this.views.active.has(peer.id)) return;
-    const evicts = request !== undefined && request.purpose !== "fill" ? "own" : "free";
+    const eviction = request !== undefined && request.purpose !== "fill" ? "always" : "never";
     // If we no longer expect this reply or have no room, tell the peer. Otherwise, only one side
     // would have the other in its active view.
-    if (request === undefined || !this.makeRoomFor(peer.id, evicts, nowMs))
+    if (request === undefined || !this.makeRoomFor(peer.id, eviction, nowMs))
       return this.disconnect(peer, nowMs);
     this.addActive(peer, "self", nowMs);
   }
@@ -254,9 +290,10 @@ export class Hyparview {
     if (origin.id === this.self) return;
     const ttl = Math.min(givenTtl, this.parameters.shuffleTtl) - 1;
     const next = this.views.randomActive(1, [from.id, origin.id])[0];
-    if (ttl > 0 && this.views.active.size > 1 && next !== undefined) {
+    if (ttl > 0 && !this.isIsolated && next !== undefined) {
       return this.send(next, { type: "shuffle", origin, ttl, peers }, nowMs);
     }
+
     // The reply names as many peers as the request, which also introduces its origin.
     const ownPeers = this.views.randomPassive(peers.length + 1);
     this.send(origin, { type: "shuffle-reply", peers: ownPeers }, nowMs);
@@ -271,7 +308,7 @@ export class Hyparview {
    */
   private onPing(peer: Peer, nonce: number, nowMs: Millis): void {
     if (!this.views.active.has(peer.id)) {
-      if (!this.makeRoomFor(peer.id, "free", nowMs)) return this.disconnect(peer, nowMs);
+      if (!this.makeRoomFor(peer.id, "never", nowMs)) return this.disconnect(peer, nowMs);
       this.requests.delete(peer.id);
       this.addActive(peer, "peer", nowMs);
     }
@@ -279,11 +316,13 @@ export class Hyparview {
     this.send(peer, { type: "pong", nonce }, nowMs);
   }
 
+  /** Drops the neighbours that have been silent for too long, and pings the others as needed. */
   private keepAlive(nowMs: Millis): void {
     const { pingMs, silentMs, pingAnywayMs } = this.parameters;
     this.pingAtMs = nowMs + (1 - LEEWAY) * pingMs;
     this.maintainAtMs = nowMs;
     this.keepAlives.startRound();
+
     for (const [id, active] of [...this.views.active]) {
       if (nowMs - active.lastHeardMs > silentMs) {
         this.removeActive(id, "silent");
@@ -291,19 +330,25 @@ export class Hyparview {
         this.outbox.add({ type: "close", peer: id });
         continue;
       }
-      const sinceMs = nowMs - active.lastHeardMs < pingMs ? nowMs - pingAnywayMs : nowMs;
+
+      // A neighbour that we have just heard from only needs a ping every `pingAnywayMs`.
+      const wasJustHeard = nowMs - active.lastHeardMs < pingMs;
+      const sinceMs = wasJustHeard ? nowMs - pingAnywayMs : nowMs;
       if (this.keepAlives.skipsRound(id) || this.keepAlives.wasPingedSince(id, sinceMs)) continue;
       this.send(active.peer, { type: "ping", nonce: this.keepAlives.ping(id, nowMs) }, nowMs);
     }
   }
 
+  /** Expires unanswered requests, looks for more neighbours and closes idle connections. */
   private maintain(nowMs: Millis, silentNodes: () => readonly NodeId[]): void {
     this.maintainAtMs = nowMs + jittered(this.random, this.parameters.maintenanceMs, LEEWAY);
     for (const [id, { sinceMs }] of [...this.requests]) {
       if (sinceMs + this.parameters.requestMs <= nowMs) this.requests.delete(id);
     }
+
     this.fill(nowMs);
     this.probe(nowMs, silentNodes);
+
     for (const id of this.outbox.idleConnections(this.parameters.idleConnectionMs, nowMs)) {
       const needed = this.views.active.has(id) || this.requests.has(id);
       if (!needed) this.outbox.add({ type: "close", peer: id });
@@ -319,6 +364,7 @@ export class Hyparview {
     if (wanted <= 0) return;
     const mayTry = (id: NodeId) =>
       this.addressBook.mayTry(id, nowMs) && !this.requests.has(id) && !this.views.active.has(id);
+
     const introduced = new Set<NodeId>();
     for (const peer of this.views.candidates()) {
       if (wanted <= 0) return;
@@ -330,6 +376,8 @@ export class Hyparview {
       wanted -= 1;
       this.approach(peer, "fill", nowMs);
     }
+
+    // If we have no neighbour and have found no one to ask, fall back on the address book.
     if (this.views.active.size > 0 || this.requests.size > 0) return;
     const known = this.addressBook.all().filter(({ id }) => mayTry(id));
     const peer = this.addressBook.takeLeastRecentlyTried(
@@ -376,13 +424,16 @@ export class Hyparview {
    */
   private probe(nowMs: Millis, silentNodes: () => readonly NodeId[]): void {
     if (nowMs < this.probeAtMs) return;
+
     const { probeMs, probeMsMax } = this.parameters;
     const isLost = (id: NodeId) => this.outbox.peer(id) === undefined && id !== this.self;
     const lost = silentNodes().filter(isLost);
     this.failedProbes = lost.length === 0 ? 0 : this.failedProbes + 1;
     const pauseMs = Math.min(probeMsMax, probeMs * (1 + this.failedProbes / PROBES_TO_DOUBLE));
     this.probeAtMs = nowMs + jittered(this.random, pauseMs, 0.5);
-    const unheard = this.failedProbes % 2 === 0 ? this.unheardPeers(nowMs) : [];
+
+    const isTurnOfUnheard = this.failedProbes % 2 === 0;
+    const unheard = isTurnOfUnheard ? this.unheardPeers(nowMs) : [];
     const candidates = unheard.length > 0 ? unheard : lost;
     const peer = this.addressBook.takeLeastRecentlyTried(candidates, nowMs);
     if (peer !== undefined) this.approach(peer, "probe", nowMs);
@@ -394,19 +445,24 @@ export class Hyparview {
    */
   private unheardPeers(nowMs: Millis): readonly NodeId[] {
     if (this.views.active.size === 0) return [];
-    const isFree = (id: NodeId) => !this.views.active.has(id) && !this.requests.has(id);
+    const canAsk = (id: NodeId) => !this.views.active.has(id) && !this.requests.has(id);
     return this.addressBook
       .all()
       .map(({ id }) => id)
-      .filter((id) => this.isUnheard(id) && isFree(id) && this.addressBook.mayTry(id, nowMs));
+      .filter((id) => this.isUnheard(id) && canAsk(id) && this.addressBook.mayTry(id, nowMs));
   }
 
+  /** Sends a sample of our peers on a random walk (section 4.4). */
   private shuffle(nowMs: Millis): void {
     const { shuffleMs, shuffleActive, shufflePassive, shuffleTtl, quietMsMax } = this.parameters;
     this.shuffleAtMs = nowMs + jittered(this.random, shuffleMs, 0.2);
-    this.quietMs = Math.min(2 * this.quietMs + shuffleMs, quietMsMax - shuffleMs);
+
+    // This doubles the total interval, which is `shuffleMs` plus the backoff, up to `quietMsMax`.
+    this.shuffleBackoffMs = Math.min(2 * this.shuffleBackoffMs + shuffleMs, quietMsMax - shuffleMs);
+
     const target = this.views.randomActive(1)[0];
     if (target === undefined) return;
+
     const active = this.views.randomActive(shuffleActive, [target.id]);
     const passive = this.views.randomPassive(shufflePassive);
     this.shuffledIds = passive.map(({ id }) => id);
@@ -415,6 +471,10 @@ export class Hyparview {
     this.send(target, { type: "shuffle", origin, ttl: shuffleTtl, peers }, nowMs);
   }
 
+  /**
+   * Remembers peers that the node `introducer` has told us about. If the passive view is full, they
+   * replace the `expendable` peers first.
+   */
   private learnPeers(
     peers: readonly Peer[],
     expendable: readonly NodeId[],
@@ -422,7 +482,7 @@ export class Hyparview {
   ): void {
     for (const peer of peers.slice(0, PEERS_MAX)) {
       if (peer.id === this.self) continue;
-      if (this.addressBook.get(peer.id) === undefined) this.quietMs = 0;
+      if (this.addressBook.get(peer.id) === undefined) this.shuffleBackoffMs = 0;
       this.addressBook.add(peer);
       this.views.addPassive(peer, expendable, introducer);
     }
@@ -434,10 +494,9 @@ export class Hyparview {
     }
     this.requests.set(peer.id, { purpose, sinceMs: nowMs });
     const addresses = this.addresses();
-    // Two nodes that only have each other are as isolated as a node without neighbours.
-    const isIsolated = this.views.active.size <= 1 || purpose === "probe";
+    const isUrgent = this.isIsolated || purpose === "probe";
     if (purpose === "join") return this.send(peer, { type: "join", addresses }, nowMs);
-    this.send(peer, { type: "neighbor", priority: isIsolated ? "high" : "low", addresses }, nowMs);
+    this.send(peer, { type: "neighbor", priority: isUrgent ? "high" : "low", addresses }, nowMs);
   }
 
   private accept(peer: Peer, chosenBy: Chooser, nowMs: Millis): void {
@@ -464,7 +523,7 @@ export class Hyparview {
     if (this.views.active.has(peer.id)) return;
     this.views.activate(peer, chosenBy, nowMs);
     this.phase = "joined";
-    this.quietMs = 0;
+    this.shuffleBackoffMs = 0;
     this.outbox.add({ type: "neighbor-up", peer: peer.id });
   }
 
@@ -472,7 +531,7 @@ export class Hyparview {
     const peer = this.views.deactivate(id);
     if (peer === undefined) return undefined;
     this.outbox.add({ type: "neighbor-down", peer: id, reason });
-    this.quietMs = 0;
+    this.shuffleBackoffMs = 0;
     this.addressBook.forgetRefusals();
     // Keep the peer for a retry, because most interruptions are short.
     if (this.views.isPassiveHalfEmpty) this.views.addPassive(peer);
@@ -487,15 +546,11 @@ export class Hyparview {
     this.outbox.add({ type: "send", to: id, message });
   }
 
-  /**
-   * Tries to make room for a new neighbour, and returns whether there is room. "free" never evicts
-   * a neighbour, "own" evicts one for our own request, and "forced" evicts one for a peer's request
-   * if the rate limit allows it.
-   */
-  private makeRoomFor(id: NodeId, means: "free" | "own" | "forced", nowMs: Millis): boolean {
+  /** Tries to make room in the active view for a peer. Returns whether there is room. */
+  private makeRoomFor(id: NodeId, eviction: Eviction, nowMs: Millis): boolean {
     if (this.views.active.has(id) || this.views.hasRoom) return true;
-    if (means === "free") return false;
-    if (means === "forced" && !this.forcedEvictions.take(1, nowMs)) return false;
+    if (eviction === "never") return false;
+    if (eviction === "rate-limited" && !this.forcedEvictions.take(1, nowMs)) return false;
     const victim = this.views.evictable();
     if (victim !== undefined) this.evict(victim);
     return this.views.hasRoom;

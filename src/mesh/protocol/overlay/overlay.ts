@@ -98,11 +98,13 @@ export class Overlay {
       this.penalizeFaults(this.dispatch(event, nowMs), nowMs),
       nowMs,
     );
-    const isNews = (effect: OverlayEffect) => effect.type === "deliver";
-    if (!effects.some(isNews)) return effects;
+
+    // Hold back the "deliver" effects, so that `flush` can combine them into one.
+    const isDelivery = (effect: OverlayEffect) => effect.type === "deliver";
+    if (!effects.some(isDelivery)) return effects;
     for (const effect of effects)
       if (effect.type === "deliver") this.newEntries.push(...effect.entries);
-    return effects.filter((effect) => !isNews(effect));
+    return effects.filter((effect) => !isDelivery(effect));
   }
 
   /** Whether `flush` has something to send or deliver. */
@@ -147,6 +149,7 @@ export class Overlay {
       case "message":
         return this.onMessage(event.from, event.message, nowMs);
       case "written":
+        // Our own entries have travelled 0 hops, and came from no peer.
         for (const entry of event.entries) this.tree.broadcast(entry, 0, undefined, nowMs);
         return [];
       case "send-direct":

@@ -1,28 +1,40 @@
 // All tuning parameters and message size limits of the overlay. Durations are in milliseconds. The
 // comments say whether a value comes from a paper, from another implementation or from a
 // measurement.
+//
+// `hyparview.ts` explains views, walks, shuffles and probes. `plumtree.ts` explains the broadcast
+// tree and its messages IHAVE, GRAFT and PRUNE.
 
 import { MINUTE_MS, SECOND_MS } from "#base/time/time";
 
 /** The overlay's tuning parameters. `DEFAULT_PARAMETERS` explains where the values come from. */
 export interface OverlayParameters {
+  /** The maximum number of neighbours (the active view). */
   readonly activeMax: number;
   /** A node with fewer neighbours looks for more in its passive view. */
   readonly activeMin: number;
+  /** The maximum number of backup peers (the passive view). */
   readonly passiveMax: number;
   readonly addressBookMax: number;
+  /** The number of hops of the random walk that introduces a new node. */
   readonly activeWalkLength: number;
+  /** When that walk has this many hops left, the receiver keeps the new node as a backup peer. */
   readonly passiveWalkLength: number;
+  /** How many neighbours a shuffle lists. */
   readonly shuffleActive: number;
+  /** How many backup peers a shuffle lists. */
   readonly shufflePassive: number;
   readonly shuffleMs: number;
+  /** The number of hops that a shuffle travels. */
   readonly shuffleTtl: number;
   /** The maximum backoff for shuffles, and for requests to a peer that keeps refusing. */
   readonly quietMsMax: number;
   readonly pingMs: number;
+  /** A neighbour that sends nothing for this long is dropped. */
   readonly silentMs: number;
   /** The longest time between pings to a neighbour, even if it is sending other messages. */
   readonly pingAnywayMs: number;
+  /** How long we wait for an answer after asking a peer to become a neighbour. */
   readonly requestMs: number;
   readonly retryMs: number;
   readonly retryMsMax: number;
@@ -31,18 +43,26 @@ export interface OverlayParameters {
    * wake-up.
    */
   readonly maintenanceMs: number;
+  /** The initial interval between attempts to reach nodes that we don't hear from. */
   readonly probeMs: number;
   readonly probeMsMax: number;
   readonly idleConnectionMs: number;
+  /** How long announcements of new entries are collected before they are sent as a batch. */
   readonly ihaveMs: number;
   /** Replaces `ihaveMs` once the tree has not changed for `settleMs` and a few more batches. */
   readonly ihaveSettledMs: number;
   readonly settleMs: number;
+  /** The shortest wait for an announced entry before we request it. */
   readonly graftMs: number;
+  /** The wait before we request that entry from the next peer that announced it. */
   readonly graftAgainMs: number;
+  /** A connection leaves the broadcast tree after this many duplicate messages. */
   readonly pruneAfter: number;
+  /** The pause after a PRUNE, during which a node doesn't send another one. */
   readonly pruneMs: number;
+  /** How often a node compares its data with that of a random neighbour. */
   readonly syncMs: number;
+  /** Roughly how many bytes of missing entries a node sends for one request. */
   readonly syncBytesMax: number;
 }
 

@@ -42,7 +42,8 @@ const FRAMES_PER_SECOND = 1_000;
 const FRAMES_BURST = 10_000;
 
 interface Score {
-  readonly points: TokenBucket;
+  /** How many more penalty points the peer can get. It is banned when this bucket is empty. */
+  readonly pointsLeft: TokenBucket;
   readonly frames: TokenBucket;
   readonly duplicates: TokenBucket;
   bans: number;
@@ -71,22 +72,25 @@ export class PeerScores {
    * Adds penalty points. Returns true if the peer is now banned and its connection must be closed.
    */
   penalize(peer: NodeId, fault: Misbehaviour, nowMs: Millis): boolean {
-    const record = this.scoreOf(peer);
-    if (nowMs < record.bannedUntilMs) return false;
-    record.points.spend(POINTS[fault], nowMs);
-    if (record.points.has(1, nowMs)) return false;
-    if (nowMs - record.bannedUntilMs > BAN_HISTORY_MS) record.bans = 0;
-    const pauseMs = Math.min(BAN_MS_MAX, BAN_MS_MIN * 2 ** record.bans);
-    record.bans += 1;
-    record.bannedUntilMs = nowMs + pauseMs;
-    // After the ban the peer starts with no points.
-    record.points.spend(-POINTS_MAX, nowMs);
+    const score = this.scoreOf(peer);
+    if (nowMs < score.bannedUntilMs) return false;
+
+    score.pointsLeft.spend(POINTS[fault], nowMs);
+    if (score.pointsLeft.has(1, nowMs)) return false;
+
+    if (nowMs - score.bannedUntilMs > BAN_HISTORY_MS) score.bans = 0;
+    const banMs = Math.min(BAN_MS_MAX, BAN_MS_MIN * 2 ** score.bans);
+    score.bans += 1;
+    score.bannedUntilMs = nowMs + banMs;
+
+    // Spending a negative amount refills the bucket, so the peer starts afresh after its ban.
+    score.pointsLeft.spend(-POINTS_MAX, nowMs);
     return true;
   }
 
   isBanned(peer: NodeId, nowMs: Millis): boolean {
-    const record = this.scores.get(peer);
-    return record !== undefined && nowMs < record.bannedUntilMs;
+    const score = this.scores.get(peer);
+    return score !== undefined && nowMs < score.bannedUntilMs;
   }
 
   banned(nowMs: Millis): readonly NodeId[] {
@@ -96,14 +100,14 @@ export class PeerScores {
   private scoreOf(peer: NodeId): Score {
     const known = this.scores.get(peer);
     if (known !== undefined) return known;
-    const record = {
-      points: new TokenBucket(POINTS_PER_SECOND, POINTS_MAX),
+    const score = {
+      pointsLeft: new TokenBucket(POINTS_PER_SECOND, POINTS_MAX),
       frames: new TokenBucket(FRAMES_PER_SECOND, FRAMES_BURST),
       duplicates: new TokenBucket(FRAMES_PER_SECOND, FRAMES_BURST),
       bans: 0,
       bannedUntilMs: Number.NEGATIVE_INFINITY,
     };
-    setNewest(this.scores, peer, record, PEERS_MAX);
-    return record;
+    setNewest(this.scores, peer, score, PEERS_MAX);
+    return score;
   }
 }

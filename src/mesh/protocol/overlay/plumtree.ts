@@ -3,6 +3,10 @@
 // neighbours receive just the IDs (IHAVE). A connection that delivers duplicates becomes lazy
 // (PRUNE), until the eager connections form a spanning tree. If an announced entry doesn't arrive,
 // the node requests it and makes that connection eager again (GRAFT), which repairs the tree.
+//
+// An entry's ID consists of its origin, which is the node that wrote it, and its dot, which is its
+// sequence number there. `round` counts the hops that an entry has travelled. The lag is the time
+// between an entry's announcement and its arrival.
 
 import type { NodeId } from "#base/id";
 import { jittered, type Random } from "#base/random";
@@ -26,6 +30,7 @@ const LAG_HALF_MS = 20 * SECOND_MS;
 /** The longest that we wait for an announced entry before sending a GRAFT. */
 const GRAFT_DELAY_MS_MAX = 1_500;
 
+/** An entry that peers have announced, but that hasn't arrived. We request it at `dueMs`. */
 interface Missing {
   readonly announcement: EntryAnnouncement;
   announcers: NodeId[];
@@ -52,9 +57,12 @@ export interface BroadcastSource {
 export class Plumtree {
   readonly eager = new Set<NodeId>();
   readonly lazy = new Set<NodeId>();
+  /** For each peer, a count that rises with duplicate messages and falls with new ones. */
   private readonly duplicates = new Map<NodeId, number>();
   private readonly missing = new Map<string, Missing>();
+  /** Maps the `broadcastId` of each recent entry to its key, so that a GRAFT can find the entry. */
   private readonly recent = new Map<string, string>();
+  /** The entries that the next `flush` sends to each peer. */
   private readonly pushes = new Map<NodeId, BroadcastEntry[]>();
   private readonly lazyPushes: LazyPushQueue;
   private pruneAtMs: Millis = 0;
@@ -105,19 +113,22 @@ export class Plumtree {
     const announcers = missed?.announcers ?? [];
     this.noteLag(missed === undefined ? 0 : nowMs - missed.sinceMs, nowMs);
     this.missing.delete(name);
+
     this.recent.set(name, key);
     if (this.recent.size > RECENT_MAX) {
       const oldest = this.recent.keys().next().value;
       if (oldest !== undefined) this.recent.delete(oldest);
     }
-    const next = Math.min(round + 1, ROUND_MAX);
+
+    const nextRound = Math.min(round + 1, ROUND_MAX);
     for (const peer of this.eager) {
       if (peer === from) continue;
       const broadcasts = this.pushes.get(peer) ?? [];
-      broadcasts.push({ entry, round: next });
+      broadcasts.push({ entry, round: nextRound });
       this.pushes.set(peer, broadcasts);
     }
-    const announcement = { origin, dot, round: next };
+
+    const announcement = { origin, dot, round: nextRound };
     for (const peer of this.lazy) {
       if (peer === from || announcers.includes(peer)) continue;
       this.lazyPushes.add(peer, name, announcement, nowMs);
@@ -140,8 +151,11 @@ export class Plumtree {
     if (!this.eager.has(from)) return [];
     const count = (this.duplicates.get(from) ?? 0) + 1;
     this.duplicates.set(from, count);
+
+    // Don't prune soon after the previous PRUNE, and never prune the last eager connection.
     const early = nowMs < this.pruneAtMs || this.eager.size === 1;
     if (count < this.parameters.pruneAfter || early) return [];
+
     this.pruneAtMs = nowMs + jittered(this.random, this.parameters.pruneMs, 0.5);
     this.duplicates.delete(from);
     this.makeLazy(from, nowMs);
@@ -162,23 +176,26 @@ export class Plumtree {
     return [];
   }
 
+  /** Records the announced entries that we don't have, so that `wake` can request them. */
   onIhave(from: NodeId, announcements: readonly EntryAnnouncement[], nowMs: Millis): void {
-    let room = MISSING_PER_PEER_MAX - this.announcedBy(from);
+    let slotsLeft = MISSING_PER_PEER_MAX - this.announcedBy(from);
     for (const announcement of announcements) {
       const { origin, dot } = announcement;
       const name = broadcastId(origin, dot);
       this.lazyPushes.onAnnounced(from, name, nowMs);
       if (this.source.knows(origin, dot)) continue;
+
       const known = this.missing.get(name);
       if (known !== undefined) known.announcers.push(from);
-      else if (this.missing.size < MISSING_MAX && room > 0) {
-        room -= 1;
+      else if (this.missing.size < MISSING_MAX && slotsLeft > 0) {
+        slotsLeft -= 1;
         const dueMs = nowMs + this.graftDelayMs();
         this.missing.set(name, { announcement, announcers: [from], sinceMs: nowMs, dueMs });
       }
     }
   }
 
+  /** Counts the missing entries that we would request from this peer first. */
   private announcedBy(peer: NodeId): number {
     let count = 0;
     for (const { announcers } of this.missing.values()) if (announcers[0] === peer) count += 1;
@@ -204,6 +221,7 @@ export class Plumtree {
     return atMs;
   }
 
+  /** Sends the announcements that are due, and requests overdue entries with GRAFT. */
   wake(nowMs: Millis): readonly OverlayEffect[] {
     const effects = [...this.lazyPushes.take(nowMs)];
     const wanted = new Map<NodeId, EntryAnnouncement[]>();
@@ -214,6 +232,7 @@ export class Plumtree {
       // The entry may already be in the intake queue. Requesting it again would only add work for a
       // node that is behind.
       if (this.source.isQueued(origin)) continue;
+
       const peer = missing.announcers.shift();
       if (peer === undefined || this.source.knows(origin, dot)) {
         this.missing.delete(name);
@@ -222,6 +241,7 @@ export class Plumtree {
       if (!this.eager.has(peer) && !this.lazy.has(peer)) continue;
       wanted.set(peer, [...(wanted.get(peer) ?? []), missing.announcement]);
     }
+
     for (const [peer, announcements] of wanted) {
       this.makeEager(peer);
       this.lazyPushes.onTreeChange(nowMs);
@@ -240,8 +260,8 @@ export class Plumtree {
   flush(): readonly OverlayEffect[] {
     const effects: OverlayEffect[] = [];
     for (const [to, broadcasts] of this.pushes) {
-      for (let at = 0; at < broadcasts.length; at += BROADCASTS_MAX) {
-        const part = broadcasts.slice(at, at + BROADCASTS_MAX);
+      for (let start = 0; start < broadcasts.length; start += BROADCASTS_MAX) {
+        const part = broadcasts.slice(start, start + BROADCASTS_MAX);
         effects.push({ type: "send", to, message: { type: "gossip", broadcasts: part } });
       }
     }
@@ -249,6 +269,7 @@ export class Plumtree {
     return effects;
   }
 
+  /** Tracks the highest recent lag. An earlier peak is halved every LAG_HALF_MS. */
   private noteLag(lagMs: Millis, nowMs: Millis): void {
     const decay = 2 ** ((this.lagAtMs - nowMs) / LAG_HALF_MS);
     this.lagMs = Math.max(lagMs, this.lagMs * decay);
@@ -300,6 +321,7 @@ interface PeerQueue {
  */
 class LazyPushQueue {
   private readonly queues = new Map<NodeId, PeerQueue>();
+  /** The time from which the tree counts as stable, and the long delay applies. */
   private settledAtMs: Millis = 0;
   private trialsLeft = 0;
 
@@ -328,10 +350,12 @@ class LazyPushQueue {
 
   /** Queues an announcement for a peer. */
   add(peer: NodeId, name: string, announcement: EntryAnnouncement, nowMs: Millis): void {
+    // Extend the period of short delays by one batch. See TRIAL_BATCHES.
     if (this.trialsLeft > 0 && nowMs >= this.settledAtMs) {
       this.trialsLeft -= 1;
       this.settledAtMs = nowMs + this.parameters.ihaveMs;
     }
+
     const queue = this.queues.get(peer) ?? {
       announcements: new Map(),
       dueMs: nowMs + this.waitMs(nowMs),
@@ -362,8 +386,8 @@ class LazyPushQueue {
       if (queue.dueMs > nowMs) continue;
       this.queues.delete(to);
       const all = [...queue.announcements.values()].map(({ announcement }) => announcement);
-      for (let at = 0; at < all.length; at += ANNOUNCEMENTS_MAX) {
-        const announcements = all.slice(at, at + ANNOUNCEMENTS_MAX);
+      for (let start = 0; start < all.length; start += ANNOUNCEMENTS_MAX) {
+        const announcements = all.slice(start, start + ANNOUNCEMENTS_MAX);
         effects.push({ type: "send", to, message: { type: "ihave", announcements } });
       }
     }

@@ -100,6 +100,8 @@ export class Views {
   evictable(): NodeId | undefined {
     const all = [...this.active.entries()];
     const own = all.filter(([, { chosenBy }]) => chosenBy === "self");
+
+    // These neighbours aren't protected. If there are none, any neighbour can be evicted.
     const free =
       own.length > OWN_CHOICE_MIN ? all : all.filter(([, { chosenBy }]) => chosenBy === "peer");
     return pick(this.random, free.length > 0 ? free : all)?.[0];
@@ -127,8 +129,8 @@ export class Views {
   }
 
   randomActive(count: number, except: readonly NodeId[] = []): readonly Peer[] {
-    const fit = this.activePeers().filter(({ id }) => !except.includes(id));
-    return sample(this.random, fit, count);
+    const eligible = this.activePeers().filter(({ id }) => !except.includes(id));
+    return sample(this.random, eligible, count);
   }
 
   randomPassive(count: number): readonly Peer[] {
@@ -136,10 +138,18 @@ export class Views {
   }
 }
 
+/** Each refusal multiplies the backoff by this factor. */
+const REFUSAL_BACKOFF_FACTOR = 4;
+/** A backoff varies randomly by this fraction. */
+const JITTER = 0.3;
+const DOUBLINGS_MAX = 20;
+
 interface AddressRecord {
   peer: Peer;
   failures: number;
+  /** When the backoff after the last failure ends. */
   notBeforeMs: Millis;
+  /** When `takeLeastRecentlyTried` last chose the peer, or -1 if it never has. */
   triedMs: Millis;
   /** The backoff after the peer's last refusal. A new connection doesn't reset it. */
   refusal?: { readonly pauseMs: Millis; readonly endMs: Millis } | undefined;
@@ -162,7 +172,7 @@ export class AddressBook {
   add(peer: Peer): void {
     const known = this.records.get(peer.id);
     if (known === undefined) {
-      if (this.records.size >= this.limits.addressBookMax) this.deleteWorst();
+      if (this.records.size >= this.limits.addressBookMax) this.deleteMostFailed();
       this.records.set(peer.id, { peer, failures: 0, notBeforeMs: 0, triedMs: -1 });
       return;
     }
@@ -193,8 +203,10 @@ export class AddressBook {
     const record = this.records.get(id);
     if (record === undefined) return;
     const { retryMs, quietMsMax } = this.limits;
-    const pauseMs = record.refusal ? Math.min(4 * record.refusal.pauseMs, quietMsMax) : retryMs;
-    record.refusal = { pauseMs, endMs: nowMs + jittered(this.random, pauseMs, 0.3) };
+    const pauseMs = record.refusal
+      ? Math.min(REFUSAL_BACKOFF_FACTOR * record.refusal.pauseMs, quietMsMax)
+      : retryMs;
+    record.refusal = { pauseMs, endMs: nowMs + jittered(this.random, pauseMs, JITTER) };
   }
 
   forgetRefusals(): void {
@@ -206,9 +218,9 @@ export class AddressBook {
     const record = this.records.get(id);
     if (record === undefined) return;
     const { retryMs, retryMsMax } = this.limits;
-    const pause = Math.min(retryMsMax, retryMs * 2 ** Math.min(record.failures, 20));
+    const pause = Math.min(retryMsMax, retryMs * 2 ** Math.min(record.failures, DOUBLINGS_MAX));
     record.failures += 1;
-    record.notBeforeMs = nowMs + jittered(this.random, pause, 0.3);
+    record.notBeforeMs = nowMs + jittered(this.random, pause, JITTER);
   }
 
   succeeded(id: NodeId): void {
@@ -227,11 +239,13 @@ export class AddressBook {
         best = record;
       }
     }
+
+    // The random fraction of a millisecond breaks ties between peers that are tried together.
     if (best !== undefined) best.triedMs = nowMs + this.random.next();
     return best?.peer;
   }
 
-  private deleteWorst(): void {
+  private deleteMostFailed(): void {
     let worst: AddressRecord | undefined;
     for (const record of this.records.values()) {
       if (worst === undefined || record.failures > worst.failures) worst = record;
@@ -241,5 +255,5 @@ export class AddressBook {
 }
 
 function startsWith(all: readonly Address[], first: readonly Address[]): boolean {
-  return first.length <= all.length && first.every((address, at) => all[at] === address);
+  return first.length <= all.length && first.every((address, index) => all[index] === address);
 }

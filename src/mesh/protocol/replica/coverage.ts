@@ -1,5 +1,8 @@
 // The storage format of an origin's coverage, which records the sequence numbers that this node no
 // longer needs to fetch. `OriginState` saves its coverage together with its entries.
+//
+// An origin is a node that writes entries. It numbers them in series called incarnations, and each
+// new incarnation takes over (merges) the entries of earlier ones. See `incarnation-start.ts`.
 
 import * as v from "valibot";
 import { NO_DOT } from "./entry.ts";
@@ -10,8 +13,9 @@ const isOrdered = ({ first, last }: v.InferOutput<typeof interval>) => first <= 
 
 /** The known writes of an origin. It is stored as JSON, so renaming a field changes the format. */
 const coverageSchema = v.object({
+  /** The highest incarnation whose initial entries have all arrived, or 0 if there is none. */
   current: count,
-  /** All entries up to this dot have been merged into later incarnations. */
+  /** All entries up to this position have been merged into later incarnations. */
   floor: v.object({ incarnation: count, seq: count }),
   /** Further ranges above `floor` that have also been merged. */
   merged: v.array(

@@ -12,7 +12,7 @@ import { type Dot, type Entry, KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./entry.ts
 /** The size of the identity cache. Base58 is too slow to convert the ID of every entry afresh. */
 const IDENTITIES_MAX = 4_096;
 /** A JavaScript number can hold this many bytes exactly. */
-const START_BYTES = 6;
+const PREFIX_BYTES = 6;
 
 interface KnownIdentity {
   readonly id: NodeId;
@@ -22,11 +22,11 @@ interface KnownIdentity {
 /** Converts between node IDs and raw public keys, and caches the results. */
 export class IdentityTable {
   /** Indexed by the first bytes of the key. If two keys collide, the later one is cached. */
-  private readonly byStart = new Map<number, KnownIdentity>();
+  private readonly byPrefix = new Map<number, KnownIdentity>();
   private readonly byId = new Map<NodeId, KnownIdentity>();
 
   idOf(key: Uint8Array): NodeId {
-    const known = this.byStart.get(startOf(key));
+    const known = this.byPrefix.get(prefixOf(key));
     if (known !== undefined && equalBytes(known.key, key)) return known.id;
     return this.remember({ id: nodeIdOfKey(key), key: key.slice() }).id;
   }
@@ -40,22 +40,23 @@ export class IdentityTable {
 
   private remember(known: KnownIdentity): KnownIdentity {
     if (this.byId.size >= IDENTITIES_MAX) {
-      this.byStart.clear();
+      this.byPrefix.clear();
       this.byId.clear();
     }
-    this.byStart.set(startOf(known.key), known);
+    this.byPrefix.set(prefixOf(known.key), known);
     this.byId.set(known.id, known);
     return known;
   }
 }
 
 /** Returns the first six bytes of a key as a number. Keys are random, so collisions are rare. */
-function startOf(key: Uint8Array): number {
-  let start = 0;
-  for (let at = 0; at < START_BYTES; at += 1) start = start * 256 + (key[at] ?? 0);
-  return start;
+function prefixOf(key: Uint8Array): number {
+  let prefix = 0;
+  for (let index = 0; index < PREFIX_BYTES; index += 1) prefix = prefix * 256 + (key[index] ?? 0);
+  return prefix;
 }
 
+/** Declares the record field with the number `id`, which holds a node ID as its public key. */
 export function identity(id: number, table: IdentityTable): Field<NodeId, "one"> {
   return mapped(
     bytes(id, PUBLIC_KEY_BYTES, PUBLIC_KEY_BYTES),
@@ -78,7 +79,7 @@ export interface EntryCodec {
 }
 
 /** The Protocol Buffers tags of the body. Each is a field number followed by a 3-bit wire type. */
-const BODY = {
+const TAGS = {
   origin: 0x0a,
   incarnation: 0x10,
   seq: 0x18,
@@ -134,41 +135,45 @@ function readEntry(
   let counter: number | undefined;
   let value: Uint8Array | undefined;
   let written: Dot | undefined;
+
   while (!reader.done) {
     const tag = reader.varint();
     switch (tag) {
-      case BODY.origin:
+      case TAGS.origin:
         origin = table.idOf(reader.copy(PUBLIC_KEY_BYTES, PUBLIC_KEY_BYTES));
         break;
-      case BODY.incarnation:
+      case TAGS.incarnation:
         incarnation = reader.varint();
         break;
-      case BODY.seq:
+      case TAGS.seq:
         seq = reader.varint();
         break;
-      case BODY.key:
+      case TAGS.key:
         key = reader.text(KEY_BYTES_MAX);
         break;
-      case BODY.wallMs:
+      case TAGS.wallMs:
         wallMs = reader.varint();
         break;
-      case BODY.counter:
+      case TAGS.counter:
         counter = reader.varint(HLC_COUNTER_MAX);
         break;
-      case BODY.value:
+      case TAGS.value:
         value = reader.view(VALUE_BYTES_MAX);
         break;
-      case BODY.written:
+      case TAGS.written:
         written = reader.nested(dotRecord.get);
         break;
       default:
+        // Skip an unknown field. The lowest three bits of its tag say how it is encoded.
         reader.skip(tag % 8);
     }
   }
+
   const isComplete = incarnation > 0 && seq > 0 && key !== "";
   if (!isComplete || origin === undefined || wallMs === undefined || counter === undefined) {
     return undefined;
   }
+
   const dot = { incarnation, seq };
   const stamp = { wallMs, counter };
   return { origin, key, dot, written, stamp, value, body, signature };

@@ -25,6 +25,7 @@ const rangeRecord = record({ incarnation: uint(1), first: uint(2), last: uint(3)
  * restored backup nor a clone can therefore delete an entry that it has never seen.
  */
 const incarnationFields = {
+  /** How many entries the incarnation begins with, including this one. */
   base: uint(1),
   /** Proves that the origin is a member of this mesh. */
   credential: bytes(2, CREDENTIAL_BYTES_MAX),
@@ -38,6 +39,7 @@ const incarnationFields = {
   clone: optional(uint(6, 1)),
   /** The origin's earlier writes that this incarnation has merged, if there are any. */
   merged: many(nested(7, rangeRecord), MERGED_RANGES_MAX),
+  /** All writes up to this one have been merged too, in addition to the ranges in `merged`. */
   mergedUpTo: optional(nested(8, dotRecord)),
 };
 const incarnationRecord = record(incarnationFields);
@@ -64,6 +66,7 @@ export function mergedBy(start: IncarnationStart, incarnation: number): MergedWr
   );
 }
 
+/** The number of possible values for the random part of an incarnation number. */
 const NONCES = 2 ** 32;
 /** The highest value of the start counter. It allows one start per minute for four years. */
 const STARTS_MAX = 2 ** 21 - 1;

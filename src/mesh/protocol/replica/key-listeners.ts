@@ -36,7 +36,8 @@ export class KeyListeners {
   }
 
   notify(key: string): void {
-    for (const one of this.ofTable(tableNameOf(key))) if (watches(one, key)) one.listener(key);
+    for (const subscriber of this.ofTable(tableNameOf(key)))
+      if (watches(subscriber, key)) subscriber.listener(key);
   }
 
   private ofTable(name: string): readonly KeyListener[] {
@@ -44,7 +45,7 @@ export class KeyListeners {
     if (known !== undefined) return known;
 
     if (this.byTable.size >= NAMES_MAX) this.byTable.clear();
-    const found = this.all.filter((one) => watches(one, name));
+    const found = this.all.filter((subscriber) => watches(subscriber, name));
     this.byTable.set(name, found);
     return found;
   }

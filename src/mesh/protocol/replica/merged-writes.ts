@@ -1,5 +1,8 @@
 // Compact sets of writes, stored as ranges of sequence numbers. The replica uses them to record
 // which entries it has seen, and which entries a newer incarnation has merged.
+//
+// An incarnation is one numbered series of a node's writes, and it "merges" earlier writes by
+// taking over their values. A dot identifies a write by its incarnation and sequence number.
 
 import { compareDots, type Dot, NO_DOT } from "./entry.ts";
 
@@ -40,28 +43,30 @@ export class Intervals {
   /** Adds the numbers from `first` to `last`. The range may be empty. */
   add(first: number, last: number): void {
     if (last < first || this.extend(first, last)) return;
+
+    // Combine the new range with every interval that it overlaps or touches.
     let low = first;
     let high = last;
-    const apart: Interval[] = [];
+    const separate: Interval[] = [];
     for (const interval of this.list) {
-      if (interval.last + 1 < low || high + 1 < interval.first) apart.push(interval);
+      if (interval.last + 1 < low || high + 1 < interval.first) separate.push(interval);
       else {
         low = Math.min(low, interval.first);
         high = Math.max(high, interval.last);
       }
     }
-    apart.push({ first: low, last: high });
-    this.list = apart.sort((left, right) => left.first - right.first).slice(0, INTERVALS_MAX);
+    separate.push({ first: low, last: high });
+    this.list = separate.sort((left, right) => left.first - right.first).slice(0, INTERVALS_MAX);
   }
 
   /**
    * A fast path for the common case, in which the new numbers directly follow the last interval.
    */
   private extend(first: number, last: number): boolean {
-    const at = this.list.length - 1;
-    const highest = this.list[at];
+    const lastIndex = this.list.length - 1;
+    const highest = this.list[lastIndex];
     if (highest === undefined || highest.last + 1 !== first) return false;
-    this.list[at] = { first: highest.first, last };
+    this.list[lastIndex] = { first: highest.first, last };
     return true;
   }
 
@@ -134,9 +139,9 @@ export class MergedWrites {
   }
 
   addAll(other: MergedWrites): void {
-    if (compareDots(other.upTo, this.upTo) > 0) this.roundUp(other.upTo);
+    if (compareDots(other.upTo, this.upTo) > 0) this.includeAllUpTo(other.upTo);
     for (const { incarnation, first, last } of other.ranges()) this.add(incarnation, first, last);
-    this.limit();
+    this.limitRanges();
   }
 
   /** All writes up to and including this dot are in the set. */
@@ -165,18 +170,19 @@ export class MergedWrites {
     return Math.max(this.upTo.incarnation, ...this.incarnations.keys());
   }
 
-  private limit(): void {
+  /** Folds the lowest incarnations into `upTo` until at most MERGED_RANGES_MAX ranges remain. */
+  private limitRanges(): void {
     const sorted = [...this.incarnations.keys()].sort((left, right) => left - right);
     let count = this.ranges().length;
     for (const incarnation of sorted) {
       if (count <= MERGED_RANGES_MAX) return;
       const known = this.incarnations.get(incarnation);
       count -= known?.toJSON().length ?? 0;
-      this.roundUp({ incarnation, seq: known?.highest() ?? 0 });
+      this.includeAllUpTo({ incarnation, seq: known?.highest() ?? 0 });
     }
   }
 
-  private roundUp(upTo: Dot): void {
+  private includeAllUpTo(upTo: Dot): void {
     this.upTo = upTo;
     for (const [incarnation, known] of this.incarnations) {
       if (compareDots({ incarnation, seq: known.highest() }, upTo) <= 0) {

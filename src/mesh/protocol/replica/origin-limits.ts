@@ -1,5 +1,7 @@
 // The storage limits and quotas of each origin. Every node keeps all entries in memory, so a single
 // faulty node must not be able to fill up the others.
+//
+// An origin is the node that wrote an entry, and an incarnation is one series of its writes.
 
 import type { Entry } from "./entry.ts";
 import { INCARNATION_KEY } from "./incarnation-start.ts";
@@ -50,9 +52,13 @@ export class SortedEntries {
 
   /** Adds or replaces the entry for a key. Passing undefined removes the key. */
   set(key: string, entry: Entry | undefined): void {
-    const at = this.placeOf(key);
-    const count = this.entries[at]?.key === key ? 1 : 0;
-    const [former] = this.entries.splice(at, count, ...(entry === undefined ? [] : [entry]));
+    const index = this.insertionIndex(key);
+    const deleteCount = this.entries[index]?.key === key ? 1 : 0;
+    const [former] = this.entries.splice(
+      index,
+      deleteCount,
+      ...(entry === undefined ? [] : [entry]),
+    );
     this.bytes += (entry ? bytesOf(entry) : 0) - (former ? bytesOf(former) : 0);
   }
 
@@ -67,7 +73,7 @@ export class SortedEntries {
   }
 
   /** Uses binary search to find the index of the first entry whose key is not less than `key`. */
-  private placeOf(key: string): number {
+  private insertionIndex(key: string): number {
     let low = 0;
     let high = this.entries.length;
     while (low < high) {

@@ -1,7 +1,14 @@
 // The part of the replica that holds the entries of a single origin. It decides which entry is
 // current for each key, tracks which sequence numbers have arrived, and discards an old incarnation
-// once a newer one has merged it. `../crdt/README.md` defines the terms used here, such as held,
-// covered, merged, ended and hidden.
+// once a newer one has merged it. `../crdt/README.md` has more on these terms:
+//
+// - The origin is the node that wrote the entries. An incarnation is one series of its writes, and
+//   a dot identifies a write by its incarnation and sequence number.
+// - A new incarnation merges earlier writes by starting with a copy of each value. It is complete
+//   once all of these initial (`base`) entries have arrived.
+// - A row is the latest entry for one key in one incarnation. Readers see a key's held row.
+// - A sequence number is covered if we no longer need to fetch its entry.
+// - A write has ended if another incarnation saw it and didn't keep it. Its copies are hidden.
 
 import { compareBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -30,6 +37,8 @@ import {
  * is offline.
  */
 const INCARNATIONS_MAX = 8;
+/** The lower limit for an origin that uses too much memory. A restart needs two incarnations. */
+const OVERWEIGHT_INCARNATIONS_MAX = 2;
 /**
  * An incomplete incarnation is merged anyway once this many newer ones exist. Its missing entries
  * may never arrive, because they were overwritten before they spread, or were lost in a crash.
@@ -45,9 +54,9 @@ interface IncarnationState {
    * The highest sequence number that we have seen in a signed entry. A peer's claim that a range is
    * complete is only trusted up to this number.
    */
-  signed: number;
+  highestSignedSeq: number;
   /** If the origin exceeds its limits, this key and all keys that sort after it aren't stored. */
-  cut: string | undefined;
+  cutoffKey: string | undefined;
   /** The incarnation's entries in key order. This is only set once the limits are exceeded. */
   sorted?: SortedEntries;
   /** True once all `base` entries have arrived, and the entries that they replace are gone. */
@@ -72,7 +81,13 @@ interface Row extends HeldEntry {
 const NONE: readonly string[] = [];
 
 function newIncarnation(covered: Intervals): IncarnationState {
-  return { start: undefined, covered, signed: 0, cut: undefined, isComplete: false };
+  return {
+    start: undefined,
+    covered,
+    highestSignedSeq: 0,
+    cutoffKey: undefined,
+    isComplete: false,
+  };
 }
 
 export type Placement =
@@ -107,6 +122,7 @@ export class OriginState {
   /** Increases whenever `held` changes, so that readers can tell whether their cache is valid. */
   revision = 0;
   private readonly incarnations = new Map<number, IncarnationState>();
+  /** The number of the highest complete incarnation, or 0 if there is none. */
   private current = 0;
   private merged = new MergedWrites();
   private removedRows: string[] = [];
@@ -154,7 +170,7 @@ export class OriginState {
   newest(): Dot {
     const incarnation = Math.max(0, ...this.incarnations.keys());
     const state = this.incarnations.get(incarnation);
-    return state === undefined ? NO_DOT : { incarnation, seq: state.signed };
+    return state === undefined ? NO_DOT : { incarnation, seq: state.highestSignedSeq };
   }
 
   /**
@@ -226,25 +242,28 @@ export class OriginState {
   /** Merges an entry. The caller must have verified its signature and its origin's membership. */
   join(entry: Entry, nowMs: Millis): Placement {
     if (this.knows(entry.dot) && !this.lacks(entry)) return this.joinKnown(entry, nowMs);
+
     const { key, dot } = entry;
     const older = this.rowOf(key, dot.incarnation);
     if (older?.entry.dot.seq === dot.seq) return this.joinKnown(entry, nowMs);
     const state = this.stateOf(dot.incarnation);
-    if (isBeyondCut(entry, state)) {
+    if (isBeyondCutoff(entry, state)) {
       this.markKnown(entry);
       return "full";
     }
+
     const wins = older === undefined || older.entry.dot.seq < dot.seq;
     const name = older?.name ?? rowName(key, dot.incarnation);
-    const visible = wins && this.storeRow({ name, entry, heardMs: nowMs });
+    const isNowHeld = wins && this.storeRow({ name, entry, heardMs: nowMs });
     state.covered.add(dot.seq, dot.seq);
-    state.signed = Math.max(state.signed, dot.seq);
+    state.highestSignedSeq = Math.max(state.highestSignedSeq, dot.seq);
     if (key === INCARNATION_KEY) state.start = decodeIncarnationStart(entry.value);
     const isRecorded = state.covered.has(dot.seq);
     this.completeIncarnation(dot.incarnation);
+
     this.enforceLimits(dot.incarnation);
-    if (isBeyondCut(entry, this.incarnations.get(dot.incarnation))) return "full";
-    if (visible) return "changed";
+    if (isBeyondCutoff(entry, this.incarnations.get(dot.incarnation))) return "full";
+    if (isNowHeld) return "changed";
     // If we couldn't record the dot, report the entry as known. Otherwise, it would look new every
     // time and circulate forever.
     return isRecorded ? "outdated" : "known";
@@ -255,7 +274,7 @@ export class OriginState {
     if (this.knows(dot)) return false;
     const state = this.stateOf(dot.incarnation);
     state.covered.add(dot.seq, dot.seq);
-    state.signed = Math.max(state.signed, dot.seq);
+    state.highestSignedSeq = Math.max(state.highestSignedSeq, dot.seq);
     this.completeIncarnation(dot.incarnation);
     return true;
   }
@@ -279,7 +298,7 @@ export class OriginState {
     const state = this.incarnations.get(to.incarnation);
     if (state === undefined) return;
     const first = from.incarnation === to.incarnation ? from.seq + 1 : 1;
-    state.covered.add(first, Math.min(to.seq, state.signed));
+    state.covered.add(first, Math.min(to.seq, state.highestSignedSeq));
     this.completeIncarnation(to.incarnation);
   }
 
@@ -308,18 +327,20 @@ export class OriginState {
       const { key, dot } = item.entry;
       this.storeRow({ name: rowName(key, dot.incarnation), ...item });
     }
+
     const { current, floor, merged, incarnations } = parseCoverage(coverage);
     this.merged = new MergedWrites(floor, merged);
     for (const [incarnation, intervals] of incarnations) {
       const covered = new Intervals(intervals);
-      const signed = covered.highest();
-      this.incarnations.set(incarnation, { ...newIncarnation(covered), signed });
+      const highestSignedSeq = covered.highest();
+      this.incarnations.set(incarnation, { ...newIncarnation(covered), highestSignedSeq });
     }
     for (const [incarnation, state] of this.incarnations) {
       state.start = decodeIncarnationStart(
         this.rows.get(rowName(INCARNATION_KEY, incarnation))?.entry.value,
       );
     }
+
     this.current = current;
     for (const incarnation of [...this.incarnations.keys()]) this.completeIncarnation(incarnation);
   }
@@ -338,6 +359,7 @@ export class OriginState {
       const hadSeen =
         write.incarnation === incarnation ? covered.has(write.seq) : merged.has(write);
       if (!hadSeen) continue;
+
       const row = this.rowOf(entry.key, incarnation);
       if (row === undefined || compareDots(writeOf(row.entry), write) !== 0) return true;
     }
@@ -368,20 +390,23 @@ export class OriginState {
     const merged = this.merged.ranges().map(({ incarnation }) => incarnation);
     const all = new Set([...merged, ...this.incarnations.keys()]);
     const newest = [...all].sort((left, right) => right - left).slice(0, NEWER_MAX);
+
     // Only the first few ranges are merged. Entries beyond them are kept, and are merged later.
     const ranges = [...this.incarnations].flatMap(([incarnation, { covered, isComplete }]) => {
       const isKnown = isComplete || this.merged.has({ incarnation, seq: 1 });
-      const isLate = !newest.includes(incarnation);
+      const isOverdue = !newest.includes(incarnation);
       const isNew = (range: Interval) => !this.merged.includes(incarnation, new Intervals([range]));
       const intervals =
-        isKnown || isLate ? covered.toJSON().filter(isNew).slice(0, RANGES_MAX) : [];
+        isKnown || isOverdue ? covered.toJSON().filter(isNew).slice(0, RANGES_MAX) : [];
       return intervals.map((range) => ({ incarnation, ...range }));
     });
+
     const known = new MergedWrites(NO_DOT, ranges);
     known.addAll(this.merged);
     return known;
   }
 
+  /** Handles an entry with a known dot. If its content differs from ours, the greater body wins. */
   private joinKnown(entry: Entry, nowMs: Millis): Placement {
     const same = this.heldAt(entry.key, entry.dot);
     if (same === undefined) return "known";
@@ -408,8 +433,10 @@ export class OriginState {
    * incomplete, and its process is still writing.
    */
   private limitIncarnations(): void {
-    const most = this.weight > ORIGIN_WEIGHT_MAX ? 2 : INCARNATIONS_MAX;
-    if (this.incarnations.size <= most) return;
+    const countMax =
+      this.weight > ORIGIN_WEIGHT_MAX ? OVERWEIGHT_INCARNATIONS_MAX : INCARNATIONS_MAX;
+    if (this.incarnations.size <= countMax) return;
+
     const older = [...this.incarnations].sort(([left], [right]) => left - right).slice(0, -1);
     const [lowest = 0] = older.find(([, { isComplete }]) => !isComplete) ?? older[0] ?? [];
     this.removeMerged(
@@ -481,8 +508,9 @@ export class OriginState {
         .map(({ entry }) => entry)
         .filter(({ dot }) => dot.incarnation === incarnation),
     );
+
     for (let key = state.sorted.surplus(); key !== undefined; key = state.sorted.surplus()) {
-      state.cut = key;
+      state.cutoffKey = key;
       this.remove(rowName(key, incarnation), key);
     }
   }
@@ -505,6 +533,7 @@ export class OriginState {
     if (current !== undefined && compareWrites(current, entry) > 0) return false;
     // Only a copy can outlive its write, because the merge removes the original entry.
     if (entry.written !== undefined && this.hasEnded(entry)) return false;
+
     this.held.set(entry.key, row);
     if (current === undefined) this.keys.add(entry.key);
     this.noteChange(entry.key);
@@ -522,7 +551,7 @@ function rowName(key: string, incarnation: number): string {
   return `${key} @${incarnation}`;
 }
 
-function isBeyondCut({ key }: Entry, state: IncarnationState | undefined): boolean {
-  const cut = state?.cut;
-  return cut !== undefined && key >= cut && key !== INCARNATION_KEY;
+function isBeyondCutoff({ key }: Entry, state: IncarnationState | undefined): boolean {
+  const cutoffKey = state?.cutoffKey;
+  return cutoffKey !== undefined && key >= cutoffKey && key !== INCARNATION_KEY;
 }

@@ -2,6 +2,9 @@
 // `Replica.join`, whether it was written here or received from a peer. "Join" is the CRDT term for
 // a merge. Features normally use the typed tables in `src/mesh/tables` instead of reading the
 // replica directly.
+//
+// An entry's origin is the node that wrote it, and a "retired" node has been removed from the mesh.
+// `origin-state.ts` stores each origin's entries, and explains incarnations, dots and rows.
 
 import { concatBytes, equalBytes, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -79,7 +82,7 @@ export interface JoinOutcome {
   readonly equivocation: boolean;
 }
 
-const NOTHING: ReadonlyMap<NodeId, ReadonlySet<string>> = new Map();
+const NO_CHANGES: ReadonlyMap<NodeId, ReadonlySet<string>> = new Map();
 const NO_HASH = new Uint8Array();
 const KNOWN_ENTRY: JoinOutcome = {
   fresh: false,
@@ -131,27 +134,32 @@ export class Replica {
   join(entry: Entry, nowMs: Millis, wallMs: Millis, source?: "just signed"): JoinOutcome {
     const state = this.states.get(entry.origin);
     if (this.isKnown(entry)) return KNOWN_ENTRY;
+
     // An unknown origin must first prove its membership with the start of an incarnation, so we can
     // refuse any other entry without checking the signature.
     if (state === undefined && entry.key !== INCARNATION_KEY)
       return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (!source && !this.ports.verify(entry)) return { ...KNOWN_ENTRY, refusal: "forged" };
+
     const admitted = state ?? this.admit(entry);
     if (admitted === undefined) return { ...KNOWN_ENTRY, refusal: "unadmitted" };
     if (this.isObsolete(entry)) {
       if (admitted.markKnown(entry)) this.markChanged(admitted, undefined);
       return KNOWN_ENTRY;
     }
+
     const placement = admitted.join(entry, nowMs);
     if (placement === "known") return KNOWN_ENTRY;
     if (placement === "full") {
       this.markChanged(admitted, undefined);
       return { ...KNOWN_ENTRY, refusal: "full" };
     }
+
     this.clock.observe(entry.stamp, wallMs);
     this.markChanged(admitted, admitted.rowNameOf(entry));
     if (this.ports.redaction?.isCausedBy(entry.key)) this.dropObsolete(entry.key);
     this.applyRemoval(entry);
+
     const equivocation = placement === "equivocation";
     return {
       fresh: !equivocation,
@@ -231,7 +239,7 @@ export class Replica {
   dropObsolete(key?: string): void {
     for (const state of this.states.values()) {
       const obsolete = [...state.rows].filter(
-        ([, { entry }]) => (key ?? entry.key) === entry.key && this.isObsolete(entry),
+        ([, { entry }]) => (key === undefined || key === entry.key) && this.isObsolete(entry),
       );
       for (const [row, { entry }] of obsolete) state.remove(row, entry.key);
       if (obsolete.length > 0) this.markChanged(state, undefined);
@@ -317,7 +325,7 @@ export class Replica {
 
   /** Returns the names of the rows changed or removed since the last call, by origin. */
   takeChanges(): ReadonlyMap<NodeId, ReadonlySet<string>> {
-    if (this.changes.size === 0) return NOTHING;
+    if (this.changes.size === 0) return NO_CHANGES;
     const changes = new Map(this.changes);
     this.changes.clear();
     return changes;
@@ -339,7 +347,7 @@ export class Replica {
 
     this.applied ??= { entries: [], survivors: new Map() };
     this.applied.entries.push(entry);
-    for (const origin of [...this.states.keys()].filter((one) => !this.isMember(one))) {
+    for (const origin of [...this.states.keys()].filter((node) => !this.isMember(node))) {
       this.applied.survivors.set(origin, this.survivorsOf(origin));
       if (origin !== this.ports.self) this.forget(origin);
     }
@@ -361,6 +369,7 @@ export class Replica {
     this.dropped.add(origin);
   }
 
+  /** Whether an entry holds a redacted value, which must not be stored. See `Redaction`. */
   private isObsolete(entry: Entry): boolean {
     return entry.value !== undefined && this.isRedacted(entry);
   }
@@ -371,6 +380,7 @@ export class Replica {
     return held.hash;
   }
 
+  /** Starts tracking a new origin, if the entry has a credential that proves its membership. */
   private admit(entry: Entry): OriginState | undefined {
     const start = entry.key === INCARNATION_KEY ? decodeIncarnationStart(entry.value) : undefined;
     if (start === undefined) return undefined;
@@ -380,6 +390,7 @@ export class Replica {
     return state;
   }
 
+  /** Invalidates an origin's hashes and marks it for saving, with `row` and its removed rows. */
   private markChanged(state: OriginState, row: string | undefined): void {
     const { origin } = state;
     this.digests.delete(origin);
@@ -390,6 +401,6 @@ export class Replica {
       this.changes.set(origin, rows);
     }
     if (row !== undefined) rows.add(row);
-    for (const buried of state.takeRemovedRows()) rows.add(buried);
+    for (const removedRow of state.takeRemovedRows()) rows.add(removedRow);
   }
 }

@@ -1,6 +1,9 @@
 // Computes the difference between two replicas, for anti-entropy. A node summarises what it has in
 // a version vector, which says "I have everything up to this dot" for each origin. From that
 // vector, a peer works out the deltas, which contain the entries that the node is missing.
+//
+// An origin is a node that writes entries. A dot identifies one of its writes, by an incarnation (a
+// series of writes) and a sequence number. A digest is a hash of an origin's entries.
 
 import { equalBytes } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -15,6 +18,9 @@ import type { Replica } from "./replica.ts";
  * difference.
  */
 export const ROW_DIGEST_BYTES = 8;
+
+/** The order in which an origin's entries are sent. See `rank`. */
+const RANK = { incarnationStart: 0, current: 1, otherIncarnation: 2 };
 
 /** One origin's row of a version vector. */
 export interface VectorRow {
@@ -70,28 +76,30 @@ export function deltasFor(
   bytesMax: number,
 ): { readonly deltas: readonly Delta[]; readonly rest: "more" | "none" } {
   const deltas: Delta[] = [];
-  let left = bytesMax;
+  let bytesLeft = bytesMax;
   // Send small origins first, so that they don't have to wait for an origin that writes too much.
-  const states = [...replica.origins()].sort((one, other) => one.rows.size - other.rows.size);
+  const states = [...replica.origins()].sort((left, right) => left.rows.size - right.rows.size);
   const hasConflict = (state: OriginState) => {
     const row = theirs.get(state.origin);
     return row !== undefined && differsAtSamePosition(replica, state, row);
   };
-  for (const state of states.filter((one) => !hasConflict(one))) {
-    if (left <= 0) return { deltas, rest: "more" };
-    const delta = deltaOf(state, theirs.get(state.origin), left);
+
+  for (const state of states.filter((state) => !hasConflict(state))) {
+    if (bytesLeft <= 0) return { deltas, rest: "more" };
+    const delta = deltaOf(state, theirs.get(state.origin), bytesLeft);
     if (delta === undefined) continue;
     deltas.push(delta);
-    for (const entry of delta.entries) left -= bytesOf(entry);
+    for (const entry of delta.entries) bytesLeft -= bytesOf(entry);
     if (delta.cut) return { deltas, rest: "more" };
   }
+
   // Origins that must be sent in full come last. These transfers can be large, and can repeat
   // without helping, so they must not block the deltas with which the peer makes progress.
   for (const state of states.filter(hasConflict)) {
-    if (left <= 0) return { deltas, rest: "more" };
+    if (bytesLeft <= 0) return { deltas, rest: "more" };
     const all = [...state.rows.values()].map(({ entry }) => entry);
     deltas.push(...allDeltasOf(state, all, bytesMax));
-    for (const entry of all) left -= bytesOf(entry);
+    for (const entry of all) bytesLeft -= bytesOf(entry);
   }
   return { deltas, rest: "none" };
 }
@@ -134,18 +142,21 @@ function allDeltasOf(
   bytesMax: number,
 ): readonly Delta[] {
   const pieces: Entry[][] = [];
-  let used = 0;
+  let usedBytes = 0;
   for (const entry of [...entries].sort((left, right) => compareDots(left.dot, right.dot))) {
-    const isSame = pieces.at(-1)?.[0]?.dot.incarnation === entry.dot.incarnation;
-    if (!isSame || used + bytesOf(entry) > bytesMax) {
+    const isSameIncarnation = pieces.at(-1)?.[0]?.dot.incarnation === entry.dot.incarnation;
+    if (!isSameIncarnation || usedBytes + bytesOf(entry) > bytesMax) {
       pieces.push([]);
-      used = 0;
+      usedBytes = 0;
     }
     pieces.at(-1)?.push(entry);
-    used += bytesOf(entry);
+    usedBytes += bytesOf(entry);
   }
-  return pieces.map((piece, at) => {
-    const before = pieces[at - 1]?.at(-1)?.dot;
+
+  // A piece's range runs from the end of the previous piece to its own last entry, but only as far
+  // as we have no gaps ourselves. If that leaves nothing, the range is empty (NO_DOT).
+  return pieces.map((piece, index) => {
+    const before = pieces[index - 1]?.at(-1)?.dot;
     const { incarnation, seq } = piece.at(-1)?.dot ?? NO_DOT;
     const { first = 1, last = 0 } = state.completeRange(incarnation) ?? {};
     const sent = before?.incarnation === incarnation ? before.seq : 0;
@@ -156,6 +167,7 @@ function allDeltasOf(
   });
 }
 
+/** Returns the entries of one origin that a peer lacks, according to the peer's vector `row`. */
 function deltaOf(
   state: OriginState,
   row: VectorRow | undefined,
@@ -163,8 +175,9 @@ function deltaOf(
 ): Delta | undefined {
   const position = state.position();
   const from = row === undefined ? NO_DOT : row.position;
-  const isBehind = row !== undefined && compareDots(position, from) <= 0;
-  if (isBehind && !hasBeyond(state, from)) return undefined;
+  const hasPeerCaughtUp = row !== undefined && compareDots(position, from) <= 0;
+  if (hasPeerCaughtUp && !hasEntriesAfter(state, from)) return undefined;
+
   const lacking = [...state.rows.values()]
     .map(({ entry }) => entry)
     .filter(({ dot }) => compareDots(dot, from) > 0 && !(row && isPending(dot, row)))
@@ -172,10 +185,14 @@ function deltaOf(
       (left, right) =>
         rank(left, position) - rank(right, position) || compareDots(left.dot, right.dot),
     );
-  return cut(state.origin, from, isBehind ? from : position, lacking, bytesMax);
+  return fitIntoDelta(state.origin, from, hasPeerCaughtUp ? from : position, lacking, bytesMax);
 }
 
-function cut(
+/**
+ * Builds the delta for the range from `from` to `position`. If the `lacking` entries exceed
+ * `bytesMax`, it only has the first of them, and a shorter range.
+ */
+function fitIntoDelta(
   origin: NodeId,
   from: Dot,
   position: Dot,
@@ -183,29 +200,33 @@ function cut(
   bytesMax: number,
 ): Delta | undefined {
   const entries: Entry[] = [];
-  let used = 0;
+  let usedBytes = 0;
   for (const entry of lacking) {
-    if (entries.length > 0 && used + bytesOf(entry) > bytesMax) {
+    if (entries.length > 0 && usedBytes + bytesOf(entry) > bytesMax) {
       // The first entry of an incarnation is sent ahead of the others regardless of its dot, so it
       // must not extend the range.
-      const last = entries.findLast((one) => rank(one, position) === 1)?.dot ?? from;
+      const last = entries.findLast((sent) => rank(sent, position) === RANK.current)?.dot ?? from;
       const to = compareDots(last, position) < 0 ? last : position;
       return { origin, from, to, entries, cut: true };
     }
     entries.push(entry);
-    used += bytesOf(entry);
+    usedBytes += bytesOf(entry);
   }
+
   if (entries.length === 0 && compareDots(position, from) <= 0) return undefined;
   return { origin, from, to: position, entries, cut: false };
 }
 
-function hasBeyond(state: OriginState, position: Dot): boolean {
+function hasEntriesAfter(state: OriginState, position: Dot): boolean {
   for (const { entry } of state.rows.values()) {
     if (compareDots(entry.dot, position) > 0) return true;
   }
   return false;
 }
 
+/**
+ * Whether the peer already has this write, as part of an incarnation that it is still receiving.
+ */
 function isPending(dot: Dot, row: VectorRow): boolean {
   return dot.incarnation === row.pending.incarnation && dot.seq <= row.pending.seq;
 }
@@ -216,6 +237,6 @@ function isPending(dot: Dot, row: VectorRow): boolean {
  * arrived, so sending those entries earlier would repeat the same first part forever.
  */
 function rank({ key, dot }: Entry, position: Dot): number {
-  if (key === INCARNATION_KEY) return 0;
-  return dot.incarnation === position.incarnation ? 1 : 2;
+  if (key === INCARNATION_KEY) return RANK.incarnationStart;
+  return dot.incarnation === position.incarnation ? RANK.current : RANK.otherIncarnation;
 }

@@ -1,6 +1,9 @@
 // Turns this node's writes into numbered, signed entries. It also begins new incarnations, which
 // rewrite the node's live keys. That is how lost writes are recovered, and how tombstones are
 // eventually garbage-collected.
+//
+// An incarnation is one series of writes, and a dot is a write's position in it. A tombstone
+// records a deletion. A clone is a second process that runs from a copy of this node's SD card.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -94,6 +97,8 @@ export class EntryWriter {
   begin(nowMs: Millis, wallMs: Millis): readonly Entry[] {
     const { self, random, credential, boot, moved, reserve } = this.options;
     const state = this.replica.state(self);
+
+    // Move our clock past all earlier writes, and find the highest incarnation of another process.
     let inReplyTo = 0;
     for (const { entry } of state?.rows.values() ?? []) {
       const { stamp, dot } = entry;
@@ -102,12 +107,15 @@ export class EntryWriter {
         inReplyTo = Math.max(inReplyTo, dot.incarnation);
       }
     }
+
     const merged = state?.knownWrites() ?? new MergedWrites();
     const copies = this.copies(merged, nowMs);
+
     this.incarnation = nextIncarnation(this.highestIncarnation(), random.next());
     this.seq = 0;
     reserve(this.incarnation);
     this.ownIncarnations.add(this.incarnation);
+
     const start = encodeIncarnationStart({
       base: copies.length + 1,
       credential,
@@ -176,6 +184,7 @@ export class EntryWriter {
     return { incarnation: this.incarnation, seq: this.seq };
   }
 
+  /** Returns the values that a new incarnation begins with, given the writes that it merges. */
   private copies(merged: MergedWrites, nowMs: Millis): readonly Copy[] {
     const { self } = this.options;
     const state = this.replica.state(self);
@@ -184,6 +193,7 @@ export class EntryWriter {
     // Keep the tombstones if an incarnation stays unmerged, because it may still have older values
     // for the deleted keys.
     const needsTombstones = !state.isIncludedIn(merged);
+
     return [...values].flatMap(([key, { held, isRewritten }]): readonly Copy[] => {
       const written = isRewritten ? undefined : writeOf(held.entry);
       if (held.entry.value === undefined) {
@@ -260,6 +270,7 @@ function mergeIncarnations(
     const own = current.filter(({ entry }) => isOwn(writeOf(entry).incarnation)).at(-1);
     const held = own ?? latest;
     if (held === undefined) continue;
+
     const isRewritten = own !== undefined && latest !== undefined && !isSameWrite(own, latest);
     values.set(key, { held, isRewritten });
   }

@@ -18,16 +18,21 @@ export function packageLine(installer: InstallerDocument, code?: string): string
   // A new Pi doesn't know who issued the office's certificate. Skipping that check is safe, because
   // the hash verifies the file.
   const insecure = origin.startsWith("https:") ? " -k" : "";
+  // Turns `http://192.168.1.5:8080` into `192.168.1.5`.
+  const host = origin.replace(/^\w+:\/\/|:\d+$/g, "");
+
+  // In the script, `$f` is the file's name, `$h` is its hash and `$d` is a temporary folder.
   const steps = [
     `f=${name} h=${hash} d=$(mktemp -d)`,
     'trap "rm -r $d" EXIT',
     "cd $d",
     `curl${insecure} --noproxy "*" -fo $f "${origin}/v1/packages/$h"`,
-    // We use the `*` form, because the other form has two spaces and a browser copies only one.
+    // `sha256sum` accepts "HASH *FILE", or two spaces between the hash and the file. We use the
+    // first form, because a browser would copy only one of the two spaces.
     'echo "$h *$f" | sha256sum -c',
     "dpkg-deb --fsys-tarfile $f | tar -xO ./usr/share/watercooler/install.sh >install.sh",
     // Pass the address, because a new Pi can't discover the office across subnets or VPNs.
-    `sudo sh install.sh $f --peer "${origin.replace(/^\w+:\/\/|:\d+$/g, "")}" "$@"`,
+    `sudo sh install.sh $f --peer "${host}" "$@"`,
   ];
   return withCode(`sh -ec '${steps.join("; ")}' sh`, code);
 }
