@@ -75,9 +75,9 @@ export function openApi(features: readonly Feature[]) {
   const paths: Record<string, Record<string, object>> = {};
   const tagged = [...features, { tag: "Integrations", operations: apiOperations }].flatMap(
     ({ tag = "Other", operations = [] }) =>
-      operations.map((operation: Operation) => ({ tag: operation.tag ?? tag, one: operation })),
+      operations.map((operation: Operation) => ({ tag: operation.tag ?? tag, operation })),
   );
-  for (const { tag, one: operation } of tagged) {
+  for (const { tag, operation } of tagged) {
     const methods = paths[operation.path] ?? {};
     methods[operation.method.toLowerCase()] ??= {
       tags: [tag],
@@ -157,6 +157,8 @@ function tupleAsArray({ prefixItems = [], ...rest }: JsonSchema): JsonSchema {
 
 function describeOperation(operation: Operation, convert: Convert): object {
   const { method, path, summary, params, query, body, needs } = operation;
+
+  // These words make up the ID: `GET /v1/rooms/{room}` becomes `get_rooms_room`.
   const words = path.split(/[^A-Za-z0-9]+/).filter((word) => word !== "" && word !== "v1");
   const parameters = [
     ...Object.entries((params && convert(params).properties) ?? {}).map(([name, schema]) => {
@@ -244,6 +246,7 @@ function successHeaders({ location, versionOf, returns }: Operation): object | u
 
 /** Returns the errors that only apply to writes, conditional requests or requests with a body. */
 function listSpecificErrors(operation: Operation): Readonly<Record<number, string>> {
+  const bodyKibMax = (operation.bodyBytesMax ?? BODY_BYTES_MAX) / 1024;
   return {
     ...(operation.method !== "GET" && {
       409:
@@ -255,7 +258,7 @@ function listSpecificErrors(operation: Operation): Readonly<Record<number, strin
       412: "The resource has changed, so its ETag no longer matches `If-Match`.",
     }),
     ...(operation.body !== undefined && {
-      413: `The request body is larger than ${(operation.bodyBytesMax ?? BODY_BYTES_MAX) / 1024} KiB.`,
+      413: `The request body is larger than ${bodyKibMax} KiB.`,
       415: operation.bodyOfText
         ? "The request body is compressed, which isn't supported."
         : "The request body isn't JSON.",

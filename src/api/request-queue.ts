@@ -3,6 +3,9 @@
 // Requests share one event loop with the sensors, the mesh and the control of heaters and lamps.
 // The queue therefore starts one request in each iteration of the loop, and serves its clients in
 // rotation. This is Nagle's fair queueing (RFC 970), with requests in place of packets.
+//
+// A "lane" is a class of requests: changes, reads or costly requests such as charts. A "line" holds
+// the requests of one client in one lane.
 
 import { refusal } from "#base/problems/refusals";
 import type { Clock, Millis } from "#base/time/time";
@@ -110,6 +113,7 @@ export class RequestQueue {
     });
   }
 
+  /** Returns the line for a request, and creates it if necessary. */
   private openLine({ clientKey, lane }: QueuedRequest): Line {
     const id = `${lane} ${clientKey}`;
     // A new line goes behind those that are waiting, but ahead of the one that was just served.
@@ -123,6 +127,7 @@ export class RequestQueue {
     if (line.running === 0 && line.waiting.size === 0) this.lines.delete(line.id);
   }
 
+  /** Runs a request, and counts it towards the limits of its line and its lane. */
   private async occupy(
     line: Line,
     { delivered }: QueuedRequest,
@@ -155,6 +160,7 @@ export class RequestQueue {
     this.turns += 1;
     line.lastTurn = this.turns;
 
+    // The timer fires once the request has released the event loop, which shows how long it took.
     const startedMs = this.clock.monotonicMs();
     this.state = "resting";
     this.timers.set(0, () => this.rest(this.clock.monotonicMs() - startedMs));

@@ -74,7 +74,8 @@ export class ApiServer implements Service {
     const secure = this.httpsAddresses().map((address) => `https://${address}`);
     const short = this.reachable(this.shortPortAddress).map((address) => `http://${address}`);
 
-    // A machine can have many IPv6 addresses, so reserve some of the list for HTTPS.
+    // A machine can have many IPv6 addresses, so reserve one entry for the short port, and up to
+    // half of the list for HTTPS.
     const plainMax = URLS_MAX - 1 - Math.min(secure.length, URLS_MAX / 2);
     const both = [...plain.slice(0, plainMax), ...secure];
     return [...both.slice(0, URLS_MAX - 1), ...short.slice(0, 1)];
@@ -180,6 +181,7 @@ export class ApiServer implements Service {
     }
   }
 
+  /** Starts a server and returns its address. `setting` is named in error messages. */
   private async open(
     server: Server,
     listen: string,

@@ -64,9 +64,9 @@ export class Counters {
   /** Returns a fault for each limit that was reached recently. */
   faults(): readonly Fault[] {
     const nowMs = this.clock.monotonicMs();
-    return [...this.limits.values()].flatMap(({ fault, untilMs }) =>
-      nowMs < untilMs ? fault : [],
-    );
+    return [...this.limits.values()]
+      .filter(({ untilMs }) => nowMs < untilMs)
+      .map(({ fault }) => fault);
   }
 
   /** Returns the sum of a counter over all values of its label. */

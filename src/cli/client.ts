@@ -206,6 +206,7 @@ export class NodeClient {
     return new ExitError(EXIT.failed, message);
   }
 
+  /** Sends one HTTP request, and returns the response's status and text, whatever the status. */
   private async exchange(exchange: Exchange): Promise<Answer> {
     const { path, method, body, accept = "application/json" } = exchange;
     const authorization = await this.authorization();
@@ -215,6 +216,7 @@ export class NodeClient {
     const isSecure = url.protocol === "https:" && socketPath === undefined;
     const { request } = isSecure ? await import("node:https") : await import("node:http");
 
+    // "/v1/history/rooms?kind=co2" gives "/v1/history".
     const resource = path.split(/[/?]/, 3).join("/");
     const timeout = AbortSignal.timeout(SLOW_ANSWER_MS_MAX[resource] ?? ANSWER_MS_MAX);
     const options: RequestOptions = {

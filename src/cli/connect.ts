@@ -63,6 +63,8 @@ export function apiClient(deps: CliDeps, { node, token, data }: NodeApiOptions):
 /** Extracts the token from a token, a share link or `@FILE`. Throws an `ExitError` if invalid. */
 export function parseToken(given: string): string {
   const text = given.startsWith("@") ? readTokenFile(given.slice(1)) : given;
+
+  // API tokens start with "wct_", and session tokens with "wcs_".
   const [, token] = /(?:^|#token=)(wc[st]_\w+)$/.exec(text.trim()) ?? [];
   if (token !== undefined) return token;
 

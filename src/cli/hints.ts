@@ -15,6 +15,10 @@ const PACKAGE_FOLDER = "/usr/lib/watercooler/";
 const COMMANDS = Object.values(COMMAND_LIST).flatMap((list) => list.flat().map(({ name }) => name));
 /** The text that must come before a command, so that "The watercooler room" isn't taken for one. */
 const BEFORE_COMMAND = String.raw`(?<=^ +|["(]|: |\b(?:run|then|with|execute) |\| )`;
+/**
+ * Matches a suggested command. For `run "sudo watercooler join CODE"`, it captures "sudo ", "join"
+ * and the remaining arguments, " CODE".
+ */
 const HINT = new RegExp(
   String.raw`${BEFORE_COMMAND}(sudo )?watercooler (${COMMANDS.join("|")}|--help)\b(?=([^"\n]*))`,
   "gm",

@@ -22,6 +22,7 @@ export interface Terminal {
 const GAP = "  ";
 /** No column is truncated to less than this width. */
 const CUT_LENGTH_MIN = 6;
+/** The ANSI codes for green, bold red and dim text. */
 const COLOURS: Readonly<Record<TerminalTone, string>> = { good: "32", bad: "31;1", dim: "2" };
 
 /** Returns the output's width and whether to use colours, respecting https://no-color.org. */
@@ -39,31 +40,34 @@ export function table(
   rows: readonly (readonly Cell[])[],
   terminal: Terminal,
 ): string {
-  let kept = columns
-    .map((column, at) => ({ ...column, at, width: measureColumn(column, rows, at) }))
-    .filter(({ at }) => rows.some((row) => textOf(row[at]) !== ""));
+  let visible = columns
+    .map((column, index) => ({ ...column, index, width: measureColumn(column, rows, index) }))
+    .filter(({ index }) => rows.some((row) => textOf(row[index]) !== ""));
 
   while (
-    totalWidth(kept) > terminal.columns &&
-    kept.some(({ dropRank }) => dropRank !== undefined)
+    totalWidth(visible) > terminal.columns &&
+    visible.some(({ dropRank }) => dropRank !== undefined)
   ) {
-    const highest = Math.max(...kept.map(({ dropRank = -1 }) => dropRank));
-    kept = kept.filter(({ dropRank }) => dropRank !== highest);
+    const highest = Math.max(...visible.map(({ dropRank = -1 }) => dropRank));
+    visible = visible.filter(({ dropRank }) => dropRank !== highest);
   }
 
-  while (totalWidth(kept) > terminal.columns) {
-    const widest = kept.reduce((left, right) => (right.width > left.width ? right : left));
+  while (totalWidth(visible) > terminal.columns) {
+    const widest = visible.reduce((left, right) => (right.width > left.width ? right : left));
     if (widest.width <= CUT_LENGTH_MIN) break;
-    widest.width = Math.max(CUT_LENGTH_MIN, widest.width - (totalWidth(kept) - terminal.columns));
+    widest.width = Math.max(
+      CUT_LENGTH_MIN,
+      widest.width - (totalWidth(visible) - terminal.columns),
+    );
   }
 
   const headings = columns.map(({ title }): Cell => ({ text: title, tone: "dim" }));
   return [headings, ...rows]
     .map((row) => {
-      const cells = kept.map(({ at, width }, position) =>
+      const cells = visible.map(({ index, width }, position) =>
         renderCell(
-          row[at] ?? "",
-          position === kept.length - 1 ? "last" : "padded",
+          row[index] ?? "",
+          position === visible.length - 1 ? "last" : "padded",
           width,
           terminal,
         ),

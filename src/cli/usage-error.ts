@@ -19,7 +19,8 @@ function findParsedCommand(command: Command): Command {
 }
 
 function describeMistake({ code, message }: CommanderError, command: Command): string {
-  // Commander only reveals which option or argument it means by quoting it in the message.
+  // Commander only reveals which option or argument it means by quoting it in the message. For
+  // "option '--for <duration>' argument missing", the subject is "--for".
   const [subject = "", other] = message.match(/(?<= ')[^' =]+/g) ?? [];
 
   switch (code) {
@@ -79,6 +80,10 @@ function describeUnknownOption(command: Command, option: string): string {
   return near === undefined ? unknown : `${unknown} Did you mean ${near}?`;
 }
 
+/**
+ * Rewrites "error: option '--port <port>' argument 'x' is invalid." as `You can't use "x" for
+ * --port.`, and does the same for an invalid argument.
+ */
 function describeInvalidValue(message: string): string {
   const text = message
     .replace(/^error: /, "")

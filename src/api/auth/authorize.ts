@@ -1,6 +1,13 @@
 // Authenticates and authorises API requests. A caller's rights depend on their credentials, and on
 // where the request comes from, because visitors on the office's network don't have to sign in. See
 // docs/internals/trust.md.
+//
+// A request comes from one of these places:
+// - "socket": the Unix socket file, which counts as root.
+// - "machine": a loopback address of this Pi.
+// - "office": one of the office's networks.
+// - "maybe-proxy": one of the above, but possibly through a proxy that adds no header.
+// - "elsewhere": any other network, or a proxy.
 
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
@@ -53,7 +60,7 @@ export function markAsRoot(socket: Socket): void {
 
 /** Only uses a request's headers and connection, so it can run before the body is read. */
 export class Authorizer {
-  private readonly nearSockets = new WeakSet<Socket>();
+  private readonly ownNetworkSockets = new WeakSet<Socket>();
 
   constructor(
     private readonly options: ApiOptions,
@@ -77,10 +84,11 @@ export class Authorizer {
 
     // The sender's network is only worth mentioning if a visitor would have been admitted.
     const asVisitor = this.options.facts.callerOf({ ...caller, from: "office" });
-    const isMisplaced = caller.kind === "stranger" && asVisitor.ok && meets(asVisitor.value, needs);
+    const wouldAdmitAsVisitor =
+      caller.kind === "stranger" && asVisitor.ok && meets(asVisitor.value, needs);
     throw new Refused(
       401,
-      englishOf(REFUSALS[needs]) + (isMisplaced ? whyNoVisitor(incoming) : ""),
+      englishOf(REFUSALS[needs]) + (wouldAdmitAsVisitor ? whyNoVisitor(incoming) : ""),
     );
   }
 
@@ -124,7 +132,7 @@ export class Authorizer {
   private async senderOf(incoming: IncomingMessage): Promise<RequestSender> {
     const address = remoteAddressOf(incoming.socket);
     const client = await this.clients.identify(incoming);
-    await this.noteIfNear(incoming.socket);
+    await this.noteIfOnOwnNetwork(incoming.socket);
 
     const from = this.locateRequest(incoming);
     return {
@@ -139,10 +147,10 @@ export class Authorizer {
   }
 
   /** Checks once per connection whether it comes from one of this Pi's own networks. */
-  private readonly noteIfNear = oncePer(async (socket: Socket): Promise<void> => {
+  private readonly noteIfOnOwnNetwork = oncePer(async (socket: Socket): Promise<void> => {
     const address = remoteAddressOf(socket);
     if (address === "" || isLoopback(address)) return;
-    if (await this.options.facts.isNear(address)) this.nearSockets.add(socket);
+    if (await this.options.facts.isNear(address)) this.ownNetworkSockets.add(socket);
   });
 
   private locateRequest(incoming: IncomingMessage): RequestSender["from"] {
@@ -159,7 +167,8 @@ export class Authorizer {
 
     const address = remoteAddressOf(socket);
     if (isLoopback(address)) return "machine";
-    const isInside = this.nearSockets.has(socket) || this.options.facts.isInFurtherNetwork(address);
+    const isInside =
+      this.ownNetworkSockets.has(socket) || this.options.facts.isInFurtherNetwork(address);
     return isInside ? "office" : "elsewhere";
   }
 }

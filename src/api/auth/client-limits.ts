@@ -18,9 +18,12 @@ export const REQUESTS_BURST_MAX = 500;
 /** Programs on this Pi have their own connections, and can send any number of requests. */
 export class ClientLimits {
   refused = { connections: 0, requests: 0 };
-  private readonly network = new Quotas(CONNECTIONS_MAX);
-  private readonly machine = new Quotas(CONNECTIONS_MAX);
-  /** The client with the most recent request comes last. */
+  private readonly networkQuotas = new Quotas(CONNECTIONS_MAX);
+  private readonly localQuotas = new Quotas(CONNECTIONS_MAX);
+  /**
+   * The rate limiter of each client, by `Client.key`. The client with the most recent request comes
+   * last.
+   */
   private readonly buckets = new Map<string, TokenBucket>();
 
   constructor(
@@ -31,7 +34,7 @@ export class ClientLimits {
   /** Counts a connection until it closes. Returns false if there is no place for it. */
   countConnection(socket: Socket): boolean {
     const client = this.clients.identifyConnection(socket);
-    const quotas = client.isLocal ? this.machine : this.network;
+    const quotas = client.isLocal ? this.localQuotas : this.networkQuotas;
     const place = { client, end: () => socket.destroy() };
     if (!quotas.take(place)) {
       this.refused.connections += 1;
@@ -42,7 +45,10 @@ export class ClientLimits {
     return true;
   }
 
-  /** A TLS handshake costs more than most requests, so it counts as one, except for a proxy. */
+  /**
+   * Returns false if a new HTTPS connection exceeds the client's rate limit. A TLS handshake costs
+   * more than most requests, so it counts as one, except for a proxy.
+   */
   countHandshake(socket: Socket): boolean {
     const { clients } = this;
     return clients.mayForward(socket) || this.countRequest(clients.identifyConnection(socket));

@@ -17,7 +17,10 @@ export interface Host {
   readonly port: string;
 }
 
-/** Parses a Host header. Returns undefined if it is invalid. */
+/**
+ * Parses a Host header such as `lab-pi:8080` or `[fe80::1%eth0]`. Returns undefined if it is
+ * invalid.
+ */
 export function parseHost(header: string): Host | undefined {
   const match = /^(?:\[([0-9a-f:.]+)(?:%[\w.-]+)?\]|([\w.-]+))(?::(\d{1,5}))?$/i.exec(header);
   if (match === null) return undefined;
@@ -47,6 +50,7 @@ export function isOwnHost(header: string, ownNames: OwnNames, extra: readonly st
   if (isIP(name) !== 0) return !UNSPECIFIED_ADDRESSES.includes(name);
   if (name === "localhost") return true;
 
+  // "pi.example.com" becomes "*.example.com".
   const wildcard = name.replace(/^[^.]+\./, "*.");
   if ([name, wildcard].some((candidate) => matchesHostName(candidate, extra, ownNames.domains)))
     return true;
@@ -139,9 +143,9 @@ export function isCrossSite(headers: IncomingHttpHeaders, over: Scheme = "http")
   const { origin, host } = headers;
   if (origin === undefined) return false;
 
-  const match = /^(https?):\/\/([^/]+)$/i.exec(origin);
-  if (over === "https" && match?.[1]?.toLowerCase() !== "https") return true;
-  return match?.[2]?.toLowerCase() !== host?.toLowerCase();
+  const [, originScheme, originHost] = /^(https?):\/\/([^/]+)$/i.exec(origin) ?? [];
+  if (over === "https" && originScheme?.toLowerCase() !== "https") return true;
+  return originHost?.toLowerCase() !== host?.toLowerCase();
 }
 
 export type Scheme = "http" | "https";

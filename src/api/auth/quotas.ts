@@ -46,6 +46,7 @@ export class Quotas {
     this.places.delete(place);
   }
 
+  /** Returns the place to take away in favour of a client, or undefined to refuse that client. */
   private chooseEviction(newcomer: Client): Place | undefined {
     const places = [...this.places];
     // Comparing networks catches a computer that uses another IPv6 address for each connection.
@@ -53,6 +54,8 @@ export class Quotas {
       const shares = groupBy(places, ({ client }) => client[field]);
       const newcomerPlaces = shares.get(newcomer[field]) ?? [];
       const largest = [...shares.values()].reduce(longerOf);
+
+      // With a difference of only one place, an eviction would just swap the two shares.
       if (largest.length > newcomerPlaces.length + 1) return largest[0];
       if (newcomerPlaces.length > FEW_PLACES) return undefined;
     }

@@ -44,6 +44,8 @@ export async function addCrossOriginRules(
   await app.register(fastifyCors, {
     delegator: async (request: FastifyRequest) => {
       const { raw, headers, method } = request;
+
+      // `origin: false` sends no CORS headers, and `origin: true` allows the request's origin.
       if (!isCrossSite(headers, schemeOf(raw))) return { origin: false };
       if (isOfficePage(raw, names())) return { ...CORS, origin: true };
 
@@ -53,8 +55,9 @@ export async function addCrossOriginRules(
       const isPlainRead = (method === "GET" || method === "HEAD") && !request.ws && !hasToken;
       request.setDecorator("isOtherSite", !isPlainRead);
 
-      const isOpen = hasToken || announcesToken(request) || request.url === "/openapi.json";
-      return { ...CORS, origin: isOpen && "*" };
+      const allowsAnyOrigin =
+        hasToken || announcesToken(request) || request.url === "/openapi.json";
+      return { ...CORS, origin: allowsAnyOrigin && "*" };
     },
   });
 }

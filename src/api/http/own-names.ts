@@ -39,7 +39,8 @@ export interface OwnNamesParts {
 export class OwnNamesReader {
   private names: OwnNames | undefined;
   private readMs: Millis = 0;
-  private lookedUp = "";
+  /** The addresses of the last reverse lookup, joined with commas. */
+  private lastAddressList = "";
   private lookedUpMs: Millis = 0;
   private readonly dnsNames = new Map<string, readonly string[]>();
 
@@ -63,14 +64,15 @@ export class OwnNamesReader {
     this.parts.cancel();
   }
 
+  /** Starts reverse DNS lookups if the addresses have changed, or the last lookups are old. */
   private lookUp(candidates: OwnNames["addresses"], nowMs: Millis): void {
     const addresses = candidates
       .filter(({ address, internal }) => !internal && !isLinkLocal(address))
       .slice(0, LOOKUPS_MAX)
       .map(({ address }) => address);
-    if (addresses.join() === this.lookedUp && nowMs - this.lookedUpMs < LOOKUP_MS) return;
+    if (addresses.join() === this.lastAddressList && nowMs - this.lookedUpMs < LOOKUP_MS) return;
 
-    this.lookedUp = addresses.join();
+    this.lastAddressList = addresses.join();
     this.lookedUpMs = nowMs;
     for (const known of this.dnsNames.keys()) {
       if (!addresses.includes(known)) this.dnsNames.delete(known);

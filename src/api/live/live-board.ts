@@ -5,6 +5,10 @@
 // Each item records the version at which it last changed. For each reader, it is therefore enough
 // to store the last version that it was sent. When the reader is ready again, it gets everything
 // newer, so a slow reader never builds up a queue.
+//
+// One list, that of the rooms, is "selectable": a reader can say which of its items are on screen.
+// Slow changes to the other items, such as a new CO₂ reading, are then postponed for that reader.
+// Every other change is "urgent". See `live-interest.ts`.
 
 import type { Audience } from "#base/problems/audience";
 import type { Millis } from "#base/time/time";
@@ -16,16 +20,19 @@ import type { ItemChange, LiveInterest } from "./live-interest.ts";
 /** If an item's age drops by no more than this, the cause is rounding, not a new confirmation. */
 const AGE_TOLERANCE_MS = 1_000;
 
+/**
+ * With "content", an item only counts as changed if its content differs. With "ages", it also
+ * counts as changed if its age has dropped, because the same value has been confirmed again.
+ */
+export type ComparisonMode = "content" | "ages";
+
 /** The parameters for comparing a list with its previous contents. */
 export interface Comparison {
   /** The version that changed items are given. */
   readonly version: number;
   readonly nowMs: Millis;
-  /**
-   * With "essence", an item only counts as changed if its content differs. With "ages", it also
-   * counts as changed if the same value has been confirmed again.
-   */
-  readonly also: "essence" | "ages";
+  /** What counts as a change. */
+  readonly mode: ComparisonMode;
 }
 
 /** A message of the live socket: its `type`, the lists by name, and the removed keys in `gone`. */
@@ -38,7 +45,7 @@ interface Item {
   /** The version of the last change that must also be sent to readers that don't show the item. */
   readonly urgentVersion: number;
   /** When the item was last confirmed, as far as readers have been told. NaN if it has no age. */
-  readonly heardMs: Millis;
+  readonly confirmedMs: Millis;
 }
 
 /** Decides whether to send an item. */
@@ -49,15 +56,17 @@ const isChanged: Filter = (_, change) => change !== "none";
 /** The items of one live list by key, with the keys that were removed. */
 class DocumentList {
   private readonly items = new Map<string, Item>();
+  /** The items that were removed, each with the version of its removal. */
   private readonly gone = new Map<string, Pick<Item, "source" | "version">>();
-  private readonly restless: ReadonlySet<string>;
+  /** Fields such as `uptime_s`, which change constantly and so don't count as a change. */
+  private readonly ignoredFields: ReadonlySet<string>;
 
   constructor(
     readonly list: LiveList,
     private readonly read: () => readonly object[],
     private readonly context: FeatureContext,
   ) {
-    this.restless = new Set(list.restless);
+    this.ignoredFields = new Set(list.restless);
   }
 
   get size(): number {
@@ -65,27 +74,29 @@ class DocumentList {
   }
 
   /** Reads the list again. Returns whether something has to be sent. */
-  update({ version, nowMs, also }: Comparison): boolean {
+  update({ version, nowMs, mode }: Comparison): boolean {
+    // A list without `keyOf` has a single item, which is stored under the empty key.
     const { keyOf = () => "", ageS, canWait } = this.list;
     const sources = this.read();
 
     let changed = false;
     for (const source of sources) {
       const key = keyOf(source);
-      const known = this.items.get(key);
-      if (known?.source === source) continue;
+      const previous = this.items.get(key);
+      if (previous?.source === source) continue;
 
-      const heardMs = nowMs - (ageS?.(source) ?? Number.NaN) * SECOND_MS;
+      const confirmedMs = nowMs - (ageS?.(source) ?? Number.NaN) * SECOND_MS;
       const isNewlyConfirmed =
-        also === "ages" && heardMs - (known?.heardMs ?? 0) > AGE_TOLERANCE_MS;
-      if (known !== undefined && !isNewlyConfirmed && this.isSame(known.source, source)) {
-        known.source = source;
+        mode === "ages" && confirmedMs - (previous?.confirmedMs ?? 0) > AGE_TOLERANCE_MS;
+      if (previous !== undefined && !isNewlyConfirmed && this.isSame(previous.source, source)) {
+        previous.source = source;
         continue;
       }
 
-      const isSlow = known !== undefined && canWait?.(known.source, source, this.isSame) === true;
-      const urgentVersion = isSlow ? known.urgentVersion : version;
-      this.items.set(key, { source, heardMs, version, urgentVersion });
+      const isSlow =
+        previous !== undefined && canWait?.(previous.source, source, this.isSame) === true;
+      const urgentVersion = isSlow ? previous.urgentVersion : version;
+      this.items.set(key, { source, confirmedMs, version, urgentVersion });
       this.gone.delete(key);
       changed = true;
     }
@@ -103,6 +114,7 @@ class DocumentList {
     return changed;
   }
 
+  /** Returns all current items that the audience may see. */
   allFor(audience: Audience): readonly object[] {
     return this.read().filter((source) => this.isFor(audience, source));
   }
@@ -120,12 +132,12 @@ class DocumentList {
     const sources: object[] = [];
     for (const [key, item] of this.items) {
       if (!this.isFor(audience, item.source)) continue;
-      const change = item.urgentVersion > version ? "other" : "slow";
-      if (shouldSend(key, item.version > version ? change : "none")) sources.push(item.source);
+      if (shouldSend(key, classifyChange(item, version))) sources.push(item.source);
     }
     return sources;
   }
 
+  /** Returns the keys of the items that were removed after `version`. */
   goneSince(version: number, audience: Audience): readonly string[] {
     return [...this.gone]
       .filter(([, removal]) => removal.version > version && this.isFor(audience, removal.source))
@@ -133,8 +145,9 @@ class DocumentList {
   }
 
   /** Deletes removed keys that all readers know about. */
-  prune(oldest: number): void {
-    for (const [key, removal] of this.gone) if (removal.version <= oldest) this.gone.delete(key);
+  prune(oldestVersion: number): void {
+    for (const [key, removal] of this.gone)
+      if (removal.version <= oldestVersion) this.gone.delete(key);
   }
 
   private isFor(audience: Audience, source: object): boolean {
@@ -148,9 +161,15 @@ class DocumentList {
     const keys = Object.keys(left);
     if (keys.length !== Object.keys(right).length) return false;
     return keys.every(
-      (key) => key in right && (this.restless.has(key) || this.isSame(left[key], right[key])),
+      (key) => key in right && (this.ignoredFields.has(key) || this.isSame(left[key], right[key])),
     );
   };
+}
+
+/** Returns how an item has changed after `version`. */
+function classifyChange(item: Item, version: number): ItemChange {
+  if (item.version <= version) return "none";
+  return item.urgentVersion > version ? "urgent" : "slow";
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -165,7 +184,7 @@ export class LiveBoard {
   /** The names of the lists that are expensive to read. */
   readonly costly: readonly string[];
   /** The list whose items a reader can choose to show or not. In practice, these are the rooms. */
-  readonly shown: DocumentList | undefined;
+  readonly selectableList: DocumentList | undefined;
   private readonly lists: readonly DocumentList[];
 
   constructor(context: FeatureContext) {
@@ -173,17 +192,13 @@ export class LiveBoard {
       live.map((list) => new DocumentList(list, () => list.read(feature, context), context)),
     );
     this.names = new Set(this.lists.flatMap(({ list }) => triggersOf(list)));
-    this.costly = this.lists.flatMap(({ list }) => (list.isCostly ? [list.name] : []));
-    this.shown = this.lists.find(({ list }) => list.canWait !== undefined);
+    this.costly = this.lists.filter(({ list }) => list.isCostly).map(({ list }) => list.name);
+    this.selectableList = this.lists.find(({ list }) => list.canWait !== undefined);
   }
 
   /** Reads these lists again. Returns whether something changed. */
-  refresh(
-    names: ReadonlySet<string>,
-    nowMs: Millis,
-    also: Comparison["also"] = "essence",
-  ): boolean {
-    const comparison: Comparison = { version: this.version + 1, nowMs, also };
+  refresh(names: ReadonlySet<string>, nowMs: Millis, mode: ComparisonMode = "content"): boolean {
+    const comparison: Comparison = { version: this.version + 1, nowMs, mode };
     const due = this.lists.filter(({ list }) => triggersOf(list).some((name) => names.has(name)));
     const changed = due.map((documents) => documents.update(comparison)).some(Boolean);
     if (changed) this.version = comparison.version;
@@ -199,7 +214,7 @@ export class LiveBoard {
   }
 
   /**
-   * Returns the keys of the items in `shown` that a reader is due to get now. The reader's
+   * Returns the keys of the items in `selectableList` that a reader is due to get now. The reader's
    * `interest` remembers the changes that have to wait.
    */
   takeShownItems(
@@ -208,12 +223,16 @@ export class LiveBoard {
     interest: LiveInterest,
     nowMs: Millis,
   ): ReadonlySet<string> {
-    const { shown } = this;
-    if (shown === undefined) return new Set();
+    const { selectableList } = this;
+    if (selectableList === undefined) return new Set();
 
-    const { keyOf = () => "" } = shown.list;
-    const due = shown.since(version, (key, change) => interest.take(key, change, nowMs), audience);
-    interest.forget(shown.goneSince(version, audience));
+    const { keyOf = () => "" } = selectableList.list;
+    const due = selectableList.since(
+      version,
+      (key, change) => interest.take(key, change, nowMs),
+      audience,
+    );
+    interest.forget(selectableList.goneSince(version, audience));
     return new Set(due.map(keyOf));
   }
 
@@ -226,7 +245,7 @@ export class LiveBoard {
     const gone: Record<string, readonly string[]> = {};
     for (const documents of this.lists) {
       const shouldSend: Filter =
-        documents === this.shown && shownItems ? (key) => shownItems.has(key) : isChanged;
+        documents === this.selectableList && shownItems ? (key) => shownItems.has(key) : isChanged;
       const sources = documents.since(version, shouldSend, audience);
       if (sources.length > 0)
         message[documents.list.name] = documents.toMessageField(sources, audience);
@@ -239,8 +258,8 @@ export class LiveBoard {
   }
 
   /** Deletes data that no reader needs, because all have at least this version. */
-  prune(oldest: number): void {
-    for (const documents of this.lists) documents.prune(oldest);
+  prune(oldestVersion: number): void {
+    for (const documents of this.lists) documents.prune(oldestVersion);
   }
 }
 

@@ -7,21 +7,22 @@ import { MINUTE_MS, type Millis } from "#base/time/time";
 /** How long slow changes are held back for an item that the reader isn't showing. */
 export const UNSHOWN_MS = MINUTE_MS;
 
+/** A message such as `{"type":"show","rooms":["lab"]}`. */
 const showMessage = v.pipe(v.string(), v.parseJson(), v.looseObject({ type: v.literal("show") }));
 const shownKeys = v.optional(v.array(v.string()));
 
 /**
  * How an item has changed since the reader was last updated. "slow" means that only slowly changing
- * values, such as CO₂, are different.
+ * values, such as CO₂, are different. Any other change is "urgent".
  */
-export type ItemChange = "none" | "slow" | "other";
+export type ItemChange = "none" | "slow" | "urgent";
 
 /** Tracks which items one reader is showing, and which changes are being held back from it. */
 export class LiveInterest {
   /** The keys of the items that the reader is showing, or undefined if it shows all of them. */
   private shown: ReadonlySet<string> | undefined;
   /** The items with unsent changes, and when to send each. */
-  private readonly held = new Map<string, Millis>();
+  private readonly postponed = new Map<string, Millis>();
 
   /** `list` is the name of the live list whose items the reader can choose from. */
   constructor(private readonly list: string) {}
@@ -33,31 +34,38 @@ export class LiveInterest {
   /** Handles a message from the reader. Ignores unknown messages, which a newer page may send. */
   receive(text: string): void {
     const { success, output } = v.safeParse(showMessage, text);
-    const keys = success ? output[this.list] : null;
+    if (!success) return;
+
+    // A message without a list of keys means that the reader shows everything.
+    const keys = output[this.list];
     if (v.is(shownKeys, keys)) this.shown = keys && new Set(keys);
   }
 
-  /** Whether any held change is due, because it has waited long enough or its item is now shown. */
+  /** Whether a postponed change is due, because it has waited long enough or its item is shown. */
   hasDue(nowMs: Millis): boolean {
-    for (const item of this.held.keys()) if (this.isDue(item, nowMs)) return true;
+    for (const item of this.postponed.keys()) if (this.isDue(item, nowMs)) return true;
     return false;
   }
 
   /** Decides whether to send an item now. If the change has to wait, it is remembered for later. */
   take(item: string, change: ItemChange, nowMs: Millis): boolean {
-    if (change === "slow" && !this.held.has(item)) this.held.set(item, nowMs + UNSHOWN_MS);
-    if (change !== "other" && !this.isDue(item, nowMs)) return false;
-    this.held.delete(item);
+    if (change === "slow" && !this.postponed.has(item))
+      this.postponed.set(item, nowMs + UNSHOWN_MS);
+    if (change !== "urgent" && !this.isDue(item, nowMs)) return false;
+    this.postponed.delete(item);
     return true;
   }
 
-  /** Discards the held changes of items that no longer exist. */
+  /** Discards the postponed changes of items that no longer exist. */
   forget(items: readonly string[]): void {
-    for (const item of items) this.held.delete(item);
+    for (const item of items) this.postponed.delete(item);
   }
 
   private isDue(item: string, nowMs: Millis): boolean {
-    const dueMs = this.held.get(item);
-    return dueMs !== undefined && (dueMs <= nowMs || this.shown?.has(item) !== false);
+    const dueMs = this.postponed.get(item);
+    if (dueMs === undefined) return false;
+
+    const isShown = this.shown === undefined || this.shown.has(item);
+    return isShown || dueMs <= nowMs;
   }
 }

@@ -4,6 +4,9 @@
 // `LiveBoard` works out what has changed, and this file decides when to send it. A feature's change
 // marks a list as dirty. A "flush" then reads the dirty lists again, and sends the changes to every
 // reader that is keeping up. Flushes are spaced out, so that they can't overload a Pi.
+//
+// A change is "routine" if nobody is waiting for it, such as a new temperature, and otherwise
+// "urgent". A "costly" list is one that takes long to read.
 
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
@@ -15,7 +18,7 @@ import type { FeatureContext } from "#feature/feature";
 import { Refused } from "#feature/operation";
 import type { Client } from "../auth/clients.ts";
 import { Quotas } from "../auth/quotas.ts";
-import { type Comparison, LiveBoard } from "./live-board.ts";
+import { type ComparisonMode, LiveBoard } from "./live-board.ts";
 import { LiveInterest, UNSHOWN_MS } from "./live-interest.ts";
 
 /** The socket's subprotocol. A client can offer a second subprotocol that carries its token. */
@@ -52,7 +55,7 @@ const UNSENT_BYTES_MAX = 64 * 1024;
 /** How often to check for changes that have no event, such as a reading becoming stale. */
 const POLL_MS = 5_000;
 /** A reader that doesn't answer a ping within this time has disconnected or stopped reading. */
-const SILENT_MS_MAX = 10_000;
+const PONG_TIMEOUT_MS = 10_000;
 /**
  * The lowest supported download speed, in bytes per second. A ping is queued behind unsent data, so
  * the reader gets extra time to receive that data at this speed.
@@ -63,6 +66,7 @@ const IDLE_MESSAGE_MS = 3_000;
 /** Readers only send the rooms that they show. */
 const INBOUND_BYTES_MAX = 1_024;
 const NO_CHANGE = Buffer.from(`{"type":"change"}`);
+/** WebSocket close codes (RFC 6455, section 7.4.1). */
 const GOING_AWAY = 1001;
 const POLICY_VIOLATION = 1008;
 
@@ -87,7 +91,7 @@ interface Reader {
   version: number;
   sentMs: Millis;
   /** When the unanswered ping was sent, or undefined if every ping has been answered. */
-  askedMs: Millis | undefined;
+  pingedMs: Millis | undefined;
 }
 
 interface Snapshot {
@@ -102,9 +106,9 @@ export class Live {
   private readonly readers = new Set<Reader>();
   private readonly board: LiveBoard;
   /** The lists that may have changed, and how to compare each with its previous contents. */
-  private readonly dirty = new Map<string, Comparison["also"]>();
+  private readonly dirty = new Map<string, ComparisonMode>();
   /** The lists that the current flush still has to read before it sends the changes. */
-  private due: readonly (readonly [string, Comparison["also"]])[] = [];
+  private due: readonly (readonly [string, ComparisonMode])[] = [];
   private readonly snapshots = new Map<Audience, Snapshot>();
   private readonly networkQuotas = new Quotas(LIVE_SOCKETS_MAX);
   private readonly localQuotas = new Quotas(LIVE_SOCKETS_MAX);
@@ -116,7 +120,7 @@ export class Live {
   private urgency: Urgency = "routine";
   private flushedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The costly lists that are dirty, but whose reading has been postponed. */
-  private readonly held = new Map<string, Comparison["also"]>();
+  private readonly postponed = new Map<string, ComparisonMode>();
   /** When the postponed lists were last released for reading. */
   private costlyReleasedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The earliest time at which flushing may continue. */
@@ -132,7 +136,7 @@ export class Live {
       if (lists.size === 0 || this.readers.size === 0) return;
 
       if (lists.has("access")) this.closeInvalid();
-      for (const list of lists) this.dirty.set(list, this.dirty.get(list) ?? "essence");
+      for (const list of lists) this.dirty.set(list, this.dirty.get(list) ?? "content");
       if (urgency === "urgent") this.hurry();
       this.flushSoon();
     });
@@ -177,8 +181,8 @@ export class Live {
       isStillValid,
       version,
       sentMs: nowMs,
-      askedMs: undefined,
-      interest: new LiveInterest(this.board.shown?.list.name ?? ""),
+      pingedMs: undefined,
+      interest: new LiveInterest(this.board.selectableList?.list.name ?? ""),
       unread: undefined,
     };
 
@@ -200,7 +204,7 @@ export class Live {
       this.flushSoon();
     });
     socket.on("pong", () => {
-      reader.askedMs = undefined;
+      reader.pingedMs = undefined;
     });
     socket.on("ping", (data: Buffer) => {
       // A client that sends pings but reads nothing must not fill the memory with pongs.
@@ -210,6 +214,7 @@ export class Live {
     socket.send(bytes, { binary: false });
   }
 
+  /** Returns the snapshot for a new reader, reusing a recent one if nothing has changed. */
   private takeSnapshot(audience: Audience, nowMs: Millis): Snapshot {
     const { board } = this;
     const last = this.snapshots.get(audience);
@@ -241,11 +246,15 @@ export class Live {
     this.flushTimer = undefined;
   }
 
+  /** Schedules the next flush, unless one is already scheduled. */
   private flushSoon(): void {
     if (this.flushTimer !== undefined || this.readers.size === 0) return;
 
     const isRoutine = this.urgency === "routine" && this.due.length === 0;
-    const routineMs = Math.min(ROUTINE_MS_MAX, (this.board.shown?.size ?? 0) * ROUTINE_MS_PER_ITEM);
+    const routineMs = Math.min(
+      ROUTINE_MS_MAX,
+      (this.board.selectableList?.size ?? 0) * ROUTINE_MS_PER_ITEM,
+    );
     const atMs = Math.max(this.restUntilMs, this.flushedMs + (isRoutine ? routineMs : 0));
     const waitMs = atMs - this.clock.monotonicMs();
     const delayMs = Math.min(POLL_MS, Math.max(0, waitMs));
@@ -260,7 +269,7 @@ export class Live {
     this.flushTimer = undefined;
     if (this.due.length === 0) {
       this.readMessages();
-      this.holdCostly();
+      this.postponeCostlyLists();
       this.due = [...this.dirty];
       this.dirty.clear();
       this.urgency = "routine";
@@ -270,7 +279,10 @@ export class Live {
 
     const startedMs = this.clock.monotonicMs();
     const [next, ...later] = this.due;
-    if (next !== undefined) this.board.refresh(new Set([next[0]]), startedMs, next[1]);
+    if (next !== undefined) {
+      const [list, mode] = next;
+      this.board.refresh(new Set([list]), startedMs, mode);
+    }
     this.due = later;
     this.flushedMs = startedMs;
 
@@ -291,19 +303,20 @@ export class Live {
   }
 
   /** Postpones costly lists for up to `UNSHOWN_MS`, unless some reader is showing everything. */
-  private holdCostly(): void {
+  private postponeCostlyLists(): void {
     const nowMs = this.clock.monotonicMs();
     for (const list of this.board.costly) {
-      const also = this.dirty.get(list);
-      if (also !== undefined) this.held.set(list, also);
+      const mode = this.dirty.get(list);
+      if (mode !== undefined) this.postponed.set(list, mode);
       this.dirty.delete(list);
     }
 
     const isShown = [...this.readers].some(({ interest }) => interest.showsAll);
-    if (this.held.size === 0 || (!isShown && nowMs - this.costlyReleasedMs < UNSHOWN_MS)) return;
+    if (this.postponed.size === 0 || (!isShown && nowMs - this.costlyReleasedMs < UNSHOWN_MS))
+      return;
 
-    for (const [list, also] of this.held) this.dirty.set(list, also);
-    this.held.clear();
+    for (const [list, mode] of this.postponed) this.dirty.set(list, mode);
+    this.postponed.clear();
     this.costlyReleasedMs = nowMs;
   }
 
@@ -329,7 +342,7 @@ export class Live {
 
     const messages = new Map<string, Buffer>();
     const nowMs = this.clock.monotonicMs();
-    let oldest = this.board.version;
+    let oldestVersion = this.board.version;
     for (const reader of this.readers) {
       const { interest, version, audience } = reader;
       const isBehind = version < this.board.version || interest.hasDue(nowMs);
@@ -342,11 +355,11 @@ export class Live {
         if (!bytes.equals(NO_CHANGE)) this.send(reader, bytes);
         reader.version = this.board.version;
       }
-      oldest = Math.min(oldest, reader.version);
+      oldestVersion = Math.min(oldestVersion, reader.version);
     }
 
-    this.board.prune(oldest);
-    if (oldest < this.board.version) this.flushSoon();
+    this.board.prune(oldestVersion);
+    if (oldestVersion < this.board.version) this.flushSoon();
   }
 
   private encodeChanges({ version, audience }: Reader, items: ReadonlySet<string>): Buffer {
@@ -362,15 +375,15 @@ export class Live {
 
 /** Sends a ping, or ends the connection if the last one was not answered in time. */
 function ping(reader: Reader, nowMs: Millis): void {
-  const { socket, askedMs } = reader;
-  if (askedMs === undefined) {
-    reader.askedMs = nowMs;
+  const { socket, pingedMs } = reader;
+  if (pingedMs === undefined) {
+    reader.pingedMs = nowMs;
     socket.ping();
     return;
   }
 
   const readingMs = (socket.bufferedAmount / READER_RATE_MIN) * SECOND_MS;
-  if (nowMs - askedMs >= SILENT_MS_MAX + readingMs) socket.terminate();
+  if (nowMs - pingedMs >= PONG_TIMEOUT_MS + readingMs) socket.terminate();
 }
 
 function isKeepingUp(socket: WebSocket): boolean {

@@ -2,6 +2,9 @@
 //
 // They handle two building blocks. A "varint" is an unsigned integer that is stored in groups of
 // seven bits, as in Protocol Buffers. A "block" is a varint length followed by that many bytes.
+//
+// In each byte of a varint, the top bit (0x80) says that another byte follows. The lowest seven
+// bits come first, so 300 is stored as 0xac 0x02.
 
 import { err, ok, type Result } from "../result.ts";
 import { fromUtf8, utf8 } from "./bytes.ts";

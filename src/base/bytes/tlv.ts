@@ -8,7 +8,12 @@
 import type { Result } from "../result.ts";
 import { attempt, ByteReader, ByteWriter, Malformed } from "./byte-stream.ts";
 
+/** How often a field occurs in a record: exactly once, at most once, or as a list. */
 type Arity = "one" | "optional" | "many";
+
+/** The two wire types, which tell a reader how to skip an unknown field. */
+const VARINT = 0;
+const BLOCK = 2;
 
 export interface Field<T, A extends Arity> {
   /** The field number, which identifies the field in the encoding. */
@@ -25,6 +30,7 @@ interface AnyField extends Omit<Field<unknown, Arity>, "put"> {
   put(writer: ByteWriter, value: never): void;
 }
 
+/** The type of a field's decoded value. */
 type ValueOf<F> =
   F extends Field<infer T, infer A>
     ? A extends "many"
@@ -36,6 +42,7 @@ type ValueOf<F> =
 type OptionalKeys<S> = {
   [K in keyof S]: S[K] extends Field<infer _, "optional"> ? K : never;
 }[keyof S];
+/** The type of a decoded record whose fields are defined by `S`. */
 export type RecordOf<S> = {
   readonly [K in Exclude<keyof S, OptionalKeys<S>>]: ValueOf<S[K]>;
 } & { readonly [K in OptionalKeys<S>]?: ValueOf<S[K]> };
@@ -67,7 +74,7 @@ function field<T>(
 export function uint(id: number, max = Number.MAX_SAFE_INTEGER): Field<number, "one"> {
   return field(
     id,
-    0,
+    VARINT,
     (writer, value) => writer.varint(value),
     (reader) => reader.varint(max),
   );
@@ -77,7 +84,7 @@ export function uint(id: number, max = Number.MAX_SAFE_INTEGER): Field<number, "
 export function bytes(id: number, max: number, min = 0): Field<Uint8Array, "one"> {
   return field(
     id,
-    2,
+    BLOCK,
     (writer, value) => writer.block(value),
     (reader) => reader.copy(min, max),
   );
@@ -87,7 +94,7 @@ export function bytes(id: number, max: number, min = 0): Field<Uint8Array, "one"
 export function real(id: number): Field<number, "one"> {
   return field(
     id,
-    2,
+    BLOCK,
     (writer, value) => {
       REAL.setFloat64(0, value, true);
       writer.block(REAL_BYTES);
@@ -105,7 +112,7 @@ export function real(id: number): Field<number, "one"> {
 export function text(id: number, max: number): Field<string, "one"> {
   return field(
     id,
-    2,
+    BLOCK,
     (writer, value) => writer.text(value),
     (reader) => reader.text(max),
   );
@@ -114,7 +121,7 @@ export function text(id: number, max: number): Field<string, "one"> {
 export function nested<T>(id: number, codec: RecordCodec<T>): Field<T, "one"> {
   return field(
     id,
-    2,
+    BLOCK,
     (writer, value) => writer.nested((inner) => codec.put(inner, value)),
     (reader) => reader.nested(codec.get),
   );

@@ -107,9 +107,10 @@ export function reachableAt(
   const { host, port } = splitListen(listen);
   if (host !== "0.0.0.0" && host !== "::") return [addressOf(host, port)];
 
+  const ipVersion = (address: string) => (address.includes(":") ? 6 : 4);
   return ownAddresses
     .filter(({ address, internal }) => !internal && !address.startsWith("fe80:"))
-    .filter(({ address }) => host === "::" || !address.includes(":"))
-    .sort((left, right) => Number(left.address.includes(":")) - Number(right.address.includes(":")))
+    .filter(({ address }) => host === "::" || ipVersion(address) === 4)
+    .sort((left, right) => ipVersion(left.address) - ipVersion(right.address))
     .map(({ address }) => addressOf(address, port));
 }

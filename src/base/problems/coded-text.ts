@@ -1,4 +1,7 @@
 // Writes the text for a code and its values, in English or in the reader's language.
+//
+// A "code" is the key of a text in a catalogue, such as "connection-refused". A text can quote one
+// other diagnosis, its "cause", in the placeholder `{{reason}}` or `{{chip}}`.
 
 import type { LanguageCode } from "../language/languages.ts";
 import { textsIn } from "../language/translate.ts";
@@ -55,6 +58,7 @@ function fillWithCauses(
   return fillText(catalogue, language, codes, cause);
 }
 
+/** Looks up a text and fills its placeholders. Anything that is missing becomes `MISSING`. */
 function fillText(
   catalogue: Catalogue,
   language: LanguageCode,

@@ -25,6 +25,7 @@ export function diagnose(code: DiagnosisCode, values: TextValues = {}): CodedDia
   const excess = bytesOf(whole.text) - DIAGNOSIS_BYTES_MAX;
   if (excess <= 0) return whole;
 
+  // Find the longest value, and how much of it fits once the excess is removed.
   const [name, longest] = Object.entries(whole.values)
     .map(([key, value]) => [key, String(value)] as const)
     .reduce((left, right) => (bytesOf(right[1]) > bytesOf(left[1]) ? right : left), ["", ""]);

@@ -24,6 +24,9 @@ export function fault<Type extends ProblemType>(
   ...[figures]: keyof FiguresOf<Type> extends never ? [] : [FiguresOf<Type>]
 ): Fault {
   const given: TextValues = figures ?? {};
+
+  // If the explanation is a coded diagnosis, store its English text as the figure, and its codes in
+  // `diagnosis`.
   const name = "detail" in given ? "detail" : "reason";
   const explanation = given[name];
   if (typeof explanation !== "object") return { type, figures: given as Figures };

@@ -1,4 +1,8 @@
 // Turns a fault or a problem into text, in the reader's language, units and date format.
+//
+// A fault's "figures" are the values for the placeholders in its sentence. A figure's name
+// determines its format: `_c` is a temperature in °C, and `_s` is a duration in seconds. Flags such
+// as `may_be_on` and `stale` are 1 if they are set.
 
 import type { Formats } from "../language/formats.ts";
 import type { LanguageCode } from "../language/languages.ts";

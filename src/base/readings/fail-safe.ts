@@ -37,8 +37,11 @@ export function failsSafely(failSafe: FailSafe, settings: Values): boolean {
       return true;
     case "off-timer":
       return settings.safe !== "on";
-    case "command-timer":
-      return hasSeconds(String(settings[settings.safe === "on" ? failSafe.off : failSafe.on]));
+    case "command-timer": {
+      // The command that leaves the safe state is the one that must set the timer.
+      const commandSetting = settings.safe === "on" ? failSafe.off : failSafe.on;
+      return hasSeconds(String(settings[commandSetting]));
+    }
     case "thermostat":
     case "none":
       return false;

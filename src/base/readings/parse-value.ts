@@ -127,6 +127,7 @@ const STATES_BY_KIND: { readonly [K in Kind]?: typeof USUAL_STATES } = {
   leak: { one: WET, zero: DRY, hint: "wet or dry" },
 };
 
+/** Captures the number and the optional unit in "21,5 °C", "70F" or "1.2e3". */
 const NUMBER_AND_UNIT = /^([+-]?[.,]?\d(?:[\d.,]*\d)?\.?(?:e[+-]?\d+)?)[\s,;]*([\p{L}%°*].*)?$/iu;
 /** A unit has no digits, except for the exponent in µg/m3. */
 const UNIT = /^\D*(m3)?$/;
@@ -185,6 +186,7 @@ function parseNumber(kind: Kind, digits: string): number {
   if (digits === "") return Number.NaN;
   if (kind === "co2" && GROUPED_CO2.test(digits)) return Number(digits.replace(/[.,]/, ""));
 
+  // Remove all separators except the last: "1.013,2" becomes "1013,2".
   const ungrouped = GROUPED.test(digits) ? digits.replace(/[.,](?=.*[.,])/g, "") : digits;
   return Number(ungrouped.replace(",", "."));
 }

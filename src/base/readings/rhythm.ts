@@ -45,6 +45,7 @@ export const REST_MS = 4 * HOUR_MS;
 const BURST_MS = 13 * SECOND_MS;
 /** A beat needs this many pauses, of which this share must be close to the median. */
 const BEAT = { pausesMin: 5, shareMin: 0.75 };
+/** A pause is close to the median if it differs by at most this share of it, plus `extraMs`. */
 const TOLERANCE = { share: 0.25, extraMs: 2 * SECOND_MS };
 
 /** Returns the rhythm after another reading, which arrived `pauseMs` after the previous one. */

@@ -4,6 +4,9 @@
 // temperature. But silence is only a problem if a reading was expected. Both answers depend on how
 // the sensor reports: periodically, on change, or per event. `rhythm.ts` learns this for scripts
 // and boards, and defines the terms "beat", "gap" and "rest".
+//
+// States are stored as numbers. Motion and leaks are 1 while detected, and a contact is 0 while its
+// door or window is open.
 
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../time/time.ts";
 import { isBooleanKind, isSlowKind, type Kind } from "./kind.ts";
@@ -157,6 +160,7 @@ function isState(kind: Kind): boolean {
 
 /** Returns the validity of a value after which no further reading is expected. */
 function neverOverdue(validMs: Millis): Validity {
+  // Other Pis treat a value as stale after about twice `everyMs` (see `freshMs`).
   return { everyMs: validMs / 2, validMs, overdueMs: Infinity };
 }
 

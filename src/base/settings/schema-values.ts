@@ -25,6 +25,7 @@ const TIMER_DAYS_MAX = 24;
 export function mapping<const E extends v.ObjectEntries>(entries: E) {
   const known = Object.keys(entries);
   return v.strictObject(entries, (issue) => {
+    // Valibot expects "never" for an unknown key, and "Object" if the value isn't a mapping.
     if (issue.expected === "never") return unknownKey(String(issue.input), known);
     if (issue.expected === "Object")
       return `expected "key: value" pairs, with any of these keys: ${known.join(", ")}`;
@@ -193,6 +194,8 @@ export function httpUrl(example: string) {
 function isUsableUrl(url: string, protocols: readonly string[]): boolean {
   try {
     const { protocol, hostname, username, password } = new URL(url);
+
+    // This throws if the credentials contain a stray percent sign.
     decodeURIComponent(`${username}:${password}`);
     return protocols.includes(protocol) && hostname !== "" && !url.includes("\\");
   } catch {

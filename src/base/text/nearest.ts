@@ -12,8 +12,9 @@ const LETTERS_PER_EDIT = 3;
 export function nearest(word: string, known: readonly string[]): string | undefined {
   if (word.length > WORD_LENGTH_MAX) return undefined;
 
+  const allowedEdits = Math.min(EDITS_MAX, Math.max(1, Math.floor(word.length / LETTERS_PER_EDIT)));
   let best: string | undefined;
-  let bestEdits = Math.min(EDITS_MAX, Math.max(1, Math.floor(word.length / LETTERS_PER_EDIT))) + 1;
+  let bestEdits = allowedEdits + 1;
   for (const candidate of known) {
     const edits = editDistance(word.toLowerCase(), candidate);
     if (edits < bestEdits) {

@@ -25,6 +25,8 @@ export function visibleText(text: string): string {
 /** Like `visibleText`, but keeps line breaks and tabs, and optionally our own colour codes. */
 export function visibleLines(text: string, colours: "on" | "off"): string {
   if (colours === "off") return text.replace(HIDDEN, createReplacer("?"));
+
+  // `split` puts the captured colour codes at the odd indexes.
   return text
     .split(COLOURS)
     .map((part, index) => (index % 2 === 1 ? part : part.replace(HIDDEN, createReplacer("?"))))

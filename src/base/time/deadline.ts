@@ -23,19 +23,19 @@ export function withDeadline<T>(
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const graceMs = Math.floor(limitMs * GRACE_SHARE);
-    let cancel = timers.set(limitMs - graceMs, () => {
-      cancel = timers.set(graceMs, () => {
+    let cancelTimer = timers.set(limitMs - graceMs, () => {
+      cancelTimer = timers.set(graceMs, () => {
         const why = reason();
         reject(why instanceof Error ? why : new DiagnosisError(why));
       });
     });
     promise.then(
       (value) => {
-        cancel();
+        cancelTimer();
         resolve(value);
       },
       (error: unknown) => {
-        cancel();
+        cancelTimer();
         reject(asError(error));
       },
     );
@@ -48,9 +48,11 @@ function asError(reason: unknown): Error {
 
 /** Waits for `work`, but not for longer than `limitMs`. */
 export function atMost(timers: Timers, limitMs: Millis, work: Promise<void>): Promise<void> {
-  return new Promise((resolve, reject) =>
-    work.then(resolve, reject).finally(timers.set(limitMs, resolve)),
-  );
+  return new Promise((resolve, reject) => {
+    const settled = work.then(resolve, reject);
+    const cancelTimer = timers.set(limitMs, resolve);
+    void settled.finally(cancelTimer);
+  });
 }
 
 export function pause(timers: Timers, spanMs: Millis): Promise<void> {

@@ -154,8 +154,12 @@ export function workingPeriod(
     const { fromMinute, toMinute } = part;
     const fromMs = timeOnDay(zone, wallMs, days, fromMinute);
     const toMs = timeOnDay(zone, wallMs, toMinute < fromMinute ? days + 1 : days, toMinute);
+
+    // Skip a period that is already over, or that is empty.
     if (toMs <= Math.max(wallMs, fromMs)) continue;
 
+    // There is a gap before this period. The next change is therefore the end of the current
+    // working period or, outside working hours, the start of this one.
     if (fromMs > (endMs ?? wallMs))
       return { isWorking: endMs !== undefined, untilMs: endMs ?? fromMs };
     endMs = Math.max(toMs, endMs ?? toMs);
@@ -168,8 +172,12 @@ export function workingPeriod(
 /** Whether an entry of `holidays` includes a date such as `2026-12-26`. */
 export function covers(holiday: string, date: string): boolean {
   const [first = "", last = first] = holiday.split("..");
+
+  // For a yearly holiday such as `12-25`, compare only the month and the day.
   const day = date.slice(-first.length);
-  return first <= last ? day >= first && day <= last : day >= first || day <= last;
+  const spansNewYear = first > last;
+  if (spansNewYear) return day >= first || day <= last;
+  return day >= first && day <= last;
 }
 
 export function hoursOf(days: WrittenHours): WorkingHours {

@@ -46,10 +46,10 @@ async function checkProblems(client: NodeClient): Promise<readonly Finding[]> {
     // Informational rules, such as the one for a stuffy room, don't mean that anything is broken.
     if (problem.type === "rule" && problem.severity === "info") return [];
 
-    const isGrave =
+    const isFailure =
       (isAboutThisPi && rulesOf(type).stopsPi) || isOfType(problem, "office-name-taken");
     const message = problemLine({ ...problem, room: titleOf(problem.room) }, self.temperature_unit);
-    return [{ check: subject.kind, state: isGrave ? "fail" : "warn", message }];
+    return [{ check: subject.kind, state: isFailure ? "fail" : "warn", message }];
   });
 
   const online = nodes.filter(({ state }) => state === "online");
@@ -67,6 +67,7 @@ async function checkRooms(client: NodeClient): Promise<readonly Finding[]> {
   return rooms.flatMap(({ room, name, label = name, readings }) =>
     // Skip temperatures, because there is already an alert for thermometers that disagree.
     KIND_NAMES.filter((kind) => kind !== "temperature").flatMap((kind) => {
+      // The largest believable change between two readings also serves as the limit here.
       const { jumpMax = Infinity } = KINDS[kind];
       const used = allReadings
         .filter(

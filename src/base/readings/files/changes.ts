@@ -1,17 +1,26 @@
-// Home Assistant only writes a value when it changes. The history expects regular readings, and
-// would take a steady value for a gap, and give a restless hour too much weight in a day's mean.
+// Turns a log of changes, such as Home Assistant's, into readings at regular intervals.
+//
+// The history expects regular readings. It would mistake a steady value for a gap, and give an hour
+// with many changes too much weight in a day's mean.
 
 import { DAY_MS, MINUTE_MS, type Millis } from "../../time/time.ts";
 import { isBooleanKind, isSlowKind, type Kind } from "../kind.ts";
 import { PointList, sortByTime, type TimedValues } from "./points.ts";
 
+/** `regularReadings` averages slow values, such as temperatures, over this interval. */
 const MEAN_STEP_MS = 5 * MINUTE_MS;
+/** `regularReadings` repeats states, such as motion, at this interval. */
 const STATE_STEP_MS = MINUTE_MS;
+/** The interval for `repeatLoggedStates`. */
 const REPEAT_MS = 5 * MINUTE_MS;
-/** Without this limit, one row with a wrong year would become millions of readings. */
+/**
+ * The longest time for which a value is assumed to last. Without this limit, one row with a wrong
+ * year would become millions of readings.
+ */
 const STEADY_MS_MAX = 31 * DAY_MS;
 
-interface HeldValue {
+/** A period during which a value didn't change. */
+interface ValuePeriod {
   readonly fromMs: Millis;
   readonly toMs: Millis;
   readonly value: number;
@@ -22,42 +31,46 @@ interface HeldValue {
  * that time on. The last value lasts until `endMs`.
  */
 export function regularReadings(kind: Kind, changes: TimedValues, endMs: Millis): TimedValues {
-  const held = holdValues(sortByTime(changes), endMs, STEADY_MS_MAX);
-  return isSlowKind(kind) ? averageSteps(held) : repeatValues(held, STATE_STEP_MS);
+  const periods = toPeriods(sortByTime(changes), endMs, STEADY_MS_MAX);
+  return isSlowKind(kind) ? averageSteps(periods) : repeatValues(periods, STATE_STEP_MS);
 }
 
-/** Many other systems also log a state only when it changes. Their silence is not a gap. */
+/**
+ * Fills the time between a state's changes with repeated readings, for up to a day. If a value
+ * occurs twice in a row, the log isn't limited to changes, and is returned as it is.
+ */
 export function repeatLoggedStates(kind: Kind, sorted: TimedValues): TimedValues {
   const { times, values } = sorted;
   const isState = isBooleanKind(kind) || kind === "count";
-  if (!isState || values.some((value, at) => value === values[at - 1])) return sorted;
+  if (!isState || values.some((value, index) => value === values[index - 1])) return sorted;
 
-  return repeatValues(holdValues(sorted, times[times.length - 1] ?? 0, DAY_MS), REPEAT_MS);
+  return repeatValues(toPeriods(sorted, times[times.length - 1] ?? 0, DAY_MS), REPEAT_MS);
 }
 
-function* holdValues(
+/** Yields a period for each value. It lasts until the next value, but at most `longestMs`. */
+function* toPeriods(
   { times, values }: TimedValues,
   endMs: Millis,
   longestMs: Millis,
-): Generator<HeldValue> {
-  for (let at = 0; at < times.length; at++) {
-    const fromMs = times[at] ?? 0;
-    const value = values[at] ?? Number.NaN;
+): Generator<ValuePeriod> {
+  for (let index = 0; index < times.length; index++) {
+    const fromMs = times[index] ?? 0;
+    const value = values[index] ?? Number.NaN;
     // The file's very last value also needs some time to count.
-    const toMs = Math.min(times[at + 1] ?? endMs + 1, fromMs + longestMs);
+    const toMs = Math.min(times[index + 1] ?? endMs + 1, fromMs + longestMs);
     if (!Number.isNaN(value)) yield { fromMs, toMs, value };
   }
 }
 
-/** The mean of each step, in which a value counts for as long as it lasted. */
-function averageSteps(held: Iterable<HeldValue>): TimedValues {
+/** Returns the time-weighted mean of each `MEAN_STEP_MS`, rounded to three decimals. */
+function averageSteps(periods: Iterable<ValuePeriod>): TimedValues {
   const means = new PointList();
   let step = { atMs: 0, sum: 0, spanMs: 0 };
   const finishStep = () => {
     if (step.spanMs > 0) means.add(step.atMs, Math.round((1e3 * step.sum) / step.spanMs) / 1e3);
   };
 
-  for (const { fromMs, toMs, value } of held) {
+  for (const { fromMs, toMs, value } of periods) {
     for (let atMs = fromMs - (fromMs % MEAN_STEP_MS); atMs < toMs; atMs += MEAN_STEP_MS) {
       if (atMs !== step.atMs) {
         finishStep();
@@ -73,9 +86,9 @@ function averageSteps(held: Iterable<HeldValue>): TimedValues {
   return means.view();
 }
 
-function repeatValues(held: Iterable<HeldValue>, stepMs: Millis): TimedValues {
+function repeatValues(periods: Iterable<ValuePeriod>, stepMs: Millis): TimedValues {
   const points = new PointList();
-  for (const { fromMs, toMs, value } of held) {
+  for (const { fromMs, toMs, value } of periods) {
     points.add(fromMs, value);
     for (let atMs = fromMs + stepMs; atMs < toMs; atMs += stepMs) points.add(atMs, value);
   }

@@ -32,6 +32,7 @@ export class ColumnValues {
   hasYesOrNo = false;
   readonly skipped: SkipList;
   readonly notation = new Notation();
+  /** The line number of each value in the file. */
   readonly lines = new NumberList();
   /** The units written in the cells ("" for none). Each applies from its index until the next. */
   readonly units = [{ from: 0, unit: "" }];
@@ -68,6 +69,7 @@ export class ColumnValues {
     const isAllRepeated = this.repeated.length === times.length;
     let rest = isNewestFirst && !isAllRepeated ? this.repeated.reverse() : this.repeated;
 
+    // A file can span several years, so handle one night of clock change at a time.
     while (rest[0] !== undefined) {
       const { atMs, repeatMs } = rest[0];
       const isSameNight = (row: RowTime) => Math.abs(row.atMs - atMs) < repeatMs;
@@ -78,6 +80,7 @@ export class ColumnValues {
     return points;
   }
 
+  /** Parses a cell, and records its unit and notation. Returns NaN if it has no usable value. */
   private read(text: string, line: number): number {
     if (!this.isState && PLAIN_NUMBER.test(text)) {
       if (text.includes(".")) this.notation.decimalMarks.add(".");
@@ -103,6 +106,7 @@ export class ColumnValues {
     this.useUnit(unit);
     if (this.kind !== "contact" || !isYesOrNo(text)) return value;
 
+    // We store a closed contact as 1, so invert the value if this column uses 1 for "open".
     this.hasYesOrNo = true;
     return this.meaning.stated?.unit === "open" ? 1 - value : value;
   }

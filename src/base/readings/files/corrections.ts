@@ -7,7 +7,9 @@ import { KIND_NAMES, type Kind } from "../kind.ts";
 import { kindOfName } from "../parse-value.ts";
 import type { DateOrder } from "./times.ts";
 
+/** Splits "T1:room=Kitchen,unit=F" into the column's name and the text after the colon. */
 const CORRECTION = /^(.+?):\s*(ignore|(?:room|kind|unit)=.+)$/;
+/** Matches the commas between fields, but not a comma within a room's name. */
 const NEXT_FIELD = /,\s*(?=(?:room|kind|unit)=)/;
 
 export interface ColumnFields {
@@ -86,6 +88,7 @@ export function checkAllApply(
   }
 }
 
+/** Whether a pattern such as "Temp*" or "lab.csv/T1" matches a column, ignoring case. */
 function matches(pattern: string, file: string, name: string): boolean {
   const escaped = pattern.replace(/[.+?^${}()|[\]\\]/g, "\\$&").replaceAll("*", ".*");
   const expression = new RegExp(`^${escaped}$`, "i");

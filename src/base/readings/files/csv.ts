@@ -16,7 +16,7 @@ import {
   zoneOfHeading,
 } from "./times.ts";
 
-/** The header is found in so many of the first rows. */
+/** The number of rows at the start of a file in which to look for the header. */
 const SAMPLE_ROWS = 200;
 
 /**
@@ -57,7 +57,10 @@ async function readSample(source: CsvSource): Promise<readonly CsvRow[]> {
   return sample;
 }
 
-/** Reads only as far as the first date that shows the order. Undefined if no order is needed. */
+/**
+ * Finds out whether the file's dates begin with the day, the month or the year. It stops reading
+ * once that is certain. Returns undefined for unambiguous dates, such as 2026-04-11.
+ */
 async function findDateOrder(
   source: CsvSource,
   header: SheetHeader,

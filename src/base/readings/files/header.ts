@@ -1,4 +1,4 @@
-// Finds the headings and the columns of the time in the first rows of a file.
+// Examines the first rows of a CSV file to find its headings, and the columns that hold the time.
 
 import { groupBy } from "../../group-by.ts";
 import { UnreadableFile } from "./reasons.ts";
@@ -9,6 +9,7 @@ const TIME_HEADING = /time|date|last_changed|created|unix|epoch|^ts$/i;
 const CLOCK_HEADING = /^(time|hour|hora|(uhr)?zeit)$/i;
 const ZONE_HEADING = /^(time[ _]?zone|tz|(utc|gmt|tz)[ _]?offset|zeitzone|fuso horário)$/i;
 const HALF_OF_DAY = /^[AP]M$/i;
+/** Matches a cell that holds a unit, such as "°C", "(ppm)" or "[%]". */
 const UNIT_CELL = /^[([]?([°º%]|deg|ppm|hpa|[cf]$)/i;
 
 export interface SheetHeader {
@@ -25,39 +26,44 @@ export interface SheetHeader {
   readonly firstTime: string;
 }
 
-/** Loggers write a title, a serial number or the date of the export above the headings. */
+/**
+ * Finds the rows of data, and picks the row above them that looks most like a header. That isn't
+ * always the first row, because loggers may begin with a title or a serial number.
+ */
 export function findHeader(rows: readonly CsvRow[]): SheetHeader {
-  const usual = findUsualRows(rows);
-  const [first] = usual;
-  if (first === undefined) throw new UnreadableFile({ code: "no-times" });
+  const dataRows = findDataRows(rows);
+  const [firstRow] = dataRows;
+  if (firstRow === undefined) throw new UnreadableFile({ code: "no-times" });
 
-  const above = rows.filter(({ line, cells }) => line < first.line && !cells.some(isTime));
-  const [fullest = nameColumns(first.cells)] = [...above].sort(
-    (one, other) => rateAsHeader(other) - rateAsHeader(one),
+  const above = rows.filter(({ line, cells }) => line < firstRow.line && !cells.some(isTime));
+  const [headerRow = nameColumns(firstRow.cells)] = [...above].sort(
+    (left, right) => rateAsHeader(right) - rateAsHeader(left),
   );
 
-  const { cells, line } = addUnits(fullest, above[above.indexOf(fullest) + 1]);
-  // R numbers the rows in a first column that has no heading.
+  const { cells, line } = addUnits(headerRow, above[above.indexOf(headerRow) + 1]);
+
+  // The statistics program R numbers the rows in a first column that has no heading.
   const isNumbered =
-    first.cells.length === cells.length + 1 && /^\d{1,9}$/.test(first.cells[0] ?? "");
+    firstRow.cells.length === cells.length + 1 && /^\d{1,9}$/.test(firstRow.cells[0] ?? "");
   const written = isNumbered && TIME_HEADING.test(cells[0] ?? "") ? ["", ...cells] : cells;
   // Any other column with values needs a name, so that the preview can show it.
-  const headings = written.map((heading, at) =>
-    heading === "" && at > 0 && first.cells[at] ? `Column ${at + 1}` : heading,
+  const headings = written.map((heading, index) =>
+    heading === "" && index > 0 && firstRow.cells[index] ? `Column ${index + 1}` : heading,
   );
 
-  const timeColumns = addHalfOfDay(findTimeColumns(headings, first.cells), first.cells);
+  const timeColumns = addHalfOfDay(findTimeColumns(headings, firstRow.cells), firstRow.cells);
   return {
     headings,
     line,
-    sample: usual.map((row) => row.cells),
+    sample: dataRows.map((row) => row.cells),
     timeColumns,
     zoneColumn: headings.findIndex((heading) => ZONE_HEADING.test(heading)),
-    timeHeading: timeColumns.map((at) => headings[at]).join(" + "),
-    firstTime: timeTextOf({ timeColumns }, first.cells),
+    timeHeading: timeColumns.map((index) => headings[index]).join(" + "),
+    firstTime: timeTextOf({ timeColumns }, firstRow.cells),
   };
 }
 
+/** Returns a row's timestamp as one text, even if it is spread over several columns. */
 export function timeTextOf(
   { timeColumns }: Pick<SheetHeader, "timeColumns">,
   cells: readonly string[],
@@ -65,71 +71,79 @@ export function timeTextOf(
   if (timeColumns.length === 1) return cells[timeColumns[0] ?? 0] ?? "";
 
   // A date whose time of day is missing must not be read as midnight.
-  return timeColumns.map((at) => cells[at] || "?").join(" ");
+  return timeColumns.map((index) => cells[index] || "?").join(" ");
 }
 
 /** The largest group of rows that have the same length, and a time in the same column. */
-function findUsualRows(rows: readonly CsvRow[]): readonly CsvRow[] {
+function findDataRows(rows: readonly CsvRow[]): readonly CsvRow[] {
   const timed = rows.filter(({ cells }) => cells.some(isTime));
   const groups = groupBy(timed, ({ cells }) => `${cells.length} ${cells.findIndex(isTime)}`);
-  return [...groups.values()].sort((one, other) => other.length - one.length)[0] ?? [];
+  return [...groups.values()].sort((left, right) => right.length - left.length)[0] ?? [];
 }
 
 /**
  * Makes up the header of a file that has none. This isn't safe if a row contains words, because
  * they may name its room or its kind of reading.
  */
-function nameColumns(first: readonly string[]): CsvRow {
-  const values = first.filter((cell) => cell !== "" && !isTime(cell) && !isClock(cell));
+function nameColumns(firstRow: readonly string[]): CsvRow {
+  const values = firstRow.filter((cell) => cell !== "" && !isTime(cell) && !isClock(cell));
   if (values.some((cell) => !/^[+-]?\d/.test(cell)))
     throw new UnreadableFile({ code: "no-header" });
 
-  const cells = first.map((cell, at) => {
+  const cells = firstRow.map((cell, index) => {
     // The name of the file often says what its only value is.
-    const name = values.length === 1 && values[0] === cell ? "Value" : `Column ${at + 1}`;
+    const name = values.length === 1 && values[0] === cell ? "Value" : `Column ${index + 1}`;
+
+    // A cell such as "21.5 °C" reveals the unit of its column.
     const degrees = /^[-\d., ]+[°º*]? ?([CF])$/.exec(cell)?.[1];
     return degrees === undefined ? name : `${name} (°${degrees})`;
   });
   return { cells, line: 0 };
 }
 
-/** The header has the most words, and one of them usually names the time. */
+/**
+ * Scores a row: one point for each distinct cell with letters, and one if a cell names the time.
+ */
 function rateAsHeader({ cells }: CsvRow): number {
   const words = cells.filter((cell) => /\p{L}/u.test(cell));
   const namesTime = words.some((word) => TIME_HEADING.test(word));
-  return new Set(words).size + Number(namesTime);
+  return new Set(words).size + (namesTime ? 1 : 0);
 }
 
-/** Some loggers write the units in a second row. */
+/** If the row after the header holds units, appends them to the headings, as in "Temp (°C)". */
 function addUnits(header: CsvRow, next: CsvRow | undefined): CsvRow {
   if (!next?.cells.some((cell) => UNIT_CELL.test(cell))) return header;
   if (next.cells.some((cell) => /^-?\d/.test(cell))) return header;
 
-  const cells = header.cells.map((heading, at) => {
-    const unit = next.cells[at]?.replace(/^[([](.*)[)\]]$/, "$1");
+  const cells = header.cells.map((heading, index) => {
+    const unit = next.cells[index]?.replace(/^[([](.*)[)\]]$/, "$1");
     return unit ? `${heading} (${unit})` : heading;
   });
   return { cells, line: next.line };
 }
 
-function addHalfOfDay(timeColumns: number[], first: readonly string[]): number[] {
-  const half = first.findIndex((cell) => HALF_OF_DAY.test(cell));
+/** Adds the column that holds "AM" or "PM", if the file has one. */
+function addHalfOfDay(timeColumns: number[], firstRow: readonly string[]): number[] {
+  const half = firstRow.findIndex((cell) => HALF_OF_DAY.test(cell));
   const extended = [...timeColumns, half];
-  const fits = half >= 0 && isTime(timeTextOf({ timeColumns: extended }, first));
+  const fits = half >= 0 && isTime(timeTextOf({ timeColumns: extended }, firstRow));
   return fits ? extended : timeColumns;
 }
 
-function findTimeColumns(headings: readonly string[], first: readonly string[]): number[] {
-  const columns = [...first.keys()];
-  const times = columns.filter((at) => isTime(first[at] ?? ""));
-  const named = times.filter((at) => TIME_HEADING.test(headings[at] ?? ""));
+/** Returns the index of the timestamp's column, or those of the date and the time of day. */
+function findTimeColumns(headings: readonly string[], firstRow: readonly string[]): number[] {
+  const columns = [...firstRow.keys()];
+  const times = columns.filter((index) => isTime(firstRow[index] ?? ""));
+  const named = times.filter((index) => TIME_HEADING.test(headings[index] ?? ""));
   const candidates = named.length > 0 ? named : times;
-  const complete = candidates.find((at) => !isTime(`${first[at]} 0:00`));
+
+  // If a time of day can't be appended to a cell, the cell already includes one.
+  const complete = candidates.find((index) => !isTime(`${firstRow[index]} 0:00`));
   if (complete !== undefined) return [complete];
 
   const [date = 0] = candidates;
   const clock =
-    columns.find((at) => isClock(first[at] ?? "")) ??
-    columns.find((at) => at !== date && CLOCK_HEADING.test(headings[at] ?? ""));
+    columns.find((index) => isClock(firstRow[index] ?? "")) ??
+    columns.find((index) => index !== date && CLOCK_HEADING.test(headings[index] ?? ""));
   return clock === undefined ? [date] : [date, clock];
 }

@@ -46,6 +46,7 @@ const CHIP = new RegExp(`\\b(${CHIP_FORMS.map((form) => form.source).join("|")})
 /** Browsers and file managers add this to the name of a second copy. */
 const COPY_SUFFIX = /([ -]+copy( \d+)?)?( ?\(\d+\))?$/i;
 
+/** Builds a pattern that matches any one of these space-separated words. */
 const wordList = (words: string) => new RegExp(`^(${words.replaceAll(" ", "|")})$`, "i");
 const FILLER = wordList(
   "indoor inside air ambient rel relative level value reading state status mean avg average " +
@@ -112,6 +113,7 @@ export function readHeading(name: string, knownKind: Kind | undefined): Heading 
     return { kind, unit: "", place: extractPlace(words), doubt: findReasonToIgnore(words, kind) };
   }
 
+  // The unit is either in brackets, as in "Temp (F)", or at the end, as in "temp_f".
   const bracket = [...text.matchAll(BRACKETS)].find(
     ([, inner = ""]) => isUnitOf(kind, inner) || LOOKS_LIKE_UNIT.test(inner),
   );
@@ -119,6 +121,7 @@ export function readHeading(name: string, knownKind: Kind | undefined): Heading 
   const tail = splitAtUnit(kind, rest.after);
   const words = [...rest.before, ...tail.words];
 
+  // For a contact, the "unit" `open` says that 1 means open rather than closed.
   const isOpen = kind === "contact" && OPEN.test(words.join(" "));
   const unit = isOpen ? "open" : (bracket?.[1] ?? (tail.unit || findIndexUnit(text)));
   return { kind, unit, place: extractPlace(words), doubt: findReasonToIgnore(words, kind) };
@@ -132,6 +135,8 @@ function stemOfFile(path: string): string {
 /** Guesses a room from a file's name: "Meeting room" for meeting_room_export_20260324.csv. */
 export function roomOfFile(path: string): string {
   const name = stemOfFile(path).replace(COPY_SUFFIX, "");
+
+  // Remove dates such as "2026-03", "20260324" and "2026-03-24T14:30".
   const undated = name.replace(/(?<!\d)20\d\d(-?\d\d){1,2}(T[\d_:+-]+|\d{4,6})?(?!\d)/g, " ");
   const words = undated.split(/[\s_-]+/).filter((word) => !FILE_FILLER.test(word));
   return roomNamed(words.join(" ")) ?? roomNamed(name) ?? "Room";
@@ -149,6 +154,7 @@ export function isChip(name: string): boolean {
   return wordsIn(name).join(" ").replace(CHIP, "") === "";
 }
 
+/** Splits a text into words: "kitchenTemp_2" gives "kitchen", "Temp" and "2". */
 function wordsIn(text: string): readonly string[] {
   return text.replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2").match(WORD) ?? [];
 }
@@ -162,6 +168,7 @@ function splitAtKinds(words: readonly string[]) {
   const before: string[] = [];
   let after: string[] = [];
   for (let index = 0; index < words.length; ) {
+    // Find the longest phrase that starts at this word and names a kind.
     const phrase = phrasesOf(words.slice(index), (remaining, length) =>
       remaining.slice(0, length),
     ).find((candidate) => !candidate.includes("%") && kindOfName(candidate.join("")));

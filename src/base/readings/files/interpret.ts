@@ -1,4 +1,8 @@
-// Turns the series of a file into readings, and records how each one was understood.
+// The last step of reading a CSV file. It chooses a unit for each series (the values of one sensor
+// and kind), converts the values, and builds the explanation that the user sees as a preview.
+//
+// If the file names no unit, one is assumed from the median. A "stray" is a value that suggests a
+// different unit, such as 70 in a column that is assumed to be in °C.
 
 import { conversionOf } from "../convert-unit.ts";
 import { isPlausible, type Kind, unitOf } from "../kind.ts";
@@ -13,7 +17,7 @@ import type { Sheet } from "./sheet.ts";
 import type { DateOrder } from "./times.ts";
 import { hasUnit, likelyUnit } from "./units.ts";
 
-/** Up to this share of values that suggest another unit are taken for faults of the sensor. */
+/** Up to this share of strays are skipped as sensor faults. With more, the column is ignored. */
 const STRAY_SHARE_MAX = 0.01;
 
 interface UsedValues {
@@ -65,7 +69,10 @@ export interface UnderstoodFile {
 
 type ChosenUnit = NonNullable<Meaning["stated"]>;
 
-/** A series that can't be understood is ignored, and the explanation says why. */
+/**
+ * Converts all series of a file. A series that can't be understood is ignored, and the explanation
+ * says why.
+ */
 export function interpret(sheet: Sheet): UnderstoodFile {
   const { file, layout } = sheet;
   const time = explainTimes(sheet);
@@ -81,6 +88,8 @@ export function interpret(sheet: Sheet): UnderstoodFile {
   for (const series of sheet.series) {
     const { name, content } = series;
     const { room, sensor } = placeSeries(series, { file, layout, isOneRoom });
+
+    // An ignored series has a reason, with a `code`, instead of values.
     if ("code" in content) {
       columns.push({ name, room, ignored: content });
       continue;
@@ -127,28 +136,29 @@ function resolveThousands(column: ColumnValues, values: Float64Array, fileMark?:
   for (const [mark, indexes] of notation.ambiguous) {
     if (mark === decimalMark) continue;
 
-    for (const at of indexes.view()) {
-      const value = values[at] ?? 0;
+    for (const index of indexes.view()) {
+      const value = values[index] ?? 0;
       if (decimalMark === undefined) {
-        skipped.add(lines[at] ?? 0, "unclear-number", value.toFixed(3).replace(".", mark));
-        values[at] = Number.NaN;
+        skipped.add(lines[index] ?? 0, "unclear-number", value.toFixed(3).replace(".", mark));
+        values[index] = Number.NaN;
       } else {
-        values[at] = Math.round(value * 1_000);
+        // The mark separates thousands, but "1,200" was parsed as 1.2.
+        values[index] = Math.round(value * 1_000);
       }
     }
   }
 }
 
-/** The indexes of values that name no unit, and are usual in another one than the `assumed`. */
+/** Returns the indexes of the strays. A `run` is a range of cells with the same written unit. */
 function findStrays({ kind, units }: ColumnValues, values: Float64Array, assumed: string) {
   const strays: number[] = [];
-  for (const [index, run] of units.entries()) {
+  for (const [runIndex, run] of units.entries()) {
     if (run.unit !== "") continue;
 
-    const end = units[index + 1]?.from ?? values.length;
-    for (let at = run.from; at < end; at++) {
-      const unit = likelyUnit(kind, values[at] ?? Number.NaN);
-      if (unit !== undefined && unit !== assumed) strays.push(at);
+    const end = units[runIndex + 1]?.from ?? values.length;
+    for (let index = run.from; index < end; index++) {
+      const unit = likelyUnit(kind, values[index] ?? Number.NaN);
+      if (unit !== undefined && unit !== assumed) strays.push(index);
     }
   }
   return strays;
@@ -158,7 +168,7 @@ function findStrays({ kind, units }: ColumnValues, values: Float64Array, assumed
 function convertColumn(column: ColumnValues, values: Float64Array): UsedValues | IgnoredValues {
   const { kind } = column;
   const median =
-    estimateQuantile(values.length, (at) => values[at] ?? 0, 0.5) ??
+    estimateQuantile(values.length, (index) => values[index] ?? 0, 0.5) ??
     values.find((value) => !Number.isNaN(value));
   if (median === undefined) return explainEmpty(column);
 
@@ -171,9 +181,9 @@ function convertColumn(column: ColumnValues, values: Float64Array): UsedValues |
   if (strays.length > values.length * STRAY_SHARE_MAX)
     return { kind, ignored: { code: "mixed-units", text: String(values[strays[0] ?? 0]) } };
 
-  for (const at of strays) {
-    column.skipped.add(column.lines.view()[at] ?? 0, "unclear-unit", String(values[at]));
-    values[at] = Number.NaN;
+  for (const index of strays) {
+    column.skipped.add(column.lines.view()[index] ?? 0, "unclear-unit", String(values[index]));
+    values[index] = Number.NaN;
   }
 
   const range = convertValues(column, values, chosen.unit);
@@ -188,7 +198,10 @@ function explainEmpty({ kind, skipped }: ColumnValues): IgnoredValues {
   return { kind, ignored: { code, text } };
 }
 
-/** Undefined if nothing names the unit, and the values don't show it either. */
+/**
+ * Chooses a column's unit: the stated one, the one in its cells, or the likeliest one. Undefined if
+ * nothing names the unit, and the values don't show it either.
+ */
 function chooseUnit(
   column: ColumnValues,
   values: Float64Array,
@@ -202,12 +215,12 @@ function chooseUnit(
   if (!hasUnit(column.kind)) return { unit: "", from: "cells" };
   if (stated !== undefined) return stated;
 
-  // One damaged cell, such as "21x", must not decide the unit of all the others.
+  // Use the unit of the middle cell, so that a damaged first cell, such as "21x", doesn't decide.
   const middle = column.lines.length / 2;
   const written = column.units.filter(({ from }) => from <= middle).pop()?.unit;
   if (written && conversionFrom(column.kind, written)) return { unit: written, from: "cells" };
 
-  // Such values are flags, or were scaled for machine learning.
+  // Temperatures that are all from 0 to 1 are flags, or were scaled for machine learning.
   const isScaled = !values.some((value) => value < 0 || value > 1);
   if (isScaled && column.kind === "temperature") return undefined;
 
@@ -219,32 +232,35 @@ function conversionFrom(kind: Kind, unit: string) {
   return conversionOf(kind, unit === unitOf(kind) ? "" : unit);
 }
 
-/** A cell's own unit comes before that of its column. */
+/**
+ * Converts values in place, using `usualUnit` for cells without a unit of their own. Returns the
+ * number of usable values, and their range as written in the file.
+ */
 function convertValues(column: ColumnValues, values: Float64Array, usualUnit: string) {
   const { kind, units, skipped } = column;
   const lines = column.lines.view();
   const range = { values: 0, min: Infinity, max: -Infinity };
 
-  for (const [index, run] of units.entries()) {
+  for (const [runIndex, run] of units.entries()) {
     const unit = run.unit || usualUnit;
     const convert = conversionFrom(kind, unit);
-    const end = units[index + 1]?.from ?? values.length;
-    for (let at = run.from; at < end; at++) {
-      const written = values[at] ?? Number.NaN;
+    const end = units[runIndex + 1]?.from ?? values.length;
+    for (let index = run.from; index < end; index++) {
+      const written = values[index] ?? Number.NaN;
       if (Number.isNaN(written)) continue;
 
       const value = convert?.(written) ?? Number.NaN;
       if (isPlausible(kind, value)) {
-        values[at] = value;
+        values[index] = value;
         range.values += 1;
         range.min = Math.min(range.min, written);
         range.max = Math.max(range.max, written);
         continue;
       }
 
-      values[at] = Number.NaN;
-      if (convert === undefined) skipped.add(lines[at] ?? 0, "wrong-unit", unit);
-      else skipped.add(lines[at] ?? 0, "impossible", `${written} ${unit}`.trim());
+      values[index] = Number.NaN;
+      if (convert === undefined) skipped.add(lines[index] ?? 0, "wrong-unit", unit);
+      else skipped.add(lines[index] ?? 0, "impossible", `${written} ${unit}`.trim());
     }
   }
   return range;

@@ -1,4 +1,5 @@
-// Decides from names and corrections which room and kind each series of a file has.
+// Decides the room, kind and unit of each series in a CSV file, from its name and from the user's
+// corrections. A series holds the values of one sensor and kind.
 
 import { nearest } from "../../text/nearest.ts";
 import { KIND_NAMES, type Kind } from "../kind.ts";
@@ -7,14 +8,18 @@ import type { ColumnFields } from "./corrections.ts";
 import { type Heading, isChip, isUnitOf, readHeading, roomNamed, roomOfFile } from "./heading.ts";
 import type { FileReason } from "./reasons.ts";
 
+/** A Home Assistant entity ID, such as "sensor.kitchen_co2". */
 const ENTITY = /^(?<domain>[a-z_]+)\.(?<object>.+)$/;
+/** Headings such as "Value" or "Mean", which don't say what was measured. */
 const VALUE_HEADING = /^(mean|value|is[ _]?(open|closed))(?![a-z])/i;
 const PEOPLE = /people|person|pessoa|occupan|head|subject|visitor|attendee/i;
 const SENSOR_DOMAINS = ["sensor", "binary_sensor", "climate"];
 
 /**
- * "columns": a row has many values, and the headings say what they are. "rows": a row has one
- * value and its kind. "entities": the same from Home Assistant, which only writes changes.
+ * How a file arranges its values:
+ * - "columns": each row has several values, and the headings say what they are.
+ * - "rows": each row has one value, and a cell that names its kind.
+ * - "entities": Home Assistant's export, in which each row is one change of an entity.
  */
 export type Layout = "columns" | "rows" | "entities";
 
@@ -27,6 +32,7 @@ export interface NamedSeries {
   readonly sensor: string;
   readonly unit: string;
   readonly heading: Heading;
+  /** The user's corrections for this series. */
   readonly given: ColumnFields;
 }
 
@@ -38,7 +44,10 @@ export interface Meaning {
 
 export type UnitSource = "--column" | "unit column" | "heading" | "cells" | "assumed";
 
-/** The meaning of a series, or the reason why it is ignored. */
+/**
+ * Returns the meaning of a series, or the reason to ignore it. A heading's `doubt`, such as
+ * "outdoors", is such a reason unless the user has asked for the series.
+ */
 export function meaningOf(series: NamedSeries): Meaning | FileReason {
   const { given } = series;
   const { kind, doubt } = series.heading;
@@ -57,13 +66,18 @@ export function placeSeries(
   sheet: { readonly file: string; readonly layout: Layout; readonly isOneRoom: boolean },
 ) {
   const place = (sheet.isOneRoom ? "" : series.heading.place) || series.sensor;
+
+  // Prefer the user's correction, then the room column, the place, and finally the file's name.
   const room =
     series.given.room ??
     (series.room || (!isChip(place) && roomNamed(place)) || roomOfFile(sheet.file));
+
+  // Remove an entity's domain: "sensor.kitchen_co2" becomes "kitchen_co2".
   const ownName = sheet.layout === "rows" ? "" : series.name.replace(/^\w+\.(?=\D)/, "");
   return { room, sensor: series.sensor || ownName };
 }
 
+/** Parses the name of a series. `given` is the kind that the user has chosen, if any. */
 export function headingOf(
   file: string,
   layout: Layout,
@@ -92,7 +106,10 @@ function headingOfEntity(id: string, given: Kind | undefined): Heading {
   return SENSOR_DOMAINS.includes(domain) ? heading : { ...heading, doubt: "not-a-sensor" };
 }
 
-/** A file is about one room if a heading names no place, and no thermometer names one. */
+/**
+ * Whether all columns belong to one room. That is assumed if at least one heading names no place,
+ * and no temperature's heading names a place.
+ */
 export function describesOneRoom(named: readonly NamedSeries[]): boolean {
   const used = named.filter(({ heading, name }) => {
     return heading.kind && !heading.doubt && !VALUE_HEADING.test(name);

@@ -1,9 +1,12 @@
-// "1,200" is 1200 in English and 1.2 in German. The other numbers of a file show which is meant.
+// Works out whether a file uses a point or a comma (its "mark") as the decimal separator. "1,200"
+// is 1200 in English and 1.2 in German, so the file's other numbers have to show which is meant.
 
 import type { Kind } from "../kind.ts";
 import { NumberList } from "./points.ts";
 
+/** Matches a number with one mark and exactly three digits after it, such as "1,200". */
 const AMBIGUOUS = /^[+−-]?[1-9]\d{0,2}[.,]\d{3}(?![\d.,e])/i;
+/** Captures a number's last mark, such as the comma in "1.013,2". */
 const LAST_MARK = /([.,])\d+(?![\d.,])/;
 /** These kinds never reach 1,000 in any unit. */
 const SMALL_KINDS: readonly Kind[] = ["temperature", "humidity", "sound", "voc"];
@@ -15,6 +18,7 @@ export class Notation {
   /** For each mark, the indexes of the values in which it may separate thousands. */
   readonly ambiguous = new Map<string, NumberList>();
 
+  /** Records what one cell reveals about the notation. `index` is its position in the column. */
   add(kind: Kind, text: string, index: number): void {
     const mark = LAST_MARK.exec(text)?.[1];
     if (mark === undefined) return;
@@ -23,7 +27,8 @@ export class Notation {
       this.decimalMarks.add(mark);
       return;
     }
-    // For CO₂, `readValue` has already decided.
+
+    // `readValue` already reads a CO₂ value such as "1,200" as 1200.
     if (kind === "co2") return;
 
     if (!this.ambiguous.has(mark)) this.ambiguous.set(mark, new NumberList());

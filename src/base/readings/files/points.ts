@@ -1,4 +1,5 @@
-// A million readings take 16 MB in typed arrays, and about ten times as much as objects.
+// Stores and sorts the points (pairs of a time and a value) of an imported file. It uses typed
+// arrays, in which a million points take 16 MB. Objects would take about ten times as much.
 
 import type { Millis } from "../../time/time.ts";
 
@@ -46,16 +47,16 @@ export class PointList {
 export function sortByTime({ times, values }: TimedValues): TimedValues {
   if (isAscending(times, 0)) return { times, values };
 
-  const order = new Uint32Array(times.length).map((_, at) => at);
-  order.sort((one, other) => (times[one] ?? 0) - (times[other] ?? 0));
-  const reorder = (all: Float64Array) => all.map((_, at) => all[order[at] ?? 0] ?? 0);
+  const order = new Uint32Array(times.length).map((_, index) => index);
+  order.sort((left, right) => (times[left] ?? 0) - (times[right] ?? 0));
+  const reorder = (all: Float64Array) => all.map((_, index) => all[order[index] ?? 0] ?? 0);
   return { times: reorder(times), values: reorder(values) };
 }
 
 /** Whether each time is at least `gapMs` after the one before it. */
 export function isAscending(times: Float64Array, gapMs: Millis): boolean {
-  for (let at = 1; at < times.length; at++) {
-    if ((times[at] ?? 0) < (times[at - 1] ?? 0) + gapMs) return false;
+  for (let index = 1; index < times.length; index++) {
+    if ((times[index] ?? 0) < (times[index - 1] ?? 0) + gapMs) return false;
   }
   return true;
 }
@@ -65,17 +66,17 @@ export function countRepeatedTimes(times: Float64Array): number {
   if (isAscending(times, 1)) return 0;
 
   const sorted = times.slice().sort();
-  return sorted.reduce((count, atMs, at) => count + Number(atMs === sorted[at - 1]), 0);
+  return sorted.reduce((count, atMs, index) => (atMs === sorted[index - 1] ? count + 1 : count), 0);
 }
 
 /** Drops the points whose value is NaN. It reuses the arrays. */
 export function dropGaps({ times, values }: TimedValues): TimedValues {
   let length = 0;
-  for (let at = 0; at < times.length; at++) {
-    if (Number.isNaN(values[at])) continue;
+  for (let index = 0; index < times.length; index++) {
+    if (Number.isNaN(values[index])) continue;
 
-    times[length] = times[at] ?? 0;
-    values[length] = values[at] ?? 0;
+    times[length] = times[index] ?? 0;
+    values[length] = values[index] ?? 0;
     length += 1;
   }
   return { times: times.subarray(0, length), values: values.subarray(0, length) };
@@ -83,15 +84,18 @@ export function dropGaps({ times, values }: TimedValues): TimedValues {
 
 const SAMPLE_SIZE = 2_000;
 
-/** Estimates the value that a `share` of all values doesn't exceed. It leaves out NaN. */
+/**
+ * Estimates a quantile from evenly spaced samples, ignoring NaN. A `share` of 0.5 gives the median.
+ * `read` returns the value at an index below `length`.
+ */
 export function estimateQuantile(
   length: number,
-  read: (at: number) => number,
+  read: (index: number) => number,
   share: number,
 ): number | undefined {
   const size = Math.min(length, SAMPLE_SIZE);
-  const sample = Float64Array.from({ length: size }, (_, at) =>
-    read(Math.floor((at * length) / size)),
+  const sample = Float64Array.from({ length: size }, (_, index) =>
+    read(Math.floor((index * length) / size)),
   );
   const sorted = sample.filter((value) => !Number.isNaN(value)).sort();
   return sorted[Math.floor((sorted.length - 1) * share)];

@@ -40,7 +40,7 @@ export class SkipList {
   constructor(private readonly column: string | null) {}
 
   add(line: number, code: FileReasonCode, text = ""): void {
-    let group = this.groups.find((one) => one.code === code);
+    let group = this.groups.find((existing) => existing.code === code);
     if (group === undefined) {
       const { column } = this;
       group = { code, text: text.slice(0, TEXT_LENGTH_MAX), column, count: 0, lines: [] };

@@ -3,7 +3,7 @@
 import { parse } from "csv-parse/sync";
 import { UnreadableFile } from "./reasons.ts";
 
-/** The separator is found in so many of the first lines. */
+/** The number of lines from which the separator is detected, and the smallest size of a batch. */
 const SAMPLE_LINES = 200;
 const LINE_LENGTH_MAX = 1_000_000;
 /** The most lines that a row with line breaks in its cells can take. */
@@ -34,25 +34,30 @@ export async function* readRows(source: CsvSource): AsyncGenerator<readonly CsvR
   }
 }
 
+/** Yields the lines of a file in batches. */
 async function* readLines(source: CsvSource): AsyncGenerator<string[]> {
   let lines: string[] = [];
-  let rest = "";
+  let partialLine = "";
   for await (const text of decode(source)) {
     // A carriage return at the end of a chunk may be followed by a line feed in the next one.
-    lines = lines.concat((rest + text).split(/\r{0,2}\n|\r(?!\r?$)/));
-    rest = lines.pop() ?? "";
-    if (rest.length > LINE_LENGTH_MAX) throw new UnreadableFile({ code: "not-csv" });
+    lines = lines.concat((partialLine + text).split(/\r{0,2}\n|\r(?!\r?$)/));
+    partialLine = lines.pop() ?? "";
+    if (partialLine.length > LINE_LENGTH_MAX) throw new UnreadableFile({ code: "not-csv" });
 
+    // Collect more lines if the batch might otherwise end inside a quoted cell.
     const mayEndInCell = lines.slice(-ROW_LINES_MAX).some(hasOpenQuote);
     if (lines.length < (mayEndInCell ? SAMPLE_LINES * ROW_LINES_MAX : SAMPLE_LINES)) continue;
 
     yield lines;
     lines = [];
   }
-  yield [...lines, rest];
+  yield [...lines, partialLine];
 }
 
-/** Excel saves in UTF-8, UTF-16 or Latin-1. The first characters that aren't ASCII decide. */
+/**
+ * Yields the file's text. Excel saves in UTF-8, UTF-16 or Latin-1. The first characters that aren't
+ * ASCII decide.
+ */
 async function* decode(source: CsvSource): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let isDecided = false;
@@ -60,6 +65,8 @@ async function* decode(source: CsvSource): AsyncGenerator<string> {
     decoder ??= new TextDecoder(findEncoding(bytes));
     let text = decoder.decode(bytes, { stream: true });
     isDecided ||= /[\u0080-\ufffc]/.test(text);
+
+    // The decoder writes U+FFFD for bytes that aren't valid UTF-8.
     if (!isDecided && decoder.encoding === "utf-8" && text.includes("\ufffd")) {
       decoder = new TextDecoder("latin1");
       text = decoder.decode(bytes);
@@ -68,6 +75,7 @@ async function* decode(source: CsvSource): AsyncGenerator<string> {
   }
 }
 
+/** Detects the encoding from the byte order mark. Throws for an Excel or ZIP file. */
 function findEncoding(start: Uint8Array): string {
   const mark = String.fromCharCode(...start.subarray(0, 4));
   // These are the signatures of .xlsx and .zip files, and of .xls files.
@@ -79,49 +87,61 @@ function findEncoding(start: Uint8Array): string {
   return mark.startsWith("\xfe\xff") ? "utf-16be" : "utf-8";
 }
 
-/** Commas come last, because they are also in the numbers and headings of the other files. */
+/**
+ * Returns the first separator that occurs in most lines. Tabs and semicolons are tried before
+ * commas, because files that use them can have commas in their numbers and headings.
+ */
 function findSeparator(lines: readonly string[]): string {
   const filled = lines.slice(0, SAMPLE_LINES).filter((line) => line !== "");
   const unquoted = filled.map((line) => line.replace(/"[^"]*"/g, ""));
-  const isUsual = (one: string) =>
-    unquoted.filter((line) => line.includes(one)).length > unquoted.length / 2;
+  const isUsual = (separator: string) =>
+    unquoted.filter((line) => line.includes(separator)).length > unquoted.length / 2;
   return ["\t", ";", ",", "|"].find(isUsual) ?? ",";
 }
 
-/** Only lines with quotation marks need the parser. Splitting the others is much quicker. */
+/**
+ * Splits lines into cells, and drops blank rows. Only lines with quotation marks need the parser.
+ * Splitting the others is much quicker.
+ */
 function splitLines(lines: readonly string[], firstLine: number, separator: string): CsvRow[] {
   const rows: { line: number; cells: string[] }[] = [];
   const quoted = new Map<{ cells: string[] }, string>();
-  for (let at = 0; at < lines.length; at++) {
-    const text = lines[at] ?? "";
-    const row = { line: firstLine + at, cells: [] as string[] };
+  for (let index = 0; index < lines.length; index++) {
+    const text = lines[index] ?? "";
+    const row = { line: firstLine + index, cells: [] as string[] };
     rows.push(row);
 
     if (text.includes('"')) {
-      const last = findLastLine(lines, at, separator);
-      quoted.set(row, lines.slice(at, last + 1).join(" "));
-      at = last;
+      const last = findLastLine(lines, index, separator);
+      quoted.set(row, lines.slice(index, last + 1).join(" "));
+      index = last;
     } else {
       row.cells = text.split(separator).map((cell) => cell.trim());
     }
   }
 
   const records = parseQuoted([...quoted.values()], separator);
-  for (const [at, row] of [...quoted.keys()].entries()) row.cells = records[at] ?? [];
+  for (const [index, row] of [...quoted.keys()].entries()) row.cells = records[index] ?? [];
   return rows.filter(({ cells }) => cells.length === 0 || cells.some((cell) => cell !== ""));
 }
 
+/** Whether a line has an odd number of quotation marks. */
 function hasOpenQuote(line: string): boolean {
   return line.split('"').length % 2 === 0;
 }
 
-/** A quoted cell may contain line breaks, but a stray mark must not swallow the following rows. */
+/**
+ * Returns the index of the last line of the row that begins at `first`. A quoted cell may contain
+ * line breaks, but a stray mark must not swallow the following rows.
+ */
 function findLastLine(lines: readonly string[], first: number, separator: string): number {
   if (!hasOpenQuote(lines[first] ?? "")) return first;
 
   const following = lines.slice(first + 1, first + ROW_LINES_MAX);
   const length = following.findIndex(hasOpenQuote) + 1;
   const [restOfCell = ""] = following.slice(0, length).join(" ").split('"');
+
+  // A separator together with a time or a year suggests a new row rather than more of the cell.
   const looksLikeRow = restOfCell.includes(separator) && /\d:\d\d|\d{4}/.test(restOfCell);
   return looksLikeRow ? first : first + length;
 }
@@ -132,7 +152,8 @@ function parseQuoted(lines: readonly string[], delimiter: string): string[][] {
   if (records.length === lines.length) return records;
   if (lines.length === 1) return [[]];
 
-  const half = lines.length >> 1;
+  // Some line is invalid. Parse each half separately to isolate it.
+  const half = Math.floor(lines.length / 2);
   return [lines.slice(0, half), lines.slice(half)].flatMap((part) => parseQuoted(part, delimiter));
 }
 

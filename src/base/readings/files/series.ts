@@ -14,8 +14,8 @@ import {
   type TimedValues,
 } from "./points.ts";
 
-/** This share of a sensor's pauses is at most its usual one. The others may be gaps. */
-const USUAL_SHARE = 0.75;
+/** A sensor's usual interval is this quantile of its pauses. Longer pauses may be gaps. */
+const USUAL_PAUSE_QUANTILE = 0.75;
 
 /** Readings in the unit of their kind, in any order. `sensor` is "" if the file names none. */
 export interface SeriesPart extends TimedValues {
@@ -30,13 +30,16 @@ export interface FileSeries extends SeriesPart {
   readonly intervalMs: Millis;
 }
 
-/** Without names, all readings of one kind in a room count as one sensor. */
+/**
+ * Joins the parts that have the same room, sensor and kind. Parts without a sensor's name count as
+ * one sensor.
+ */
 export function joinSeries(parts: readonly SeriesPart[]): readonly FileSeries[] {
   const series: FileSeries[] = [];
   for (const inRoom of groupBy(parts, ({ room }) => roomKey(room)).values()) {
     const room = inRoom[0]?.room ?? "";
-    for (const [sensor, own] of groupBy(inRoom, (part) => nameSensor(room, part))) {
-      for (const [kind, ofKind] of groupBy(own, (part) => part.kind)) {
+    for (const [sensor, ofSensor] of groupBy(inRoom, (part) => nameSensor(room, part))) {
+      for (const [kind, ofKind] of groupBy(ofSensor, (part) => part.kind)) {
         const points = repeatLoggedStates(kind, combineTimes(kind, concatenate(ofKind)));
         series.push({ ...points, room, sensor, kind, intervalMs: findUsualPause(points.times) });
       }
@@ -54,8 +57,8 @@ export function countReadings(
   const nowMs = Date.parse(period.now);
   const counts = { readings: 0, too_old: 0, in_future: 0 };
   for (const { times } of series) {
-    for (let at = 0; at < times.length; at++) {
-      const atMs = times[at] ?? 0;
+    for (let index = 0; index < times.length; index++) {
+      const atMs = times[index] ?? 0;
       if (atMs < oldestMs) counts.too_old += 1;
       else if (atMs > nowMs) counts.in_future += 1;
       else counts.readings += 1;
@@ -75,7 +78,8 @@ function concatenate(parts: readonly TimedValues[]): TimedValues {
 
   const all = new PointList();
   for (const { times, values } of parts) {
-    for (let at = 0; at < times.length; at++) all.add(times[at] ?? 0, values[at] ?? 0);
+    for (let index = 0; index < times.length; index++)
+      all.add(times[index] ?? 0, values[index] ?? 0);
   }
   return all.view();
 }
@@ -97,6 +101,7 @@ export function combineTimes(kind: Kind, points: TimedValues): TimedValues {
   return combined.view();
 }
 
+/** Returns the median, the highest value (for "any") or the lowest, depending on the kind. */
 function combineValues(kind: Kind, values: Float64Array): number | undefined {
   const { combine } = KINDS[kind];
   const last = values.length - 1;
@@ -107,7 +112,7 @@ function combineValues(kind: Kind, values: Float64Array): number | undefined {
 }
 
 function findUsualPause(times: Float64Array): Millis {
-  const pauseAfter = (at: number) => (times[at + 1] ?? 0) - (times[at] ?? 0);
-  const usualMs = estimateQuantile(times.length - 1, pauseAfter, USUAL_SHARE) ?? 0;
+  const pauseAfter = (index: number) => (times[index + 1] ?? 0) - (times[index] ?? 0);
+  const usualMs = estimateQuantile(times.length - 1, pauseAfter, USUAL_PAUSE_QUANTILE) ?? 0;
   return Math.min(Math.max(usualMs, MINUTE_MS), DAY_MS);
 }

@@ -1,5 +1,8 @@
 // Finds the layout of a file, and sorts its cells into series. The unit of a series is decided
 // later, when all of its values are known.
+//
+// A "series" holds the values of one sensor and kind. A column has a "role" if its heading is a
+// general word such as "Room" or "Unit". See `Layout` for the ways in which files arrange values.
 
 import { isRoomName } from "../../text/room-name.ts";
 import type { Millis } from "../../time/time.ts";
@@ -11,7 +14,7 @@ import { type FileReason, SkipList, UnreadableFile } from "./reasons.ts";
 import type { CsvRow } from "./records.ts";
 import type { TimeReader } from "./times.ts";
 
-/** More than any office has. Each row of such a file probably names a different sensor. */
+/** No office has this many series. A file with more probably names a new sensor in each row. */
 const SERIES_MAX = 10_000;
 /** The headings of columns that say something about a row's values. */
 const ROLES = {
@@ -33,6 +36,7 @@ interface SheetSeries extends NamedSeries {
   readonly content: ColumnValues | FileReason;
 }
 
+/** Collects the rows of one CSV file. */
 export class Sheet {
   readonly layout: Layout;
   readonly series: SheetSeries[] = [];
@@ -42,7 +46,9 @@ export class Sheet {
   firstMs: Millis = Infinity;
   lastMs: Millis = 0;
 
+  /** The index of the column for each role that the file has. */
   private readonly roles = new Map<string, number>();
+  /** Rows with fewer cells are skipped. */
   private readonly cellsMin: number;
   /** Rows with the same cells in these columns belong to the same series. */
   private readonly keyColumns: readonly number[];
@@ -56,17 +62,18 @@ export class Sheet {
   ) {
     const { headings, sample } = header;
     for (const [role, pattern] of Object.entries(ROLES)) {
-      const at = headings.findIndex((heading) => pattern.test(heading));
-      const isUnused = role === "room" && sample.every((cells) => !cells[at]);
-      if (at >= 0 && !isUnused) this.roles.set(role, at);
+      const column = headings.findIndex((heading) => pattern.test(heading));
+      const isUnused = role === "room" && sample.every((cells) => !cells[column]);
+      if (column >= 0 && !isUnused) this.roles.set(role, column);
     }
     this.layout = this.findLayout();
 
-    const naming = { columns: [], rows: ["kind"], entities: ["entity"] }[this.layout];
-    this.keyColumns = ["room", "sensor", "unit", ...naming].flatMap(
+    const namingRoles = { columns: [], rows: ["kind"], entities: ["entity"] }[this.layout];
+    this.keyColumns = ["room", "sensor", "unit", ...namingRoles].flatMap(
       (role) => this.roles.get(role) ?? [],
     );
-    // Home Assistant only writes the last cells for thermostats.
+
+    // Accept short rows from Home Assistant, which fills the last columns only for thermostats.
     const usualLength = this.layout === "entities" ? 0 : (sample[0]?.length ?? 0);
     this.cellsMin = Math.min(headings.length, usualLength);
   }
@@ -88,6 +95,7 @@ export class Sheet {
     return hasMore ? { code: "too-many-cells" } : undefined;
   }
 
+  /** Adds a row's values to their series. Returns a reason if the row has to be skipped. */
   private store({ cells, line }: CsvRow): FileReason | undefined {
     const text = timeTextOf(this.header, cells);
     const { zoneColumn } = this.header;
@@ -124,24 +132,25 @@ export class Sheet {
   /** The series that a row has values for. Undefined if its room has no valid name. */
   private findSeries(cells: readonly string[]): readonly SheetSeries[] | undefined {
     let key = "";
-    for (const at of this.keyColumns) key += `${cells[at] ?? ""}\n`;
+    for (const column of this.keyColumns) key += `${cells[column] ?? ""}\n`;
     const known = this.seriesByKey.get(key);
     if (known !== undefined) return known;
     if (this.roles.has("room") && !isRoomName(this.cell(cells, "room"))) return undefined;
 
-    const added = this.findValueColumns().map((at) => this.addSeries(cells, at));
+    const added = this.findValueColumns().map((column) => this.addSeries(cells, column));
     this.seriesByKey.set(key, added);
     return added;
   }
 
-  private addSeries(cells: readonly string[], at: number): SheetSeries {
+  /** Creates the series for a column of values, given the first row in which it appears. */
+  private addSeries(cells: readonly string[], column: number): SheetSeries {
     const { file, layout, corrections } = this;
     const index = this.series.length;
     if (index >= SERIES_MAX) throw new UnreadableFile({ code: "too-many-series" });
 
-    const name = this.nameOf(cells, at);
+    const name = this.nameOf(cells, column);
     const given = { ...correctionOf(corrections, file, name), ...corrections.byIndex?.[index] };
-    const hasUnitCell = at === this.roles.get("value") || this.findValueColumns().length === 1;
+    const hasUnitCell = column === this.roles.get("value") || this.findValueColumns().length === 1;
     const named = {
       name,
       room: this.cell(cells, "room"),
@@ -154,7 +163,9 @@ export class Sheet {
     const meaning = meaningOf(named);
     const content = "code" in meaning ? meaning : new ColumnValues(name, meaning);
     const isThermostat = layout === "entities" && name.startsWith("climate.");
-    const cell = isThermostat ? (this.roles.get("thermostat") ?? -1) : at;
+
+    // Without a column for the thermostat's temperature, -1 makes every value read as empty.
+    const cell = isThermostat ? (this.roles.get("thermostat") ?? -1) : column;
     const series = { ...named, cell, content };
     this.series.push(series);
     return series;
@@ -171,15 +182,17 @@ export class Sheet {
 
     const { headings, timeColumns, zoneColumn } = this.header;
     const taken = [...timeColumns, zoneColumn, ...this.keyColumns];
-    return [...headings.keys()].filter((at) => !taken.includes(at) && headings[at] !== "");
+    return [...headings.keys()].filter(
+      (column) => !taken.includes(column) && headings[column] !== "",
+    );
   }
 
-  private nameOf(cells: readonly string[], at: number): string {
+  private nameOf(cells: readonly string[], column: number): string {
     if (this.layout === "rows") return this.cell(cells, "kind");
     if (this.layout === "entities") return this.cell(cells, "entity");
 
-    const isValueOfSensor = at === this.roles.get("value") && this.roles.has("sensor");
-    return isValueOfSensor ? this.cell(cells, "sensor") : (this.header.headings[at] ?? "");
+    const isValueOfSensor = column === this.roles.get("value") && this.roles.has("sensor");
+    return isValueOfSensor ? this.cell(cells, "sensor") : (this.header.headings[column] ?? "");
   }
 
   private cell(cells: readonly string[], role: Role): string {

@@ -7,9 +7,13 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "../../time/time.ts";
 import { zonedText } from "../../time/zoned-text.ts";
 
+/** Captures the hour, minute, second, AM or PM, and zone of a time such as "2:30:15.5 PM CET". */
 const CLOCK = /^(\d\d?)(?:[:.]([0-5]?\d)(?:[:.]([0-5]?\d)(?:[.,:]\d+)?)?)?\s?([AP]M)?\s?(.*)$/;
+/** Captures the sign, hours and minutes of an offset such as "+01:00" or "GMT-0500 (EST)". */
 const OFFSET = /^(?:UTC|GMT)?([+-])([01]?\d)(?::?([0-5]\d))?(?: \(?[A-Z ]+\)?)?$/;
+/** A Unix timestamp: ten digits for seconds, and up to nine more for smaller units. */
 const UNIX = /^[12]\d{9}(\d{3}){0,3}([.,]\d+)?$/;
+/** Splits a date such as "2026-03-24", "MAR 24, 2026" or "24-MAR-26" from the time after it. */
 const DATE_AND_CLOCK =
   /^(\d+[./-]\d+[./-]\d+|[A-Z]+\.? \d+,? \d{4}|\d+[ /-][A-Z]+[ /-]\d+)(?:[T,\s_-]+(?:AT )?(.*))?$/;
 const ZONE_IN_HEADING = /(?<![A-Z])(?:UTC|GMT)(?![A-Z])(?: ?([+-]\d\d?(?::?\d\d)?))?/i;
@@ -52,6 +56,7 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [/^(20\d\d)(\d\d)(\d\d)[T _-]?(\d\d):?(\d\d):?(\d\d)(Z?)$/, "$1-$2-$3 $4:$5:$6$7"],
 ];
 
+/** Dates such as "2026-03-24", "24 MAR 2026" and "MAR 24, 2026". */
 const UNAMBIGUOUS_FORMS = [
   /^(?<year>\d{4})[-/.](?<month>\d\d?|[A-Z]+)[-/.](?<day>\d\d?)$/,
   /^(?<day>\d\d?)[ /-](?<month>[A-Z]+)[ /-](?<year>\d{4}|\d\d)$/,
@@ -77,6 +82,7 @@ export class DateOrderFinder {
   private previous = "";
 
   constructor(heading: string) {
+    // Captures "d", "m" and "y" from "dd/mm/yyyy".
     const letters = /\b([dmy])\1*[-/.]([dm])\2*[-/.]([dy])/.exec(heading.toLowerCase());
     this.order = DATE_ORDERS.find((order) => order === letters?.slice(1).join(""));
   }
@@ -116,6 +122,7 @@ export class TimeReader {
   /** Whether any time so far depended on `zone`. */
   usesZone = false;
 
+  // The last input and its results, which are reused if the next row repeats them.
   private text = "";
   private atMs: Millis | undefined;
   private date = "";
@@ -174,6 +181,7 @@ export class TimeReader {
 
   private placeInNamedZone(zone: string, dayMs: Millis, sinceMidnightMs: Millis) {
     if (!this.namedZones.has(zone)) {
+      // `zonedText` falls back to UTC for an unknown zone.
       const isKnown = !zonedText(zone, 0).endsWith("UTC");
       this.namedZones.set(zone, isKnown ? new TimeReader(undefined, zone) : null);
     }
@@ -194,6 +202,8 @@ export class TimeReader {
   private placeInZone(dayMs: Millis, sinceMidnightMs: Millis): Millis {
     this.usesZone = true;
     const localMs = dayMs + sinceMidnightMs;
+
+    // Compare the zone's offsets a day before this day begins, and a day after it ends.
     const beforeMs = this.lookUpOffset(dayMs - DAY_MS);
     const afterMs = this.lookUpOffset(dayMs + 2 * DAY_MS);
 
@@ -244,6 +254,7 @@ export function isClock(text: string): boolean {
   return text.includes(":") && isTime(`2000-01-01 ${text}`);
 }
 
+/** Returns a match with the date in group 1, and any time of day in group 2. */
 function splitTime(text: string): RegExpExecArray | null {
   const usual = DATE_AND_CLOCK.exec(text.toUpperCase());
   if (usual !== null) return usual;

@@ -13,6 +13,7 @@ import { type LineError, refuse } from "./line-error.ts";
 
 /** "72°" and "72 degrees" don't say which scale is meant. */
 const NO_UNIT = /^([°º*]|deg(rees?)?)?$/i;
+/** Matches a number such as "1,200", whose comma could mark decimals or thousands. */
 const UNCLEAR_COMMA = /^[+-]?[1-9]\d{0,2},\d{3}(?![.,]?\d)/;
 
 /** Reads a value with its own unit, or else with the first of `units` that isn't empty. */
@@ -29,7 +30,7 @@ export function readMeasurement(
   const { value } = written.value;
   if (isBooleanKind(kind)) return ok({ kind, value: value === 1 });
 
-  const unit = [written.value.unit, ...units].find((one) => !NO_UNIT.test(one.trim()));
+  const unit = [written.value.unit, ...units].find((candidate) => !NO_UNIT.test(candidate.trim()));
   if (unit === undefined) return resolveComma({ kind, value }, text);
 
   const isSupported = unit === unitOf(kind) || conversionOf(kind, unit) !== undefined;
@@ -43,10 +44,16 @@ function resolveComma(read: SentMeasurement, text: string): Result<SentMeasureme
   if (digits === undefined) return ok(read);
 
   const { kind, unit } = read;
-  const [value = read.value, other] = [".", ""]
+
+  // Try both meanings of the comma, and keep those that give a plausible value.
+  const [value = read.value, alternative] = [".", ""]
     .map((mark) => Number(digits.replace(",", mark)))
-    .filter((one) => isPlausible(kind, convertUnit(kind, one, unit ?? "") ?? one));
-  return other === undefined ? ok({ ...read, value }) : refuse("line-unclear-comma", text, kind);
+    .filter((candidate) =>
+      isPlausible(kind, convertUnit(kind, candidate, unit ?? "") ?? candidate),
+    );
+  return alternative === undefined
+    ? ok({ ...read, value })
+    : refuse("line-unclear-comma", text, kind);
 }
 
 /** Leaves out the units of other kinds. Unknown units are kept, so that they cause an error. */
@@ -60,15 +67,19 @@ export function readField(
   defaultUnits: readonly string[],
 ): Result<SentMeasurement, LineError> {
   const { kind, text } = field;
-  const named = field.units.flatMap(([label, unit]) => {
+
+  // Collect the units from fields such as `unit` (whose label is empty) and `TempUnit`.
+  const declaredUnits = field.units.flatMap(([label, unit]) => {
     if (label === "") return pickUnits(kind, [unit]);
     return kindOfName(label) === kind ? unit : [];
   });
-  const read = readMeasurement(kind, text, [field.unit, ...named, ...defaultUnits]);
+  const read = readMeasurement(kind, text, [field.unit, ...declaredUnits, ...defaultUnits]);
   if (!read.ok) return read;
 
   const { value, unit } = read.value;
   if (kind === "contact" && isYesOrNo(text)) {
+    // We store a closed contact as true. "window_open: 1" is therefore inverted, "contact: 1" is
+    // used as it is, and "door: 1" is refused as unclear.
     if (field.unit === "open") return ok({ kind, value: !value });
 
     const isDefined = /contact/i.test(field.path.at(-1) ?? "contact");

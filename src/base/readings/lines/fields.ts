@@ -15,6 +15,7 @@ export interface LineField {
 }
 
 const DEPTH_MAX = 5;
+/** Matches keys that give a unit, such as "unit", "TempUnit" and "unit_temp". */
 const UNIT_KEY = /(units?(_of_measurement)?|scale)$|^units?_/i;
 
 /** Returns the values of a JSON object, including those of nested objects and lists. */
@@ -30,6 +31,7 @@ export function splitObject(object: Values, outer?: Omit<LineField, "text">): re
   });
 }
 
+/** Returns `[["Temp", "C"]]` for the entry `TempUnit: "C"`, or for `units: { Temp: "C" }`. */
 function findUnits([key, value]: readonly [string, unknown]): LineField["units"] {
   if (!UNIT_KEY.test(key)) return [];
   if (typeof value === "string") return [[key.replace(UNIT_KEY, ""), value]];
@@ -54,27 +56,30 @@ const OTHER_UNIT = /^(ppb|raw|m|cm|ms|s|dbm|k?ohms?)$/i;
 
 /** Returns the values of a line such as "Humidity: 44 %  Temperature: 21.5 *C". */
 export function splitLabelled(line: string): readonly LineField[] {
-  const once = line.replace(BOTH_SCALES, "$1").replace(ALSO_IN_MERCURY, "");
-  const [first = "", ...pieces] = addColons(once).split(/[:=]>?/);
+  const withoutRepeats = line.replace(BOTH_SCALES, "$1").replace(ALSO_IN_MERCURY, "");
+
+  // Split at ":", "=" or "=>". A piece then holds a value and the next label: "44 % Temperature".
+  const [first = "", ...pieces] = addColons(withoutRepeats).split(/[:=]>?/);
   const fields: LineField[] = [];
   const outer: string[] = [];
   let label = first.trim();
 
-  for (const [at, piece] of pieces.entries()) {
+  for (const [index, piece] of pieces.entries()) {
     const rest = piece.trim();
-    const isLast = at === pieces.length - 1;
-    const [text, next] = isLast ? [rest.replace(/[,;|.]$/, ""), ""] : splitPiece(label, rest);
+    const isLast = index === pieces.length - 1;
+    const [text, nextLabel] = isLast ? [rest.replace(/[,;|.]$/, ""), ""] : splitPiece(label, rest);
 
     // In "Outside: temp=3 hum=80", the first label applies to all values that follow.
     if (text === undefined) outer.push(label);
     else fields.push({ path: [...outer, label], text: text.trim(), units: [] });
 
     if (outer.length >= DEPTH_MAX) break;
-    label = next.replace(/^[\s,;|/-]+/, "");
+    label = nextLabel.replace(/^[\s,;|/-]+/, "");
   }
   return fields;
 }
 
+/** Turns "co2 640" into "co2:640" and "door open" into "door:open", if a line has no ":" or "=". */
 function addColons(line: string): string {
   if (/[:=]/.test(line)) return line;
 
@@ -87,6 +92,8 @@ function splitPiece(label: string, piece: string): readonly [string | undefined,
   const separator = piece.search(SEPARATOR);
   const [value = "", ...words] = piece.split(/\s+/);
   const isValue = NUMBER.test(value) || isNoValue(value) || kindOfName(label) !== undefined;
+
+  // A unit can have two words ("deg C") or one. At least one word must remain for the next label.
   const unitWords = [2, 1].find(
     (count) => count < words.length && isKnownUnit(words.slice(0, count).join(" ")),
   );
@@ -111,5 +118,8 @@ export function isSupportedUnit(text: string): boolean {
 
 /** Returns the items of a setting such as "F, Pa". */
 export function splitList(text: string | undefined): readonly string[] {
-  return (text ?? "").split(",").flatMap((item) => item.trim() || []);
+  return (text ?? "")
+    .split(",")
+    .map((item) => item.trim())
+    .filter((item) => item !== "");
 }

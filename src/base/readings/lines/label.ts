@@ -1,5 +1,7 @@
-// Decides what a label stands for. Labels are spelled like the headings of a CSV file. However,
-// nobody confirms each line, so a label with any unknown word is only used if someone chooses it.
+// Works out the kind and unit of a value from its label, such as "TempF" in the line "TempF: 70".
+//
+// Labels are parsed like the headings of a CSV file. But lines have no preview in which to catch a
+// wrong guess, so a label with an unknown word is only used if the user selects it.
 
 import { readHeading } from "../files/heading.ts";
 import type { Kind } from "../kind.ts";
@@ -11,6 +13,7 @@ const CHIP = new RegExp(
     "(am|sen|si|ds|bh|mcp|lm|ens)(?=\\d))(\\d[a-z\\d]*)?(?![a-z])",
   "gi",
 );
+/** Words that can be part of a label without changing what it is about. */
 const NEUTRAL = /^(|0|the|is|room|data|sensors|values|readings|payload|params|detected)$/i;
 /** On their own, these letters could also mean time, hours or power. */
 const LETTERS = new Map<string, Kind>([
@@ -31,16 +34,23 @@ export interface Label {
   readonly requiresUnit: boolean;
 }
 
-/** "Light" is often the raw number of an analog input, and "noise" that of a radio. */
+/**
+ * Whether boards often use this kind's name for something else. "Light" is often the raw number
+ * from an analog input, and "noise" is often radio noise.
+ */
 export function isOftenRaw(kind: Kind): boolean {
   return kind === "light" || kind === "sound";
 }
 
-/** Returns undefined if the label names no kind of reading, and none is `known`. */
+/**
+ * Parses a label, given as a path such as `["BME280", "Temperature"]`. Returns undefined if the
+ * label names no kind of reading, and none is `known`.
+ */
 export function readLabel(path: readonly string[], known?: Kind): Label | undefined {
   const whole = path.join(" ");
   if (whole.length > LENGTH_MAX) return undefined;
 
+  // Remove the names of chips, and split "tempf" into "temp f".
   const text = whole.replace(CHIP, " ").replace(/\b(temp(?:erature)?)([cf])\b/i, "$1 $2");
   const letter = LETTERS.get(text.trim().toLowerCase());
   const { kind, unit, place, doubt } = readHeading(letter ?? text, known);

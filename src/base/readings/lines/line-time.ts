@@ -6,35 +6,43 @@ import { DATE_ORDERS, isClock, isTime, TimeReader } from "../files/times.ts";
 import { DELAY_MS_MAX, UNIX_MS_MIN } from "../measurement.ts";
 import { type LineError, refuse } from "./line-error.ts";
 
+/** The labels that a timestamp can have, as part of a regular expression. */
 const NAMES =
   "at|ts|dt|epoch|date|(date|unix|local|utc)?[_ ]?time(stamp)?|" +
   "(created|measured|recorded|received)_?at";
 /** Only whole labels count, because one such as `TotalStartTime` is about something else. */
 export const TIME_LABEL = new RegExp(`^[_@]?(${NAMES})(_?(ms|utc))?$`, "i");
-/** A time follows its label, begins the line, or is a date that has no other label. */
+/**
+ * Matches where a time could start: after a label such as "time=", at the start of the line, or
+ * before an unlabelled date such as "2026-03-24 14:30".
+ */
 const BEFORE_TIME = new RegExp(
   String.raw`\b(${NAMES}) ?[:=] ?|^\[?|(?<![:=])[\s,;]\[?(?=\d+[./-]\d+[./-]\d+[T ]\d+:)`,
   "gi",
 );
+/** Matches where a time could end: at a space, a separator or the end of the line. */
 const AFTER_TIME = /:? |[\t,;|\]]|$/g;
 const TIME_LENGTH_MAX = 48;
-const PLACES_MAX = 4;
+/** How many matches of `BEFORE_TIME` are tried in one line. */
+const TIME_STARTS_MAX = 4;
 
 /** A number that would be an earlier Unix time is more likely the time since a board started. */
 const NUMERIC_MS_MIN = Date.UTC(2015, 0, 1);
+/** How far a device's clock may be ahead of ours. */
 const AHEAD_MS_MAX = 2 * MINUTE_MS;
-/** The offsets from UTC that are in use, in hours. */
+/** The offsets from UTC that are in use: whole hours from -11 to 14, and some fractions. */
 const ZONE_HOURS = [
-  ...Array.from({ length: 26 }, (_, at) => at - 11),
+  ...Array.from({ length: 26 }, (_, index) => index - 11),
   ...[-9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75],
 ];
 
 /** Takes the time out of a line of text, where its colons would look like those of labels. */
 export function cutTime(line: string): { readonly time?: string; readonly rest: string } {
-  for (const before of [...line.matchAll(BEFORE_TIME)].slice(0, PLACES_MAX)) {
+  for (const before of [...line.matchAll(BEFORE_TIME)].slice(0, TIME_STARTS_MAX)) {
     const tail = line.slice(before.index + before[0].length);
     const ends = [...tail.slice(0, TIME_LENGTH_MAX).matchAll(AFTER_TIME)];
 
+    // Try the longest candidate first, so that a date keeps its time of day.
     for (const { index } of ends.reverse()) {
       const time = tail.slice(0, index).trim();
       const after = tail.slice(index).replace(/^[\s,;:|\]]+(->? )?/, "");
@@ -50,6 +58,7 @@ export function readTimes(
   texts: readonly string[],
   nowWallMs: Millis,
 ): Result<string | undefined, LineError> {
+  // The date and the time of day can be in separate fields.
   const clock = texts.find(isClock);
   const times: Millis[] = [];
   for (const text of texts) {
@@ -63,6 +72,10 @@ export function readTimes(
   return ok(new Date(Math.min(...times)).toISOString().replace(".000", ""));
 }
 
+/**
+ * Returns the time if it is unambiguous. Returns undefined ("live") if the text isn't a real time,
+ * or is ambiguous but could mean now. Any other ambiguous time is refused.
+ */
 function readTime(text: string, nowWallMs: Millis): Result<Millis | undefined, LineError> {
   const readers = DATE_ORDERS.map((order) => new TimeReader(order, "UTC"));
   const earliestMs = Number.isNaN(Number(text)) ? UNIX_MS_MIN : NUMERIC_MS_MIN;
@@ -74,6 +87,8 @@ function readTime(text: string, nowWallMs: Millis): Result<Millis | undefined, L
 
   // We don't know the device's zone, so its time has to be the current time somewhere.
   const offsets = hasZone ? [0] : ZONE_HOURS;
+
+  // Only a date without a time of day is still valid with "12:00" appended.
   const isWholeDay = isTime(`${text} 12:00`);
   const ageMsMax = isWholeDay ? DAY_MS : DELAY_MS_MAX;
   const isLive = times

@@ -3,6 +3,9 @@
 // A line is a JSON reading with `kind` and `value`, any other JSON object, labelled values, or a
 // value on its own. A wrong temperature can start a heater, so if one of the values is unclear, the
 // whole line is refused with an explanation.
+//
+// Each line is split into "fields", which are values with their labels. A "remark" is a field that
+// holds a timestamp or an error instead of a measurement.
 
 import * as v from "valibot";
 import { ok, type Result } from "../../result.ts";
@@ -53,6 +56,7 @@ export function readLine(line: string, options: LineOptions, nowWallMs: Millis):
   const text = line.trim().replace(TIME_OF_DAY, "");
   // A part of a JSON object must not pass for labelled values, as its unit may be on another line.
   if (/[{}]|^"[^"]*" ?:/.test(text)) {
+    // Also accept single quotes, as in {'temp': 21.5}.
     const json = text.includes('"') ? text : text.replaceAll("'", '"');
     const object = parseJson(json.replace(NOT_A_NUMBER, "null"));
     if (typeof object !== "object") return refuse("line-not-json");
@@ -65,6 +69,7 @@ export function readLine(line: string, options: LineOptions, nowWallMs: Millis):
   return readFields([...splitText(rest, options), ...times], { ...options, kind }, {}, nowWallMs);
 }
 
+/** Splits plain text into labelled fields, or returns it as one field without a label. */
 function splitText(text: string, options: LineOptions): readonly LineField[] {
   const kind = kindOfName(options.kind ?? "");
   const fields = kind && readValue(kind, text).ok ? [] : splitLabelled(text);
@@ -72,6 +77,7 @@ function splitText(text: string, options: LineOptions): readonly LineField[] {
   return hasLabel ? fields : [{ path: [], text, units: [] }];
 }
 
+/** Reads JSON such as `{"temp":21}`, `{"kind":"co2","value":640}` or `{"value":640}`. */
 function readObject(object: Values, options: LineOptions, nowWallMs: Millis): LineResult {
   const hasValue = "value" in object && options.field === undefined;
   if (!hasValue || !("kind" in object || options.kind !== undefined)) {
@@ -80,6 +86,8 @@ function readObject(object: Values, options: LineOptions, nowWallMs: Millis): Li
   }
 
   const { at, ...written } = object;
+
+  // The single empty path selects the remarks at the top level of the object.
   const remarks = readRemarks(splitObject(written), [[]], nowWallMs);
   if (!remarks.ok) return remarks;
 
@@ -87,14 +95,14 @@ function readObject(object: Values, options: LineOptions, nowWallMs: Millis): Li
   const record: Values = { ...Object.fromEntries(entries), at: at ?? remarks.value.at };
   if ("kind" in record) return readRecord(record, options);
 
-  const { value, unit, ...others } = record;
+  const { value, unit, ...sharedFields } = record;
   const fields = splitObject({ value, unit }).map((field) => ({ ...field, path: [] }));
-  return readFields(fields, options, others, nowWallMs);
+  return readFields(fields, options, sharedFields, nowWallMs);
 }
 
 /** Reads Watercooler's own format, which defines the unit of a value that names none. */
 export function readRecord(record: Values, options: LineOptions): LineResult {
-  const { kind: name, value, unit = null, ...others } = record;
+  const { kind: name, value, unit = null, ...sharedFields } = record;
   if (typeof name !== "string") return refuse("line-bad-field", "kind");
   if (typeof unit !== "string" && unit !== null) return refuse("line-bad-field", "unit");
   if (typeof value === "object" && value !== null) return refuse("line-bad-field", "value");
@@ -103,32 +111,36 @@ export function readRecord(record: Values, options: LineOptions): LineResult {
   if (kind === undefined) return refuse("line-bad-kind", name);
   if (isNoValue(String(value))) return refuse("line-no-value");
 
-  const read = readMeasurement(kind, String(value), [unit ?? "", ...findDefaults(kind, options)]);
-  return read.ok ? complete([read.value], others) : read;
+  const read = readMeasurement(kind, String(value), [
+    unit ?? "",
+    ...findDefaultUnits(kind, options),
+  ]);
+  return read.ok ? addSharedFields([read.value], sharedFields) : read;
 }
 
-function findDefaults(kind: Kind, options: LineOptions): readonly string[] {
+function findDefaultUnits(kind: Kind, options: LineOptions): readonly string[] {
   const units = splitList(options.unit);
   const isForThisKind = units.length === 1 && kindOfName(options.kind ?? "") === kind;
   return isForThisKind ? units : pickUnits(kind, units);
 }
 
+/** Selects the relevant fields, and returns one reading for each kind among them. */
 function readFields(
-  all: readonly LineField[],
+  allFields: readonly LineField[],
   options: LineOptions,
-  others: Values,
+  sharedFields: Values,
   nowWallMs: Millis,
 ): LineResult {
-  if (all.length > FIELDS_MAX) return refuse("line-too-long");
+  if (allFields.length > FIELDS_MAX) return refuse("line-too-long");
 
   const wanted = kindOfName(options.kind ?? "");
   if (options.kind !== undefined && !wanted) return refuse("line-bad-kind", options.kind);
 
-  const fields = all.filter(({ path }) => !isRemark(path.at(-1) ?? ""));
+  const fields = allFields.filter(({ path }) => !isRemark(path.at(-1) ?? ""));
   const chosen = chooseFields(fields, splitList(options.field), wanted).filter(
-    ({ kind }) => kind === (wanted ?? kind),
+    ({ kind }) => wanted === undefined || kind === wanted,
   );
-  if (chosen.length === 0) return explainNothing(fields, options);
+  if (chosen.length === 0) return explainNoReadings(fields, options);
 
   const readings: SentMeasurement[] = [];
   let skipped: LineResult | undefined;
@@ -136,7 +148,7 @@ function readFields(
     const ofKind = chosen.filter((field) => field.kind === kind);
     if (ofKind.every(({ text }) => isNoValue(text))) continue;
 
-    const read = readOneOf(ofKind, findDefaults(kind, options));
+    const read = readOneOf(ofKind, findDefaultUnits(kind, options));
     if (read.ok) readings.push(read.value);
     else if (read.error.code === "line-needs-unit" && isOftenRaw(kind)) skipped = read;
     else return read;
@@ -144,9 +156,9 @@ function readFields(
   if (readings.length === 0) return skipped ?? refuse("line-no-value");
 
   const paths = chosen.map(({ path }) => path);
-  const remarks = readRemarks(all, paths, nowWallMs);
+  const remarks = readRemarks(allFields, paths, nowWallMs);
   if (!remarks.ok) return remarks;
-  return complete(readings, { ...others, at: others.at ?? remarks.value.at });
+  return addSharedFields(readings, { ...sharedFields, at: sharedFields.at ?? remarks.value.at });
 }
 
 /** Returns the fields at or below `paths`, or without paths, those that describe a room. */
@@ -159,6 +171,7 @@ function chooseFields(
     const depth = paths.length === 0 ? 0 : findDepth(field, paths);
     if (depth === undefined) return [];
 
+    // The user has selected exactly this field, or it has no label.
     if (depth === field.path.length) {
       const label = readLabel(field.path, kind);
       return label ? { ...field, ...label, requiresUnit: false } : [];
@@ -166,17 +179,22 @@ function chooseFields(
 
     const below = field.path.slice(depth);
     const label = readLabel(below);
-    // A voltage among other values is usually that of the battery, but on its own it is meant.
-    const isMeant = (fields.length === 1 || kind) && kindOfName(below.join("")) !== undefined;
-    if (!label || !(label.isAboutRoom || isMeant)) return [];
+
+    // A label such as "voltage" usually isn't about the room. Accept it anyway if it is the only
+    // field, or if the user has chosen a kind.
+    const isRequested = (fields.length === 1 || kind) && kindOfName(below.join("")) !== undefined;
+    if (!label || !(label.isAboutRoom || isRequested)) return [];
     return { ...field, ...label, requiresUnit: label.requiresUnit && kind === undefined };
   });
 }
 
-/** Returns how many of a field's labels one of the paths covers. */
+/**
+ * Returns how many of a field's labels one of the paths covers, or undefined if none matches. For
+ * the field `BME280.Temperature`, the path "BME280" gives 1.
+ */
 function findDepth({ path }: LineField, paths: readonly string[]): number | undefined {
-  const wanted = paths.map((one) => one.toLowerCase());
-  const depths = path.map((_, at) => path.length - at);
+  const wanted = paths.map((text) => text.toLowerCase());
+  const depths = path.map((_, index) => path.length - index);
   return depths.find((depth) => wanted.includes(path.slice(0, depth).join(".").toLowerCase()));
 }
 
@@ -188,19 +206,21 @@ function readOneOf(
   const results = fields.map((field) => readField(field, defaultUnits));
   if (results.length === 1 && results[0]) return results[0];
 
-  const readings = results.flatMap((one) => (one.ok ? one.value : []));
+  const readings = results.flatMap((result) => (result.ok ? result.value : []));
   const convert = ({ kind, unit }: SentMeasurement, value: number) =>
     convertUnit(kind, value, unit ?? "") ?? value;
-  const values = readings.map((one) => convert(one, Number(one.value)));
-  const scales = new Set(readings.map((one) => convert(one, 1)));
-  const best = readings.find((one) => convert(one, 1) === 1) ?? readings[0];
+  const values = readings.map((reading) => convert(reading, Number(reading.value)));
+
+  // Converting 1 identifies a unit however it is spelled. Only the standard unit gives 1 again.
+  const scales = new Set(readings.map((reading) => convert(reading, 1)));
+  const best = readings.find((reading) => convert(reading, 1) === 1) ?? readings[0];
 
   const agree = Math.max(...values) - Math.min(...values) <= ROUNDING_MAX;
   if (best && agree && scales.size === fields.length) return ok(best);
   return refuse("line-several", listPaths(fields), fields[0]?.kind);
 }
 
-function explainNothing(fields: readonly LineField[], options: LineOptions): LineResult {
+function explainNoReadings(fields: readonly LineField[], options: LineOptions): LineResult {
   const paths = splitList(options.field);
   if (paths.length > 0 && !fields.some((field) => findDepth(field, paths))) {
     return refuse("line-no-field", options.field);
@@ -220,9 +240,14 @@ function listPaths(fields: readonly LineField[]): string {
 }
 
 /** Adds the fields that all readings of a line share, such as the time. */
-function complete(measurements: readonly SentMeasurement[], others: Values): LineResult {
-  const shared = Object.fromEntries(Object.entries(others).filter(([, one]) => one !== undefined));
-  const readings = measurements.map((one) => ({ ...shared, ...one }));
+function addSharedFields(
+  measurements: readonly SentMeasurement[],
+  sharedFields: Values,
+): LineResult {
+  const shared = Object.fromEntries(
+    Object.entries(sharedFields).filter(([, value]) => value !== undefined),
+  );
+  const readings = measurements.map((reading) => ({ ...shared, ...reading }));
 
   const { issues } = v.safeParse(measurementSchema, readings[0], { abortEarly: true });
   return issues ? refuse("line-bad-field", String(v.getDotPath(issues[0]))) : ok(readings);

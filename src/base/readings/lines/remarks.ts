@@ -1,4 +1,5 @@
-// Reads what a line says about its values: when they were measured, and whether that failed.
+// Reads the "remarks" of a line: the fields that hold a timestamp or an error instead of a
+// measurement, such as `time` and `error` in {"temp":21,"time":1774362600,"error":0}.
 
 import { ok, type Result } from "../../result.ts";
 import type { Values } from "../../settings/values.ts";
@@ -15,7 +16,10 @@ export function isRemark(label: string): boolean {
   return TIME_LABEL.test(label) || ERROR_LABEL.test(label);
 }
 
-/** Returns the field `at` for the values at `paths`. Remarks about other objects don't count. */
+/**
+ * Returns `{ at }`, the time at which the values at `paths` were measured. Fails if the line
+ * reports an error for them. A remark only applies to values within the object that contains it.
+ */
 export function readRemarks(
   fields: readonly LineField[],
   paths: readonly LineField["path"][],
@@ -23,11 +27,14 @@ export function readRemarks(
 ): Result<Values, LineError> {
   const findTexts = (label: RegExp) =>
     fields.flatMap(({ path, text }) => {
-      const depth = path.findIndex((one) => label.test(one));
+      const depth = path.findIndex((key) => label.test(key));
       if (depth < 0) return [];
 
-      const outer = path.slice(0, depth);
-      return paths.some((one) => outer.every((key, at) => key === one[at])) ? text : [];
+      const parentPath = path.slice(0, depth);
+      const applies = paths.some((valuePath) =>
+        parentPath.every((key, index) => key === valuePath[index]),
+      );
+      return applies ? [text] : [];
     });
 
   const error = findTexts(ERROR_LABEL).find((text) => !isNoValue(text) && !NO_ERROR.test(text));

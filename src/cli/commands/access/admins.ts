@@ -21,7 +21,8 @@ export const commands = {
   admins(command, run) {
     command.addHelpText(
       "after",
-      `\nIf you've forgotten your password, run "sudo watercooler admins set-password NAME" on any Pi.`,
+      "\nIf you've forgotten your password, " +
+        'run "sudo watercooler admins set-password NAME" on any Pi.',
     );
     apiCommand(command, { example: "watercooler admins" }).action(run(list));
 
@@ -163,6 +164,8 @@ async function remove(cli: Cli, wanted: string, options: RemoveOptions): Promise
   const { id, name } = await find(cli, wanted);
   const removal = { administrator: id };
   const items = await fetchFullAccess(cli, removal);
+
+  // These are the API tokens and join codes that the administrator has created.
   const created = items
     .filter(({ on_removal }) => on_removal === "ends-unless-kept")
     .map((item) => ({ ...item, name: item.name ?? item.id }));

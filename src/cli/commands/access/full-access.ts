@@ -1,4 +1,7 @@
 // Prints the list of everything that has full access, with the command that ends each item.
+//
+// If an administrator or a Pi is being removed, each item's `on_removal` says what happens to it:
+// it "ends", it "ends-unless-kept" with `--keep`, or it keeps working but "needs-review".
 
 import * as v from "valibot";
 import { ExitError } from "#base/exit";
@@ -46,7 +49,7 @@ export async function reviewAfter(cli: Cli, removal: Removal, change: () => Prom
   }
 }
 
-/** `title` is a sentence without its full stop. */
+/** Formats the items under a title. `title` is a sentence without its full stop. */
 export function formatFullAccess(title: string, items: readonly Item[]): string {
   const lines = items.flatMap((item) => [
     `${needsReview(item) ? "!" : "-"} ${describeItem(item)}`,
@@ -85,7 +88,9 @@ function describeGrantor({ name, is_removed, token }: NonNullable<Item["created_
   return token === undefined ? person : `${person} with the token "${token}"`;
 }
 
-/** A token or code that would have ended with its creator is only printed if it is kept. */
+/**
+ * Whether to mark an item with "!", because it came from the person or Pi that is being removed.
+ */
 function needsReview({ on_removal }: Item): boolean {
   return on_removal === "needs-review" || on_removal === "ends-unless-kept";
 }

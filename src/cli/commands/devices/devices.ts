@@ -132,10 +132,13 @@ async function adopt(cli: Cli, wanted: string, pairs: string[], edits: Edits): P
     wanted,
     "discovered device",
   );
+
+  // `what` is the description of the discovered device.
   if (settings === null) throw new ExitError(EXIT.failed, `Can't add ${id} yet: ${what}`);
 
   const former = (await fetchDeviceSettings(cli))[id];
-  // A thermometer that was moved to another Pi keeps its id and its settings.
+
+  // A 1-Wire thermometer ("w1") that was moved to another Pi keeps its ID and its settings.
   const isMoved = former?.platform === "w1" && former.id === settings.id;
   if (former !== undefined && !isMoved) {
     throw new ExitError(EXIT.failed, `A device with the ID ${id} already exists.`);
@@ -162,6 +165,7 @@ async function remove(cli: Cli, wanted: string): Promise<void> {
   cli.report({ id, name }, `Removed "${name}". Its history is kept.\n`);
 }
 
+/** A device before the changes on the command line are applied to it. */
 interface Draft {
   /** Without an ID, the Pi chooses one. */
   readonly id?: string;

@@ -1,5 +1,8 @@
 // The subcommands of `devices` that work with readings: showing, discovering and calibrating
 // devices, and choosing their channels.
+//
+// A "channel" is one of a device's values. A board with two thermometers has two channels of the
+// kind `temperature`.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
@@ -105,7 +108,10 @@ export async function show(cli: Cli, wanted: string | undefined, filters: Filter
   const choices = (first.channels ?? []).map(({ kind, names, used }) => {
     const channelList = names.map((name) => (name === used ? `${name} (in use)` : name)).join(", ");
     const command = `watercooler devices set-channel ${first.id} ${kind} NAME`;
-    return `\nChannels for ${kindText(kind)}: ${channelList}\nTo use another channel, run: ${command}\n`;
+    return (
+      `\nChannels for ${kindText(kind)}: ${channelList}\n` +
+      `To use another channel, run: ${command}\n`
+    );
   });
 
   cli.report({ ...first, settings }, table + choices.join("") + (text ?? ""));
@@ -149,8 +155,12 @@ function findReading(
   { id, name }: { readonly id: string; readonly name: string },
   channel: string,
 ) {
-  const own = readings.filter(({ device }) => device === id);
-  const choices = own.map((reading) => ({ id: reading.channel, name: reading.kind, reading }));
+  const deviceReadings = readings.filter(({ device }) => device === id);
+  const choices = deviceReadings.map((reading) => ({
+    id: reading.channel,
+    name: reading.kind,
+    reading,
+  }));
   const current = choices.filter(({ reading }) => !reading.stale);
   const isWanted = (choice: (typeof choices)[number]) => [choice.id, choice.name].includes(channel);
 
@@ -170,12 +180,13 @@ export async function calibrate(
   wanted: string,
   options: { readonly reference: string; readonly kind: string; readonly for: number },
 ): Promise<void> {
-  const { id, name, settings: old } = await deviceOf(cli, wanted);
+  const { id, name, settings: oldSettings } = await deviceOf(cli, wanted);
   const degrees = await cli.degrees();
   const referenceValue = parseReference(options, degrees);
   const referenceDevice =
     referenceValue !== undefined ? undefined : await deviceOf(cli, options.reference);
 
+  // Sample the sensor and the reference until the time is up.
   const values: number[] = [];
   const endMs = performance.now() + options.for * SECOND_MS;
   let referenceSum = 0;
@@ -210,9 +221,10 @@ export async function calibrate(
     );
   }
 
+  // The offset follows from the averages of the sensor and of the reference.
   const shown = values.reduce((sum, value) => sum + value) / values.length;
   const reference = referenceSum / values.length;
-  const settings = calibrated(old, channel, { shown, reference });
+  const settings = calibrated(oldSettings, channel, { shown, reference });
   const offset = settings.offsets?.[channel] ?? 0;
   await cli.api.send("PATCH", `/v1/devices/${id}`, { offsets: { [channel]: offset } });
 

@@ -38,7 +38,9 @@ async function join(
   address: string | undefined,
   options: JoinArguments,
 ): Promise<void> {
-  if ((code === undefined) === (options.new === undefined)) {
+  const hasBoth = code !== undefined && options.new !== undefined;
+  const hasNeither = code === undefined && options.new === undefined;
+  if (hasBoth || hasNeither) {
     throw new ExitError(
       EXIT.usage,
       "Specify either a join code to join an office, or --new to create one.",

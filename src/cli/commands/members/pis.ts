@@ -144,6 +144,8 @@ async function add(cli: Cli, { uses, expires }: AddOptions): Promise<void> {
   const created = await cli.api.post("/v1/join-codes", { uses, expires_at }, newJoinCodeSchema);
 
   const { code } = created;
+
+  // The shell command that installs Watercooler on the new Pi, and makes it join.
   const line = releaseLine(installer, code) ?? packageLine(installer, code) ?? null;
   const pis = uses === 1 ? "one Pi" : `${uses} Pis`;
   const validity = `Created a join code for ${pis}, valid until ${localTime(created.expires_at)}.`;

@@ -141,6 +141,8 @@ function expandVersion(wanted: string, known: readonly string[]): string {
 
 async function resume(cli: Cli): Promise<void> {
   const updates = await fetchUpdates(cli);
+
+  // `stops` marks the Pis whose failure has stopped the rollout.
   const skipped = updates.nodes.filter(({ stops }) => stops).map(({ id, name }) => ({ id, name }));
   if (skipped.length === 0)
     throw new ExitError(EXIT.failed, "There is no stopped update to resume.");

@@ -174,10 +174,10 @@ async function showActuators(cli: Cli, text: string, actuator: string | undefine
   const found = actuator
     ? [await cli.api.get(actuatorPath(room, actuator), actuatorSchema)]
     : await cli.api.get("/v1/actuators", v.array(actuatorSchema));
+  const relevant = found.filter((device) => device.room === room || followsThermostat(device));
+
   const actuators = [];
-  for (const device of found.filter(
-    (device) => device.room === room || followsThermostat(device),
-  )) {
+  for (const device of relevant) {
     const path = `${actuatorPath(device.room, device.actuator)}/events`;
     actuators.push({ ...device, events: await cli.api.get(path, v.array(switchEventSchema)) });
   }
@@ -233,10 +233,13 @@ export function stateText(
   { state, desired, sent, setpoint, unit_mode }: ActuatorDocument,
   degrees: Degrees,
 ): string {
+  // An air conditioner reports its mode, and perhaps a setpoint.
   if (unit_mode && unit_mode !== "off") {
     const to = setpoint ? `, ${quantity(setpoint, "degC", degrees)}` : "";
     return `${state === "on" ? state : "idle"} (set to ${unit_mode}${to})`;
   }
+
+  // A radiator valve has a setpoint, but no mode.
   if (setpoint !== undefined && state !== null && unit_mode === undefined) {
     if (setpoint === null) return `${state} (setpoint unconfirmed)`;
     return `${state} (set to ${quantity(setpoint, "degC", degrees)})`;

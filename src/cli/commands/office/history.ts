@@ -84,7 +84,7 @@ async function history(
     throw new ExitError(EXIT.usage, `To use --room, --floor or --building, leave out "${room}".`);
   }
 
-  const span = buildQuery(kind, options);
+  const kindAndStep = buildQuery(kind, options);
   const query = new URLSearchParams();
   if (room && options.device) query.set("device", await recordedDeviceId(cli, room));
   else if (room) query.set("room", await resolveTypedRoom(cli, room));
@@ -92,7 +92,7 @@ async function history(
   const route = room === undefined ? "/v1/history/rooms" : "/v1/history";
   const path = await applyFilters(
     cli,
-    `${route}?${new URLSearchParams([...query, ...span])}`,
+    `${route}?${new URLSearchParams([...query, ...kindAndStep])}`,
     options,
   );
   // `trimStart` removes the byte order mark, which is only needed in a downloaded file.
@@ -140,7 +140,8 @@ function chart(name: string, document: HistoryDocument, degrees: Degrees, cli: C
   const title = `${name}, ${kindText(kind)}`;
   const latest = points.at(-1);
   if (latest === undefined) {
-    return `${name} has no ${kindText(kind)} readings from ${localTime(from)} to ${localTime(to)}.\n`;
+    const period = `from ${localTime(from)} to ${localTime(to)}`;
+    return `${name} has no ${kindText(kind)} readings ${period}.\n`;
   }
 
   const text = (value: number) => valueText(value, unit, degrees);
@@ -151,9 +152,10 @@ function chart(name: string, document: HistoryDocument, degrees: Degrees, cli: C
   );
 
   const values = points.flatMap(([, , min, max]) => [min, max]);
-  const least = text(Math.min(...values));
-  const greatest = text(Math.max(...values));
-  const heading = `${title}: ${text(latest[1])} (min ${least}, max ${greatest})`;
+  const lowest = text(Math.min(...values));
+  const highest = text(Math.max(...values));
+  const [, latestMean] = latest;
+  const heading = `${title}: ${text(latestMean)} (min ${lowest}, max ${highest})`;
   return `${[heading, ...lines, drawTimeAxis(document, margin, columns)].join("\n")}\n`;
 }
 

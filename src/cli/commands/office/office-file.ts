@@ -162,6 +162,8 @@ function withSecretsRead(
 
   const fields = Object.entries(value).map(([key, source]) => {
     const [, name = "", from] = /^(.+)_(file|env)$/.exec(key) ?? [];
+
+    // A certificate authority (`ca`) and a calendar's address can be given in the same way.
     if (!(SECRET_NAME.test(name) || name === "ca" || name === "calendar"))
       return [key, visit(source, key)];
 

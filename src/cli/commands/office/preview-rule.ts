@@ -93,7 +93,8 @@ async function describe(
 
   const times = starts === 1 ? "once" : `${starts} times`;
   const empty = !emptyS ? "" : `, including ${formatHours(emptyS)} while the room was empty`;
-  const result = `${room}, ${span}: ${activePhrase} ${times}, for ${formatHours(onS)} in total${empty}.`;
+  const total = `${formatHours(onS)} in total${empty}`;
+  const result = `${room}, ${span}: ${activePhrase} ${times}, for ${total}.`;
   return `${result}${missingReadingsNote(unknownS)}\n\n${chart(preview, degrees, cli)}`;
 }
 
@@ -108,6 +109,7 @@ function missingReadingsNote(unknownS: number): string {
 
 /** Draws the readings, and below them a line that marks when the rule would have been active. */
 function chart({ kind, points }: RulePreviewDocument, degrees: Degrees, cli: Cli): string {
+  // Each point holds a time, a reading, and the share of its step for which the rule was active.
   const values = points.map(([, value]) => value ?? undefined);
   const { lines, margin } =
     kind !== null && values.some((value) => value !== undefined)

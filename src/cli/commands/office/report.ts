@@ -21,6 +21,7 @@ export const commands = {
   },
 } satisfies CommandFile;
 
+/** The title of each field's column. A narrow terminal drops the last columns first. */
 const COLUMNS = {
   data: "DATA",
   use: "USE",
@@ -47,10 +48,13 @@ async function report(cli: Cli, period: string, { csv, ...filters }: Filters & {
   // while before it responds with its progress.
   const fetchReport = () => cli.api.get(path, reportSchema);
   let document = await fetchReport();
-  for (let shown = -1; document.progress !== null; document = await fetchReport()) {
+  let shownPercent = -1;
+  while (document.progress !== null) {
+    // Round the progress, which is from 0 to 1, down to a multiple of 10%.
     const percent = 10 * Math.floor(10 * document.progress);
-    if (percent > shown) cli.stderr(`Reading the history: ${percent} %\n`);
-    shown = percent;
+    if (percent > shownPercent) cli.stderr(`Reading the history: ${percent} %\n`);
+    shownPercent = percent;
+    document = await fetchReport();
   }
 
   // `trimStart` removes the byte order mark, which is only needed in a downloaded file.

@@ -16,7 +16,8 @@ import { hasKeyboard } from "../../prompt.ts";
 /** If the input stays open, its lines are sent after this time. */
 const BATCH_MS = 2 * SECOND_MS;
 /**
- * A table can only be parsed as a whole, so wait up to a minute for a slow scanner to finish it.
+ * How many times to wait `BATCH_MS` for a slow scanner to finish printing a table, which can only
+ * be parsed as a whole. This adds up to a minute.
  */
 const TABLE_WAITS_MAX = 30;
 const BATCH_LINES_MAX = 2_000;

@@ -122,8 +122,9 @@ async function askForCalendarAddress(cli: Cli): Promise<string> {
 
 function describe(cli: Cli, document: RoomDocument, degrees: Degrees): string {
   const hasReadings = Object.keys(document.readings).length > 0;
+  const title = roomTitle({ room: document.room, name: document.name });
   const parts = [
-    `${roomTitle({ room: document.room, name: document.name })}${placeText(document)}${occupancyText(document)}\n`,
+    `${title}${placeText(document)}${occupancyText(document)}\n`,
     hasReadings ? readingTable(cli, document, degrees) : "No readings yet.\n",
   ];
   return parts.join("\n");
@@ -174,19 +175,27 @@ function conflictNotes(
 function readingTable(cli: Cli, { readings, targets }: RoomDocument, degrees: Degrees): string {
   const kinds = [...new Set([...Object.keys(readings), ...Object.keys(targets)])];
   const rows = kinds.map((kind) => {
-    const now = readings[kind];
+    const reading = readings[kind];
     const target = targets[kind];
     const conflicts = conflictNotes(target, degrees);
-    const notes = [now?.stale ? "stale" : "", now?.simulated ? "simulated" : "", ...conflicts];
-    const sensors = now && (now.sensors.map(sensorName).join(", ") || sensorName(now.sensor));
-    return { kind, now, target, sensors, notes };
+    const notes = [
+      reading?.stale ? "stale" : "",
+      reading?.simulated ? "simulated" : "",
+      ...conflicts,
+    ];
+    const sensors =
+      reading && (reading.sensors.map(sensorName).join(", ") || sensorName(reading.sensor));
+    return { kind, reading, target, sensors, notes };
   });
 
   return cli.table(rows, [
     { title: "KIND", cell: ({ kind }) => kindText(kind) },
-    { title: "VALUE", cell: ({ kind, now }) => (now ? formatReading(kind, now, degrees) : "-") },
+    {
+      title: "VALUE",
+      cell: ({ kind, reading }) => (reading ? formatReading(kind, reading, degrees) : "-"),
+    },
     { title: "TARGET", cell: ({ target: to }) => (to ? quantity(to.value, to.unit, degrees) : "") },
-    { title: "UPDATED", cell: ({ now }) => (now ? ago(now.age_s) : "-") },
+    { title: "UPDATED", cell: ({ reading }) => (reading ? ago(reading.age_s) : "-") },
     { title: "SENSOR", cell: ({ sensors }) => sensors ?? "-", dropRank: 1 },
     { title: "NOTE", cell: ({ notes }) => notes.filter(Boolean).join(", "), dropRank: 2 },
   ]);

@@ -19,8 +19,10 @@ export const commands = {
 } satisfies CommandFile;
 
 /**
- * The kinds of reading that get a column in the list. In a narrow terminal, the last columns are
- * dropped first. The view of a single room shows all kinds.
+ * The kinds of reading that get a column in the list. The view of a single room shows all kinds.
+ *
+ * A narrow terminal drops the highest `dropRank` first: the note, then these columns from right to
+ * left (rank 2 and up), and then the columns of rank 1. Temperature, CO₂ and leaks always stay.
  */
 const COLUMNS = KIND_NAMES.filter((kind) => KINDS[kind].comfort || kind === "leak").map(
   (kind, index) => ({
@@ -53,6 +55,7 @@ async function listRooms(cli: Cli, filters: Filters): Promise<void> {
   const floors = new Set(documents.flatMap(({ floor }) => floor ?? []));
   const hasBuildings = new Set(documents.map(({ building }) => building)).size > 1;
 
+  // Empty columns are left out, so the building and floor only appear if there are several.
   const text = cli.table([...documents].sort(byFloor), [
     { title: "ROOM", cell: roomTitle },
     { title: "BUILDING", cell: (row) => (hasBuildings && row.building) || "", dropRank: 1 },

@@ -52,6 +52,8 @@ async function status(cli: Cli, { verbose }: { readonly verbose?: true }): Promi
     room: titleOf(item.room),
   });
   const hint = hiddenProblemsNote(access);
+
+  // Root access means that the Pi runs on this computer, so adapt the commands suggested for it.
   const local = access?.you.kind === "root" ? { id: self.id, respell: cli.hints.local } : undefined;
   const failures = problems.filter(({ severity }) => severity !== "info").map(withRoomTitle);
   const others = problems.filter(({ severity }) => severity === "info").map(withRoomTitle);
@@ -79,7 +81,7 @@ function listUnder(title: string, problems: readonly Cell[], cli: Cli): string {
 
 /** Returns a warning about members that are missing from the table, as they were never online. */
 function unseenMembers(members: readonly NodeDocument[]): string {
-  const unseen = members.flatMap(({ id, never_started }) => (never_started ? shortId(id) : []));
+  const unseen = members.filter(({ never_started }) => never_started).map(({ id }) => shortId(id));
   if (unseen.length === 0) return "";
   return (
     `These Pis have joined but have never been online: ${unseen.join(", ")}. If you don't ` +
@@ -98,6 +100,7 @@ function headline(self: SelfDocument, nodes: readonly NodeDocument[]): string {
   if (page !== undefined)
     lines.push(`${self.office_url === null ? "Dashboard" : "This Pi"}: ${page}`);
 
+  // A "distinct name" is one to which part of the Pi's ID was added to make it unique.
   const unnamed = nodes.filter(({ name, id }) => isDistinctName(name, id)).map(({ name }) => name);
   if (unnamed.length > 0) {
     lines.push(

@@ -103,8 +103,9 @@ export async function setTarget(
   }
 
   const degrees = await cli.degrees();
-  const value = written === undefined ? ok(null) : parseTarget(kind, written, degrees);
-  if (!value.ok) throw new ExitError(EXIT.failed, value.error.detail);
+  const parsed = written === undefined ? ok(null) : parseTarget(kind, written, degrees);
+  if (!parsed.ok) throw new ExitError(EXIT.failed, parsed.error.detail);
+  const { value } = parsed;
 
   const path = `/v1/rooms/${encodeURIComponent(roomName)}`;
   const existing = await cli.api.get(path, roomSchema).catch((error: unknown) => {
@@ -120,10 +121,8 @@ export async function setTarget(
   const room = existing?.room ?? roomKey(roomName);
   const name = displayRoomName(roomName, existing);
   const targetPath = `/v1/targets/${encodeURIComponent(existing?.room ?? roomName)}/${kind}`;
-  if (value.value !== null) {
-    await cli.api.send("PUT", existing ? targetPath : `${targetPath}?create=yes`, {
-      value: value.value,
-    });
+  if (value !== null) {
+    await cli.api.send("PUT", existing ? targetPath : `${targetPath}?create=yes`, { value });
   } else if (existing) await cli.api.send("DELETE", targetPath);
 
   const thermostats = kind === "temperature" ? await fetchThermostats(cli) : [];
@@ -131,21 +130,23 @@ export async function setTarget(
   const note = thermostat
     ? thermostatText(thermostat, degrees, roomTitle(existing ?? { room, name: "" }))
     : "";
-  if (value.value === null) {
+  if (value === null) {
     const cleared = `Cleared the ${kindText(kind)} target for ${name}.\n`;
     return cli.report({ room, kind, value: null }, cleared + note);
   }
 
   const stored = await cli.api.get(targetPath, roomTargetSchema);
   const amount = quantity(stored.value, stored.unit, degrees);
-  const shown = `Set the ${kindText(kind)} target for ${name} to ${amount}`;
+  const confirmation = `Set the ${kindText(kind)} target for ${name} to ${amount}`;
   const roomArgument = roomKey(name) === room ? room : forShell(name);
   const comfort =
     "To make this the comfort temperature, run: " +
     `sudo watercooler thermostats set ${roomArgument} comfort ${written}`;
-  const lasts = thermostat ? ` until midnight. ${comfort}` : ".";
+  const ending = thermostat ? ` until midnight. ${comfort}` : ".";
   // Skip the warning if there is a thermostat. If it is off, `note` already says so, and explains
   // how to turn it on.
   if (stored.warning !== undefined && !thermostat) cli.stderr(`warning: ${stored.warning}\n`);
-  cli.report(stored, `${shown}${lasts}\n${thermostat?.state === "today" ? "" : note}`);
+
+  // In the state "today", the thermostat follows the new target, so the note would add nothing.
+  cli.report(stored, `${confirmation}${ending}\n${thermostat?.state === "today" ? "" : note}`);
 }

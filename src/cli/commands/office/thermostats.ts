@@ -123,14 +123,15 @@ async function listThermostats(cli: Cli, filters: Filters): Promise<void> {
   const path = await applyFilters(cli, "/v1/thermostats", filters);
   const thermostats = await cli.api.get(path, v.array(thermostatSchema));
   const degrees = await cli.degrees();
-  const shown = (value: number | null) => (value === null ? "-" : quantity(value, "degC", degrees));
+  const formatDegrees = (value: number | null) =>
+    value === null ? "-" : quantity(value, "degC", degrees);
   const titleOf = await roomNames(cli);
 
   const table = cli.table(thermostats, [
     { title: "ROOM", cell: (thermostat) => titleOf(thermostat.room) },
     { title: "MODE", cell: (thermostat) => thermostat.mode },
-    { title: "NOW", cell: (thermostat) => shown(thermostat.temperature) },
-    { title: "TARGET", cell: (thermostat) => shown(thermostat.target) },
+    { title: "NOW", cell: (thermostat) => formatDegrees(thermostat.temperature) },
+    { title: "TARGET", cell: (thermostat) => formatDegrees(thermostat.target) },
     { title: "ACTION", cell: (thermostat) => thermostat.action },
     { title: "WHY", cell: (thermostat) => explanation(thermostat, degrees), dropRank: 1 },
   ]);
@@ -146,22 +147,23 @@ export async function showThermostat(cli: Cli, room: string): Promise<void> {
   const degrees = await cli.degrees();
   const title = (await roomNames(cli))(thermostat.room);
 
-  const days = [...groupBy(WEEKDAYS, (day) => thermostat.hours[day])].map(
-    ([hours, weekdays]) =>
-      `${weekdays.map((day) => day.slice(0, 3)).join(", ")} ${terminalFormats("LC_TIME").hours(hours)}`,
-  );
+  const days = [...groupBy(WEEKDAYS, (day) => thermostat.hours[day])].map(([hours, weekdays]) => {
+    const dayNames = weekdays.map((day) => day.slice(0, 3)).join(", ");
+    return `${dayNames} ${terminalFormats("LC_TIME").hours(hours)}`;
+  });
 
-  const shown = (value: number) => quantity(value, "degC", degrees);
+  const formatDegrees = (value: number) => quantity(value, "degC", degrees);
   const { comfort, comfort_cooling = comfort } = thermostat;
-  const cooling = comfort_cooling === comfort ? "" : ` (${shown(comfort_cooling)} when cooling)`;
+  const cooling =
+    comfort_cooling === comfort ? "" : ` (${formatDegrees(comfort_cooling)} when cooling)`;
   const offset = terminalFormats("LC_NUMERIC").number(
     differenceIn(thermostat.standby_offset, degrees),
     1,
   );
   const standby = thermostat.standby_offset > 0 ? ` Standby offset: ${offset} °${degrees}.` : "";
   const settings =
-    `Mode: ${thermostat.mode}. Comfort temperature: ${shown(comfort)}${cooling}. Eco temperature: ` +
-    `${shown(thermostat.eco)}.${standby}\n` +
+    `Mode: ${thermostat.mode}. Comfort temperature: ${formatDegrees(comfort)}${cooling}. ` +
+    `Eco temperature: ${formatDegrees(thermostat.eco)}.${standby}\n` +
     `${thermostat.own_hours ? "This room's" : "The office's"} hours (${thermostat.time_zone}): ` +
     `${days.join("; ")}\n`;
 
@@ -179,7 +181,10 @@ export function thermostatText(
 ): string {
   const { mode, modes, action } = thermostat;
   const doing = thermostat.state === "off" || thermostat.state === "unknown" ? "" : `${action}. `;
-  const command = `sudo watercooler thermostats set ${forShell(title)} mode ${modes.at(-1)}`;
+
+  // The room's last mode uses all its devices: "auto" if it can both heat and cool.
+  const suggestedMode = modes.at(-1);
+  const command = `sudo watercooler thermostats set ${forShell(title)} mode ${suggestedMode}`;
   const hint = `To turn it on, run: ${command}\n`;
   const text = `Thermostat in ${title}: ${doing}${explanation(thermostat, degrees)}\n`;
   return mode === "off" ? text + hint : text;
@@ -188,9 +193,9 @@ export function thermostatText(
 /** Explains what a thermostat is doing, in the office's unit and the terminal's time format. */
 function explanation(thermostat: ThermostatDocument, degrees: Degrees): string {
   if (usesApiFormats(degrees)) return thermostat.because;
-  const shown = (value: number) => quantity(value, "degC", degrees);
+  const formatDegrees = (value: number) => quantity(value, "degC", degrees);
   return explainThermostat(thermostat, terminalFormats("LC_TIME"), {
     nowMs: Date.now(),
-    degrees: shown,
+    degrees: formatDegrees,
   });
 }

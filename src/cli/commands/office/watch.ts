@@ -127,6 +127,7 @@ function jsonPrinter(cli: Cli, room: string | undefined): (text: string) => void
     const message = parseJson(text) as Record<string, unknown> | undefined;
     if (message === undefined) return;
     if (room === undefined) {
+      // A heartbeat message has no field besides `type`.
       const isEmpty = Object.keys(message).length <= 1;
       if (!isEmpty) cli.stdout(`${visibleJson(message)}\n`);
       return;
@@ -164,8 +165,9 @@ function textPrinter(cli: Cli, room: string | undefined, degrees: Degrees): (tex
 
     printRooms(parsed.output, room, print, { trend, degrees });
     // The first message is the current state, so only record its Pis, hosts and people.
-    if (isFirst) printOthers(parsed.output, states, (key, state) => states.set(key, state));
-    else if (room === undefined) printOthers(parsed.output, states, print);
+    if (isFirst)
+      printPisHostsAndPeople(parsed.output, states, (key, state) => states.set(key, state));
+    else if (room === undefined) printPisHostsAndPeople(parsed.output, states, print);
     isFirst = false;
   };
 }
@@ -217,7 +219,11 @@ function printRooms(
 }
 
 /** Prints changes to Pis, hosts and people. `states` also stores their names for later lines. */
-function printOthers(message: LiveMessage, states: Map<string, string>, print: PrintChange): void {
+function printPisHostsAndPeople(
+  message: LiveMessage,
+  states: Map<string, string>,
+  print: PrintChange,
+): void {
   const { rooms = [], nodes = [], network = [], people = [] } = message;
   for (const document of rooms) states.set(`room ${document.room}`, roomTitle(document));
 

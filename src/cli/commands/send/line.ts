@@ -16,9 +16,11 @@ export type GivenFields = {
   readonly [Field in "room" | "kind" | "unit" | "sensor" | "field"]?: string | undefined;
 };
 
+/** Matches words in quotation marks, such as "Meeting room". Group 2 is the text inside. */
 const QUOTED = /(?<!\S)(["'])(.+?)\1(?!\S)/g;
 const WORD = /[^\s,;:=]+/g;
 const LAST_SEPARATORS = /[\s,;:=]+$/;
+/** Matches the ": 21" in "temp: 21". A text that contains this can't be a room's name. */
 const LABELLED_NUMBER = /[:=]\s*-?\d/;
 
 /**
@@ -60,11 +62,14 @@ export function parseValue(value: string, given: GivenFields): Result<readonly S
  */
 function findEndOfRoom(line: string): number | undefined {
   const words = [...line.matchAll(WORD)];
-  for (const [end, value] of words.entries()) {
-    const start = words.slice(Math.max(1, end - 3), end).find(({ index }) => {
+  for (const [valuePosition, value] of words.entries()) {
+    // Treat this word as the value, and look for a kind in the three words before it. The first
+    // word of the line always belongs to the room.
+    const start = words.slice(Math.max(1, valuePosition - 3), valuePosition).find(({ index }) => {
       const kind = kindOfName(line.slice(index, value.index));
       return (
-        kind && (end === words.length - 1 || isNoValue(value[0]) || readValue(kind, value[0]).ok)
+        kind &&
+        (valuePosition === words.length - 1 || isNoValue(value[0]) || readValue(kind, value[0]).ok)
       );
     });
     if (start) return LABELLED_NUMBER.test(line.slice(0, start.index)) ? undefined : start.index;
