@@ -61,6 +61,10 @@ export class Access {
     return ok(caller);
   }
 
+  /**
+   * Returns the rights of a request's token. Without a token, they depend on where the request came
+   * from: root's socket file, outside the office ("elsewhere"), or the office's network.
+   */
   private determineRights({ bearer, from }: RequestSender): Result<Rights> {
     if (bearer === undefined) {
       if (from === "socket") return ok({ kind: "root", role: "admin" });
@@ -81,10 +85,12 @@ export class Access {
     // Nothing is awaited for an administrator, so no other request can come between an operation's
     // own checks and its write.
     const host = caller.role === "admin" ? undefined : await caller.host();
+    // Take in what this Pi wrote before its last restart, so that the checks below see it.
     context.mesh.mergeFormerIncarnation();
     const requester = this.requesterOf(caller, host);
 
     if (requester.kind === "visitor") {
+      // "machine" means a program on this Pi, which has no per-host limit.
       const clientKey = caller.from === "machine" ? undefined : caller.clientKey;
       const from = { clientKey, owner: host?.owner };
       if (!this.limits.take(changes.length, from, context.clock.monotonicMs())) {
@@ -104,6 +110,10 @@ export class Access {
   }
 }
 
+/**
+ * Returns the author to store with a change. A visitor is named by the MAC address of their
+ * registered phone or laptop, or else by their IP address.
+ */
 function authorOf(caller: Caller, host: CallingHost | undefined): Author {
   const { kind, name = "", administrator, credential, ip = "127.0.0.1" } = caller;
   if (kind === "root") return { kind, name: "root" };

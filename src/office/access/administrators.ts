@@ -146,8 +146,9 @@ export const administratorOperations: readonly Operation<{
       const isOwnPassword = caller.kind === "administrator" && caller.administrator === id;
       if (isOwnPassword) {
         const attempt = { name, password: body.current_password ?? "" };
-        const stored = [passwordTable.get(context.replica, id) ?? []].flat();
-        if ((await passwords.find(attempt, stored, caller)) === undefined) {
+        const stored = passwordTable.get(context.replica, id);
+        const candidates = stored === undefined ? [] : [stored];
+        if ((await passwords.find(attempt, candidates, caller)) === undefined) {
           failedSignIns.count(caller, name);
           const why = refusal("password-incorrect");
           throw new Refused(403, why, [{ place: ["current_password"], detail: why.text }]);
@@ -158,7 +159,8 @@ export const administratorOperations: readonly Operation<{
       // The account may have been removed in the meantime, and must not get a hash again.
       requireAdministrator(context.replica, id);
 
-      // Keep the record of the last reset, because its author could be making this change too.
+      // Setting someone else's password is recorded as a reset. Changing your own keeps the last
+      // such record, because whoever reset the password could have signed in with it.
       const reset = isOwnPassword
         ? findLastReset(context.replica, id)
         : {
@@ -198,6 +200,7 @@ export const administratorOperations: readonly Operation<{
       await caller.change([
         keptAccessTable.change({ administrator: id, remover: self }, kept),
         removedAdministratorTable.change(id, { name, kept }),
+        // A change without a value deletes the row.
         passwordTable.change(id),
       ]);
     },

@@ -17,6 +17,7 @@ import { checkQuota } from "./quotas.ts";
 /** A valid change with its table. */
 interface PreparedChange extends Change {
   readonly table: AnyLwwMap;
+  /** The row's parsed key and value. The value is undefined for a deletion. */
   readonly written: Written<unknown, unknown>;
   /** The result of `Feature.defaultsOf`, from before any change of the request was stored. */
   readonly defaults: unknown;
@@ -34,6 +35,8 @@ export function prepareChanges(
   requested: readonly Change[],
   requester: Requester,
 ): readonly PreparedChange[] {
+  // Each feature is a pair of its declaration and its running instance. First let each one rewrite
+  // the changes, for example to replace a room's name with its key.
   const features = [...context.features];
   const resolved = features.reduce<readonly Change[]>(
     (current, [declared, feature]) =>
@@ -47,6 +50,7 @@ export function prepareChanges(
   for (const [declared, feature] of features) declared.checkChanges?.(parsed, feature, requester);
   if (requester.role !== "admin") checkPermissions(context, changes, requester);
 
+  // Add the side effects, such as deleting the password of a device that is being removed.
   const requestedKeys = new Set(changes.map(({ key }) => key));
   const implied = features
     .flatMap(([declared, feature]) => declared.impliedChanges?.(parsed, feature) ?? [])

@@ -17,6 +17,7 @@ const ID_BYTES = 8;
 const SECRET_BYTES = 20;
 /** The prefixes let people and secret scanners recognise a token. */
 const PREFIXES = { session: "wcs", token: "wct" } as const;
+/** Captures the prefix and the ID of a token such as `wct_5f3a9c0e7b1d4286_SECRET`. */
 const BEARER_PATTERN = /^(wc[st])_([0-9a-f]{16})_[0-9a-f]{40}$/;
 
 type BearerKind = keyof typeof PREFIXES;
@@ -71,15 +72,15 @@ export function isRevokedWithCreator(replica: Replica, id: string, created: Crea
   const removal = removedAdministratorTable.get(replica, created.administrator);
   if (removal === undefined) return false;
 
+  // Each Pi that removed the administrator has listed the IDs that should keep working.
   const lists = keptAccessTable
     .rows(replica)
     .filter(({ key }) => key.administrator === created.administrator);
   if (lists.length > 0) return lists.some(({ value }) => !value.includes(id));
 
   // Version 0.5.0 wrote no such list, and let a kept token create more in its creator's name.
-  return ![id, ...listAncestors(replica, created)].some((candidate) =>
-    removal.kept.includes(candidate),
-  );
+  const lineage = [id, ...listAncestors(replica, created)];
+  return !lineage.some((candidate) => removal.kept.includes(candidate));
 }
 
 /** Returns the IDs of the API token that created something, of that token's creator, and so on. */

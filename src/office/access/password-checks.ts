@@ -25,6 +25,7 @@ const ACCOUNT_BURST = 10;
 const SLOW_ATTEMPT_MS = 5 * SECOND_MS;
 /** The most attempts that can wait in each of the two queues. */
 const WAITING_MAX = 8;
+/** The most addresses, and the most accounts, whose attempts are tracked. */
 const REMEMBERED_MAX = 1_024;
 
 /** The number of wrong passwords that an address has sent since its last correct one. */
@@ -84,6 +85,7 @@ export class PasswordChecks {
    */
   hash(password: string, name: string): Promise<string> {
     const { secrets } = this.context;
+    // An attacker would try these phrases first, also as "raspberrypi" or "raspberry-pi".
     const phrases = [name, "watercooler", "raspberry pi", EXAMPLE_PASSWORD];
     const joined = phrases.flatMap((phrase) =>
       ["", "-"].map((separator) => phrase.replaceAll(" ", separator)),

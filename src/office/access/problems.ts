@@ -59,10 +59,11 @@ export function deservesAlert(
 ): boolean {
   if (!isRecent(context, wallMs)) return false;
 
-  return currentAdministrators(context.replica).some(
-    ({ key, value }) =>
-      (key !== administrator || token !== undefined) && value.created.wallMs < wallMs,
-  );
+  return currentAdministrators(context.replica).some(({ key, value }) => {
+    const grantedItPersonally = key === administrator && token === undefined;
+    const existedBefore = value.created.wallMs < wallMs;
+    return existedBefore && !grantedItPersonally;
+  });
 }
 
 function isRecent(context: FeatureContext, wallMs: Millis): boolean {

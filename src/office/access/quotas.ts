@@ -32,6 +32,7 @@ export function checkQuota(context: NodeContext, author: Author, changes: readon
   const sharesQuota = (other: Attribution | undefined) =>
     other?.kind === author.kind && other.id === author.id;
 
+  // Collect the size in bytes of each row on this Pi that counts towards the author's quota.
   const sizes = new Map<string, number>();
   for (const { entry } of ownState?.held.values() ?? []) {
     const write = mesh.tables.lwwMapOf(entry.key) && summariseWrite(entry);
@@ -48,12 +49,14 @@ export function checkQuota(context: NodeContext, author: Author, changes: readon
   }
 
   const isToken = author.kind === "token";
-  if (countRows(sizes) <= Math.max(rowsBefore, isToken ? TOKEN_ROWS_MAX : VISITOR_ROWS_MAX)) return;
+  const rowsMax = isToken ? TOKEN_ROWS_MAX : VISITOR_ROWS_MAX;
+  if (countRows(sizes) <= Math.max(rowsBefore, rowsMax)) return;
 
   counters.reached(fault(isToken ? "token-quota-full" : "visitor-quota-full"));
   throw new Refused(507, refusal(isToken ? "token-quota" : "visitor-quota"));
 }
 
+/** Converts sizes in bytes into a number of rows. Even an empty value takes up one row. */
 function countRows(sizes: ReadonlyMap<string, number>): number {
   return [...sizes.values()].reduce((sum, bytes) => sum + Math.ceil((bytes || 1) / ROW_BYTES), 0);
 }

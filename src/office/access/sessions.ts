@@ -1,5 +1,7 @@
 // Signs administrators in and out. Sessions are replicated, so they work on every Pi. Each session
 // refers to the password that started it, so changing a password ends all of its sessions.
+//
+// Each administrator has a fixed number of rows for sessions, which are called slots.
 
 import * as v from "valibot";
 import { itemGone, refusal } from "#base/problems/refusals";
@@ -178,6 +180,7 @@ export const sessionOperations: readonly Operation<{
     answers: { 204: "The session was revoked on every Pi.", 404: UNKNOWN },
     run: async ({ params, caller, context }) => {
       const { id, name, administrator, slot } = requireSession(context, params.id, caller);
+      // A change without a value deletes the row.
       await caller.change([sessionTable.change({ administrator, slot })]);
 
       if (id === caller.credential) caller.record("sign-out");

@@ -1,5 +1,8 @@
 // The replicated tables for administrators, passwords, sessions and API tokens, and for their
 // removal and revocation.
+//
+// `log` says which fields the audit log may show. `usesReserve` lets a Pi write to a table even
+// when its storage is full. `hasFields` merges concurrent edits field by field.
 
 import * as v from "valibot";
 import { WALL_MS_MAX } from "#base/time/time";
@@ -18,6 +21,7 @@ const idKey = textKey((key) => ID_PATTERN.test(key));
 const wallMs = v.pipe(v.number(), v.minValue(0), v.maxValue(WALL_MS_MAX));
 const sha256 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/));
 const place = v.optional(v.pipe(v.string(), v.maxLength(64)));
+/** The live lists that API clients receive again when one of these tables changes. */
 const lists = ["access"];
 
 /** The origin of an administrator, an API token or a join code: its creator, time and Pi. */

@@ -34,7 +34,7 @@ import { isShownTo } from "./visibility.ts";
 
 /** Alerts are evaluated this often, and also as soon as a reading crosses a rule's limit. */
 export const EVALUATION_INTERVAL_MS = 8 * SECOND_MS;
-/** This outlasts the failover of the Pi that sends notifications. */
+/** How long `listRecent` keeps an alert. It outlasts a failover of the notifying Pi. */
 const RECENT_MS = 2 * MINUTE_MS;
 
 export class Alerts implements Service {
@@ -69,18 +69,18 @@ export class Alerts implements Service {
 
   /** Returns all alerts, most severe first. */
   list(): readonly AlertDocument[] {
-    return this.describe(this.find(this.context.use(roomsFeature).list()));
+    return this.describe(this.findAlerts(this.context.use(roomsFeature).list()));
   }
 
   /** Works like `list`, but only checks the rooms that have a thermostat. */
   listToAnnounce(): readonly AlertDocument[] {
     const { use, replica } = this.context;
-    return this.describe(this.find(use(roomsFeature).only(equipmentByRoom(replica).keys())));
+    return this.describe(this.findAlerts(use(roomsFeature).only(equipmentByRoom(replica).keys())));
   }
 
   /** Works like `list`, but checks no room. The alerts of rules are still included. */
   listWithoutRooms(): readonly AlertDocument[] {
-    return this.describe(this.find([]));
+    return this.describe(this.findAlerts([]));
   }
 
   /** Returns the alerts that rules of one severity have raised. This is cheap to call often. */
@@ -140,7 +140,7 @@ export class Alerts implements Service {
       .map(({ room }) => room);
 
     this.rules.markAllOutdated();
-    this.recorder.record(this.find(this.context.use(roomsFeature).only(rooms)), "all");
+    this.recorder.record(this.findAlerts(this.context.use(roomsFeature).only(rooms)), "all");
   }
 
   private describe(alerts: readonly Problem[]): readonly AlertDocument[] {
@@ -152,9 +152,10 @@ export class Alerts implements Service {
     }));
   }
 
-  private find(rooms: readonly RoomView[]): readonly Problem[] {
+  /** Collects the alerts of the rules, of all features and of these rooms, most severe first. */
+  private findAlerts(rooms: readonly RoomView[]): readonly Problem[] {
     const { context, transientFaults } = this;
-    const listed = this.poll();
+    const listed = this.pollFeatures();
     const found = roomProblems(context.use(thermostatsFeature), rooms);
     const all = [
       ...this.findRuleAlerts(),
@@ -162,12 +163,15 @@ export class Alerts implements Service {
       ...transientFaults.lastingInRooms(found, listed, context.clock.monotonicMs()),
     ];
 
-    const alerts = inOrder(withKnownCauses(inOrder(all))).map((one) => withNames(one, context));
+    const alerts = inOrder(withKnownCauses(inOrder(all))).map((problem) =>
+      withNames(problem, context),
+    );
     this.recorder.note(alerts);
     return alerts;
   }
 
-  private poll(): readonly Problem[] {
+  /** Returns the problems that the features report, apart from transient faults. */
+  private pollFeatures(): readonly Problem[] {
     const { context, transientFaults } = this;
     const nowMs = context.clock.monotonicMs();
     const settings = context.use(settingsFeature).now;
@@ -177,10 +181,15 @@ export class Alerts implements Service {
     const all = [...context.features].flatMap(
       ([feature, running]) => feature.problems?.(running, context) ?? [],
     );
-    return transientFaults.lasting(all, nowMs).filter((one) => !this.blamesWorkingBroker(one));
+    return transientFaults
+      .lasting(all, nowMs)
+      .filter((problem) => !this.blamesWorkingBroker(problem));
   }
 
-  /** Another Pi takes over the link to Home Assistant from one that can't reach the broker. */
+  /**
+   * Whether a single Pi reports the MQTT broker as unreachable while other Pis are using it. That
+   * needs no alert, because another Pi takes over the link to Home Assistant.
+   */
   private blamesWorkingBroker(problem: Problem): boolean {
     const [reporter, ...others] = problem.reported_by ?? [];
     if (!isOfType(problem, "broker-unreachable") || others.length > 0) return false;
@@ -188,13 +197,16 @@ export class Alerts implements Service {
     return brokerUsers(this.context.use(devicesFeature)).some((pi) => pi !== reporter);
   }
 
-  /** Like `list`, but this Pi first looks for faults of its own. It does that seldom otherwise. */
+  /** Like `list`, but first checks this Pi's own faults instead of waiting for their next poll. */
   listNow(): readonly AlertDocument[] {
     this.context.use(nodesFeature).publisher.poll();
     return this.list();
   }
 
-  /** The subject of a problem that has left the list. Undefined if it has been removed. */
+  /**
+   * Looks up the Pi, device or room that an alert was about, so that the caller can tell whether
+   * the alert is resolved or only hidden. Returns undefined if the subject has been removed.
+   */
   subject(kind: string, id: string): SubjectState | undefined {
     const state = subjectState(this.context, kind, id);
     if (state === undefined) return undefined;
@@ -206,10 +218,10 @@ export class Alerts implements Service {
   metrics(_scope: MetricScope, reader: Audience): readonly Metric[] {
     const all = this.list().filter((alert) => isShownTo(reader, alert));
     const samples = [
-      ...groupBy(all, (one) => `${one.type} ${one.severity} ${one.room}`).values(),
-    ].map((some) => {
-      const { type = "", severity = "", room = "" } = some[0] ?? {};
-      return { labels: { type, severity, room }, value: some.length };
+      ...groupBy(all, (problem) => `${problem.type} ${problem.severity} ${problem.room}`).values(),
+    ].map((group) => {
+      const { type = "", severity = "", room = "" } = group[0] ?? {};
+      return { labels: { type, severity, room }, value: group.length };
     });
     return [
       gauge(
@@ -227,19 +239,22 @@ export class Alerts implements Service {
 }
 
 /**
- * Follows each cause to its root. A problem whose cause is not in the list is its own. So is an old
- * value of a device that still measures: a low battery, announced weeks ago, must not hide it.
+ * Sets each problem's `cause` to its root cause, or to its own ID if it has none.
+ *
+ * Only a listed problem that makes readings unusable counts as a cause. Otherwise, a low battery
+ * that was announced weeks ago would hide a new alert about a stale reading.
  */
 function withKnownCauses(problems: readonly Problem[]): readonly Problem[] {
   const causes = new Map(problems.map(({ id, cause }) => [id, cause]));
-  const possible = new Set(problems.filter(spoilsValues).map(({ id }) => id));
+  const possibleCauses = new Set(problems.filter(spoilsValues).map(({ id }) => id));
   const rootOf = (id: string) => {
+    // The loop also visits the causes that it adds. Using a set makes it stop at a cycle.
     const chain = new Set([id]);
     for (const link of chain) {
       const cause = causes.get(link);
-      if (cause !== undefined && possible.has(cause)) chain.add(cause);
+      if (cause !== undefined && possibleCauses.has(cause)) chain.add(cause);
     }
     return [...chain].at(-1) ?? id;
   };
-  return problems.map((one) => ({ ...one, cause: rootOf(one.id) }));
+  return problems.map((problem) => ({ ...problem, cause: rootOf(problem.id) }));
 }

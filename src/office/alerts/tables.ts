@@ -44,6 +44,7 @@ export const episodeTable = singleWriterTable({
   key: numberKey(SLOTS - 1),
   record: episodeRecord,
   lists: ["alerts"],
+  // This is called when a Pi is removed, so that its episodes survive.
   kept: copyEpisodes,
 });
 

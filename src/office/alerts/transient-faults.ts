@@ -16,7 +16,8 @@ const GAP_MS = 25 * SECOND_MS;
 
 /** Tracks how long problems have lasted. All times are on the monotonic clock. */
 export class TransientFaults {
-  private readonly runs = new Map<string, { lastedMs: Millis; seenMs: Millis }>();
+  /** How long each problem has lasted, and when it was last found, by its `timerKey`. */
+  private readonly timings = new Map<string, { lastedMs: Millis; seenMs: Millis }>();
   /** When each problem of a room was last listed. */
   private readonly listedInRooms = new Map<string, Millis>();
   /** The room problems that the last check found, but that were too recent to be listed. */
@@ -36,15 +37,18 @@ export class TransientFaults {
 
   /** Records the current problems, and returns those to list. Call this every few seconds. */
   lasting(found: readonly Problem[], nowMs: Millis): readonly Problem[] {
-    for (const [key, { seenMs }] of this.runs) {
-      if (seenMs < this.polledMs && nowMs - seenMs > GAP_MS) this.runs.delete(key);
+    // Forget the problems that the last poll didn't find, once they have been gone for `GAP_MS`.
+    for (const [key, { seenMs }] of this.timings) {
+      if (seenMs < this.polledMs && nowMs - seenMs > GAP_MS) this.timings.delete(key);
     }
 
-    const due = new Set(found.filter((problem) => this.track(problem, nowMs)).map(({ id }) => id));
+    const idsToList = new Set(
+      found.filter((problem) => this.track(problem, nowMs)).map(({ id }) => id),
+    );
     if (nowMs - this.polledMs > GAP_MS) this.awakeSinceMs = nowMs;
     this.polledMs = nowMs;
 
-    return found.filter(({ id }) => due.has(id));
+    return found.filter(({ id }) => idsToList.has(id));
   }
 
   /**
@@ -87,18 +91,23 @@ export class TransientFaults {
     if (!mayBeTransient) return true;
 
     const key = timerKey(problem);
-    const run = this.runs.get(key) ?? { lastedMs: 0, seenMs: nowMs };
-    const hasReturned = run.seenMs < this.polledMs;
+    const timing = this.timings.get(key) ?? { lastedMs: 0, seenMs: nowMs };
+    // The problem has returned if it was found earlier, but not by the previous poll.
+    const hasReturned = timing.seenMs < this.polledMs;
 
     // Limit the added time, because a Pi that was frozen doesn't know what happened meanwhile.
-    if (!hasReturned) run.lastedMs += Math.min(GAP_MS, nowMs - run.seenMs);
-    // Only a device's short faults add up across a gap, because only devices move between Pis.
-    const addsUp = problem.subject.kind === "device" || run.lastedMs >= TRANSIENT_MS;
-    if (hasReturned && !addsUp) run.lastedMs = 0;
-    if (settingsPage && nowMs - this.settingsChangedMs < TRANSIENT_MS) run.lastedMs = TRANSIENT_MS;
+    if (!hasReturned) timing.lastedMs += Math.min(GAP_MS, nowMs - timing.seenMs);
+    // A problem that returns is timed from zero again, unless it was already listed or is about a
+    // device. Only devices move between Pis, which interrupts their problems.
+    const addsUp = problem.subject.kind === "device" || timing.lastedMs >= TRANSIENT_MS;
+    if (hasReturned && !addsUp) timing.lastedMs = 0;
 
-    this.runs.set(key, { ...run, seenMs: nowMs });
-    return run.lastedMs >= TRANSIENT_MS;
+    // A problem that depends on settings is listed at once if the settings have just changed.
+    if (settingsPage && nowMs - this.settingsChangedMs < TRANSIENT_MS)
+      timing.lastedMs = TRANSIENT_MS;
+
+    this.timings.set(key, { ...timing, seenMs: nowMs });
+    return timing.lastedMs >= TRANSIENT_MS;
   }
 }
 

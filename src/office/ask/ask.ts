@@ -54,6 +54,7 @@ export async function answerQuestion(
     ? await linesInScope(office, phrasing, parsed)
     : await answerIntent(office, phrasing, intent);
 
+  // Collect the age and the sources of the data. The text only mentions them if it was asked to.
   const ages = lines.flatMap(({ ageMs }) => ageMs ?? []);
   const ageMs = ages.length > 0 ? Math.max(...ages) : undefined;
   const sources = [...new Set(lines.flatMap((line) => line.sources ?? []))];
@@ -64,9 +65,9 @@ export async function answerQuestion(
   }
 
   const suggestions = isAnswered ? [] : parser.suggest(parsed);
-  const [first] = lines;
-  if (office.isReadOnly && (first?.target ?? first?.thermostat ?? first?.alternative))
-    texts.push(phrasing.text("needsLink"));
+  const [firstLine] = lines;
+  const proposedChange = firstLine?.target ?? firstLine?.thermostat ?? firstLine?.alternative;
+  if (office.isReadOnly && proposedChange) texts.push(phrasing.text("needsLink"));
 
   // Answers only cover today's bookings, so they always link to the page that has the others.
   const isComplete = isAnswered && !phrasing.hasOmissions && intent.type !== "bookings";
@@ -79,10 +80,10 @@ export async function answerQuestion(
     ...(sources.length > 0 && { sources }),
     ...(suggestions.length > 0 && { suggestions }),
     ...(link && { link }),
-    ...(first?.switch && { switch: first.switch }),
-    ...(first?.thermostat && { thermostat: first.thermostat }),
-    ...(first?.target && { target: first.target }),
-    ...(first?.alternative && { alternative: first.alternative }),
+    ...(firstLine?.switch && { switch: firstLine.switch }),
+    ...(firstLine?.thermostat && { thermostat: firstLine.thermostat }),
+    ...(firstLine?.target && { target: firstLine.target }),
+    ...(firstLine?.alternative && { alternative: firstLine.alternative }),
   };
 }
 
@@ -105,6 +106,7 @@ async function linesInScope(
   if (intent.type === "where") return answerIntent(office, phrasing, intent);
 
   const { places, excepted } = scope;
+  // An empty list means that the question names a floor on which there is no room.
   if (places?.length === 0) {
     const floors = phrasing.list(placesOf(office));
     return [{ text: phrasing.noData(floors === "" ? "floorUnset" : "floorUnknown", { floors }) }];
@@ -114,6 +116,7 @@ async function linesInScope(
   if (lines.length === 0) lines.push({ text: phrasing.noData("noRoom") });
 
   if (places !== undefined) {
+    // A name without any letters, such as "2", becomes "floor 2".
     const names = places.map((floor) =>
       /\p{L}/u.test(floor) ? floor : phrasing.text("floor", { floor }),
     );

@@ -13,6 +13,7 @@ export type Where =
 /** Whether a question is about high values, as in "hot", or low values, as in "cold". */
 export type Side = "above" | "below";
 
+/** The state of a room. As an intent's `wanted`, it is the state that the question asks about. */
 export type Occupied = "free" | "taken";
 
 /** A period in the past, in Unix milliseconds. */
@@ -42,7 +43,7 @@ export type Intent =
       readonly kind: Kind;
       readonly where: Where;
       /** Asks whether the value is above, below or within the comfort range: "is it noisy?". */
-      readonly is?: Side | "fine" | undefined;
+      readonly condition?: Side | "fine" | undefined;
       /** A limit to use instead of the comfort range, as in "rooms above 25". */
       readonly limit?: number | undefined;
       /** Whether the answer should say if the values are comfortable. */
@@ -128,7 +129,7 @@ export type Intent =
       readonly quality: { readonly kind: Kind; readonly side: Side } | undefined;
       readonly where: Where;
       /** Whether the question mentions a group size, as in "a room for 4 people". */
-      readonly isForSome: boolean;
+      readonly mentionsGroupSize: boolean;
     }
   | { readonly type: "target"; readonly kind: Kind | undefined; readonly where: Where }
   /** The state of heaters, fans or lights, and its reason. */
@@ -179,6 +180,7 @@ export type Write =
       readonly state: Switched;
       readonly forMs: Millis | undefined;
     }
+  /** Asks to register a phone or laptop, as in "I am 3c:22:fb:01:02:03". */
   | { readonly type: "iam"; readonly mac: string };
 
 export type IntentOfType<Type extends Intent["type"]> = Extract<Intent, { type: Type }>;

@@ -24,6 +24,7 @@ import type { Comfort } from "../thermostats/comfort.ts";
 import type { ThermostatDocument } from "../thermostats/schemas.ts";
 import type { Thermostats } from "../thermostats/thermostats.ts";
 
+/** A registered person, with what the asker may know about their presence. */
 export interface AskedPerson
   extends Pick<PersonDocument, "person" | "room" | "building" | "reason"> {
   /** Whether the person is known to be in the building that the question names. */
@@ -54,6 +55,7 @@ export interface AskView {
   readonly rooms: readonly FullRoomView[];
   readonly nodes: readonly NodeView[];
   readonly problems: readonly Problem[];
+  /** The hosts on the network, which people call devices in their questions. */
   readonly devices: readonly HostDocument[];
   readonly subnets: readonly SubnetDocument[];
   readonly people: readonly AskedPerson[];
@@ -69,7 +71,7 @@ export interface AskView {
    * Whether the view only covers some floors or one building. People whose room is unknown may then
    * be inside or outside that area.
    */
-  readonly isPart?: boolean;
+  readonly isFloorOrBuilding?: boolean;
   /** Whether the office is set not to record unregistered devices. */
   readonly hidesDevices?: boolean;
   /** With `public`, answers don't say who is in, or which devices people have. */

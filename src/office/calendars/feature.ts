@@ -205,6 +205,8 @@ export class Calendars {
   warmedSpans(room: string): readonly Booking[] {
     return (this.fetcher.rowOf(room)?.value.bookings ?? []).flatMap(({ fromMs, toMs }) => {
       if (toMs - fromMs <= WARMED_MS_MAX) return { fromMs, toMs };
+
+      // A long booking that starts at midnight counts as an all-day booking.
       const isAllDay = timeOnDay(officeWeek(this.context.replica).zone, fromMs, 0) === fromMs;
       return isAllDay ? [] : { fromMs, toMs: fromMs + WARMED_START_MS };
     });
@@ -217,6 +219,7 @@ function hasNobodyCome(
   occupancy: OccupancyView | undefined,
   nowMs: Millis,
 ): boolean {
+  // `movedMs` and `passedMs` are the times since the last motion, and since someone passed a door.
   const { state, movedMs = Infinity, passedMs = Infinity } = occupancy ?? {};
   // Ignore motion in the first minutes, which may come from the previous meeting.
   const overdueMs = nowMs - fromMs - LATE_MS;

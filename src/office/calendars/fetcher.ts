@@ -45,9 +45,10 @@ interface Calendar {
 }
 type FeedRow = OwnRow<string, BookingsRecord>;
 
+const problemRank = ({ value }: FeedRow) => (value.problem ? 1 : 0);
 const newestFirst = (a: FeedRow, b: FeedRow) =>
   b.value.updatedMs - a.value.updatedMs ||
-  Number(!b.value.problem) - Number(!a.value.problem) ||
+  problemRank(a) - problemRank(b) ||
   compareTexts(a.origin, b.origin);
 
 /**
@@ -61,7 +62,7 @@ export function isCovered(untilMs: Millis, atMs: Millis): boolean {
 /** The last attempt to read a feed. */
 interface Attempt {
   /** Identifies the feed and the query. `content` is only valid while both stay the same. */
-  readonly question: string;
+  readonly cacheKey: string;
   /** When to read the feed again, on the monotonic clock. */
   readonly nextMs: Millis;
   readonly content?: FeedContent | undefined;
@@ -129,13 +130,17 @@ export class FeedFetcher implements Service {
   private shouldFetch({ room, rows }: Calendar): boolean {
     const { self, hash } = this.context;
     const { pis } = this;
-    const working = rows.filter(({ origin }) => pis.has(origin));
-    const trying = working.map(({ origin }) => origin);
+    const rowsOfWorkingPis = rows.filter(({ origin }) => pis.has(origin));
+    const fetchingPis = rowsOfWorkingPis.map(({ origin }) => origin);
 
-    if (working[0] !== undefined && !working[0].value.problem) return trying[0] === self;
-    if (trying.includes(self) || trying.length >= TRYING_MAX) return trying.includes(self);
+    if (rowsOfWorkingPis[0] !== undefined && !rowsOfWorkingPis[0].value.problem)
+      return fetchingPis[0] === self;
 
-    const others = [...pis].filter((pi) => !trying.includes(pi));
+    // The feed is new or failing. The Pis that are trying it carry on, and one more may join them.
+    if (fetchingPis.includes(self)) return true;
+    if (fetchingPis.length >= TRYING_MAX) return false;
+
+    const others = [...pis].filter((pi) => !fetchingPis.includes(pi));
     return rendezvous(`calendar ${room}`, others, hash)[0] === self;
   }
 
@@ -156,10 +161,12 @@ export class FeedFetcher implements Service {
       if (assigned.some((calendar) => calendar.room === room && calendar.feed === value.feed))
         continue;
       bookingsTable.delete(context, room);
+      // Also delete the reading that `recordBooked` wrote.
       sampleTable.delete(context, `@${room}`);
       attempts.delete(room);
     }
 
+    // Stop here if this Pi has no feeds, or if the office's clock has never been set.
     const nowMs = assigned.length > 0 ? use(nodesFeature).time.nowMs() : 0;
     if (nowMs < CLOCK_SET_S * 1_000) return;
     for (const calendar of assigned) this.recordBooked(calendar, nowMs);
@@ -167,8 +174,8 @@ export class FeedFetcher implements Service {
     const query = this.query();
     const queue = assigned.map((calendar) => {
       const last = attempts.get(calendar.room);
-      const question = calendar.feed + JSON.stringify(query);
-      return { calendar, last: last?.question === question ? last : { question, nextMs: 0 } };
+      const cacheKey = calendar.feed + JSON.stringify(query);
+      return { calendar, last: last?.cacheKey === cacheKey ? last : { cacheKey, nextMs: 0 } };
     });
     const [next] = queue.sort((a, b) => a.last.nextMs - b.last.nextMs);
     if (next === undefined || next.last.nextMs > clock.monotonicMs() || this.isReading) return;
@@ -210,6 +217,7 @@ export class FeedFetcher implements Service {
       diagnosis: answer.ok ? undefined : codesOf(answer.error),
     };
 
+    // Write the row if it has changed, or if a successful read has to overtake another Pi's row.
     const storedRow = bookingsTable.get(replica, self, room);
     const isSame =
       storedRow && equalBytes(bookingsTable.encode(storedRow), bookingsTable.encode(row));

@@ -1,4 +1,12 @@
 // Collects the conflicts of all tables that people edit, and builds the changes that settle them.
+//
+// A conflict arises when two Pis change the same field of a row before either knows of the other's
+// change. One change is `kept`, and the other is `lost`. The conflict's `path` leads to the field,
+// and is empty if the conflict is about the whole row.
+//
+// Some rows hold more than what a person entered. The row of a target, for example, has other data
+// besides the temperature. The entered part is called the "choice", and only that part is shown and
+// compared.
 
 import { toHex, utf8 } from "#base/bytes/bytes";
 import type { Change } from "#base/change";
@@ -20,10 +28,12 @@ import { dismissalTable } from "./tables.ts";
 
 const ID_BYTES = 6;
 
+/** A conflict that no administrator has settled yet. */
 export interface OpenConflict extends Conflict<unknown> {
   /** The same on every Pi. */
   readonly id: string;
   readonly entryKey: string;
+  /** The conflict's table, and how to present its rows. */
   readonly edited: EditedTable;
 }
 
@@ -69,8 +79,10 @@ export class Conflicts {
       };
     };
 
-    // The first name only leads from the row to the person's choice.
-    const field = path.slice(edited.choiceIn === undefined ? 0 : 1).join(".");
+    // In a row with a choice, the path starts with the field that holds the choice, such as
+    // `value`. That name would mean nothing to the reader.
+    const shownPath = edited.choiceIn === undefined ? path : path.slice(1);
+    const field = shownPath.join(".");
     return {
       id,
       key: entryKey,
@@ -98,8 +110,11 @@ export class Conflicts {
   }
 
   /**
-   * Returns the changes that accept the value which is in effect. After an invalid merge, accepting
-   * the row's last conflict saves the row again, which puts its device back into use.
+   * Returns the changes that accept the value which is in effect.
+   *
+   * Two edits can be valid separately but not in combination (`isMergeInvalid`), and a device with
+   * such a row is blocked. Dismissing the row's last conflict therefore saves the row again, which
+   * puts the device back into use.
    */
   dismiss({ id, key, entryKey, edited: { table } }: OpenConflict): Change[] {
     const row = table.row(this.context.replica, key);
@@ -130,6 +145,10 @@ function findRoomDeletion(edited: EditedTable, key: unknown, replica: Replica) {
   return row?.value.deleted && goneRooms(replica).has(row.key) ? row : undefined;
 }
 
+/**
+ * Converts a write into one side of a conflict. A write doesn't include the `version` and `counter`
+ * with which a table orders its edits, so they are 0. Nothing here sorts by them.
+ */
 function describeWrite({
   by,
   author,
@@ -145,6 +164,7 @@ function isAgreement(conflict: OpenConflict): boolean {
   return isSameJson(pickChoice(conflict, conflict.lost), pickChoice(conflict, conflict.kept));
 }
 
+/** Returns what a person entered in a change. The value of a single field is returned as it is. */
 function pickChoice({ edited, path }: OpenConflict, { value }: ConflictingChange): unknown {
   return path.length === 0 && edited.choiceIn ? edited.choiceIn(value) : value;
 }

@@ -77,9 +77,7 @@ export const EDITED_TABLES: readonly EditedTable[] = [
   present(administratorTable, { nameOf: nameAdministrator, isUnrestorable: true }),
   present(passwordTable, { nameOf: nameAdministrator }),
   present(silenceTable, {
-    nameOf: (key, { replica }) =>
-      silenceTable.writes(replica).find((write) => write.key === key && write.value)?.value
-        ?.title ?? "",
+    nameOf: nameSilence,
     choiceIn: (row) => row && instant(Number(mappingOf(row).untilMs)),
     isTemporary: true,
   }),
@@ -101,6 +99,12 @@ function nameDevice(id: string, { replica }: FeatureContext): string {
     deviceTable.get(replica, id) ??
     deviceTable.writes(replica).find(({ key, value }) => key === id && value)?.value;
   return settings?.name ?? id;
+}
+
+/** Returns the title of the silenced alert, from any write that isn't a deletion. */
+function nameSilence(id: string, { replica }: FeatureContext): string {
+  const write = silenceTable.writes(replica).find(({ key, value }) => key === id && value);
+  return write?.value?.title ?? "";
 }
 
 function nameRoom(room: string, { use }: FeatureContext): string {

@@ -4,6 +4,9 @@
 // The list contains the devices that administrators have added ("adopted"), and the wired sensors
 // that Pis have discovered and use automatically. Every Pi computes the assignments from the same
 // replicated data, so the Pis don't have to negotiate. See docs/internals/devices.md.
+//
+// Where any Pi would do, they are ranked by rendezvous hashing: by a hash of the device's ID and
+// the Pi's ID. That spreads the devices evenly, and moves few of them when a Pi fails.
 
 import { groupBy } from "#base/group-by";
 import { type NodeId, shortId } from "#base/id";
@@ -126,6 +129,7 @@ const cachedAutomaticDevice = oncePer((discovered: DiscoveredDevice) =>
   toAutomaticDevice(discovered, discovered.id),
 );
 
+/** Returns the ID for a device that several Pis claim, which includes the claiming Pi's ID. */
 const contestedId = ({ id, pi }: DiscoveredDevice) => `${id}-${shortId(pi).toLowerCase()}`;
 
 /**
@@ -151,6 +155,7 @@ const adoptedDevice = oncePer(
 /** Follows a chain of replaced Pis to the current one. The set makes it stop at a cycle. */
 function findCurrentPi(replica: Replica, first: NodeId): NodeId {
   const pis = new Set([first]);
+  // The loop also visits the successors that it adds.
   for (const pi of pis) pis.add(successorTable.get(replica, pi) ?? pi);
   return [...pis].at(-1) ?? first;
 }
@@ -291,6 +296,10 @@ export function deviceFault(
   ]);
 }
 
+/** Stand-ins that sort after every real signal strength, in this order. */
+const NO_SIGNAL_AT_OWN_PI = Number.MIN_SAFE_INTEGER;
+const NO_SIGNAL_AT_OTHER_PI = -Number.MAX_VALUE;
+
 /**
  * Returns the Pis that have heard each device, nearest first. Among those without a signal, the
  * device's own Pi comes first. Its fault is the one that users need to see, whereas a Pi that only
@@ -299,10 +308,11 @@ export function deviceFault(
 export const hearingPis = ofTables([heardTable, ...DEVICE_SOURCES], (replica) => {
   const devices = officeDevices(replica);
   const rows = heardTable.rows(replica).map(({ key, origin, value: { signal = Number.NaN } }) => {
+    // A real signal strength is a negative number of dBm.
     if (signal < 0) return { key, origin, signal };
 
     const isOwnPi = devices.get(key)?.pi === origin;
-    return { key, origin, signal: isOwnPi ? Number.MIN_SAFE_INTEGER : -Number.MAX_VALUE };
+    return { key, origin, signal: isOwnPi ? NO_SIGNAL_AT_OWN_PI : NO_SIGNAL_AT_OTHER_PI };
   });
   rows.sort((left, right) => right.signal - left.signal || (left.origin < right.origin ? -1 : 1));
   const byDevice = [...groupBy(rows, ({ key }) => key)];
@@ -319,6 +329,8 @@ const brokerPis = ofTables([deviceTable, successorTable], (replica) => {
     (device) => reachOf(device) === "broker",
   );
   const count = Math.max(LISTENERS_MAX, Math.ceil(sensors.length / SENSORS_PER_BROKER_PI));
+
+  // Reuse the last result for as long as the same Pis are working.
   let last = { working: "", lists: new Map<string, readonly NodeId[]>() };
   return oncePer((pis: ReadonlySet<NodeId>) => {
     const working = [...pis].sort().join();

@@ -3,6 +3,9 @@
 // Most of this data comes from the device itself, which anyone may have put on the network or in
 // radio range. So the settings of a discovered device can only identify its hardware, and can never
 // specify a room or a safety limit.
+//
+// In a row, `what` describes the device, and `where` says where it is connected, such as "i2c-1
+// 0x76".
 
 import * as v from "valibot";
 import { cutToBytes } from "#base/bytes/bytes";
@@ -40,10 +43,11 @@ export interface DiscoveredDevice extends DiscoveredRecord {
   readonly device?: DeviceConfig & { readonly settings: StoredDeviceSettings };
 }
 
-const place = v.optional(v.union([v.string(), v.number()]));
-const named = { name: v.string(), pi: v.string(), platform: v.string() };
+const textOrNumber = v.optional(v.union([v.string(), v.number()]));
+const commonSettings = { name: v.string(), pi: v.string(), platform: v.string() };
 const wiredSettings = {
-  ...v.entriesFromList(["i2c_bus", "address", "channel", "device", "path"], place),
+  ...v.entriesFromList(["i2c_bus", "address", "channel", "device", "path"], textOrNumber),
+  // The ID of a 1-Wire thermometer, such as 28-0316a2794b1c.
   id: v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{2}-[0-9a-f]{12}$/))),
   kind: v.optional(v.literal("voltage")),
 };
@@ -53,7 +57,7 @@ const discoverableSettings = v.pipe(
   v.parseJson(),
   v.lazy((json) => {
     const platformSettings = discoverableOf(mappingOf(json).platform)?.settings ?? wiredSettings;
-    return v.strictObject({ ...platformSettings, ...named });
+    return v.strictObject({ ...platformSettings, ...commonSettings });
   }),
 );
 
@@ -165,8 +169,9 @@ function hardwareOf({ pi, config }: DeviceConfig): string | undefined {
   }
 }
 
-const knownHardware = oncePer(hardwareOf);
-const keptId = ({ config }: DeviceConfig) => ("channels" in config ? config.name : undefined);
+const cachedHardwareOf = oncePer(hardwareOf);
+/** Returns the ID of a device that has a choice of channels. In a config, `name` is the ID. */
+const originalId = ({ config }: DeviceConfig) => ("channels" in config ? config.name : undefined);
 
 /**
  * Returns a function that tells whether one of these devices uses the hardware of a discovered
@@ -174,11 +179,14 @@ const keptId = ({ config }: DeviceConfig) => ("channels" in config ? config.name
  */
 export function usedBy(devices: Iterable<DeviceConfig>): (discovered: DiscoveredDevice) => boolean {
   // Compare IDs too, because a device keeps its discovered ID when someone changes its channels.
-  const used = new Set([...devices].flatMap((device) => [knownHardware(device), keptId(device)]));
+  const used = new Set(
+    [...devices].flatMap((device) => [cachedHardwareOf(device), originalId(device)]),
+  );
   return ({ pi, names, device }) => {
     if (device === undefined) return false;
 
     const { config } = device;
+    // Settings can refer to the same hardware in other ways, such as a plug's address for its MAC.
     const aliases =
       config.platform === "shelly"
         ? [`${config.address} ${config.channel}`]

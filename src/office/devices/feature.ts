@@ -24,10 +24,12 @@ export const devicesFeature: Feature<Devices> = {
   schemas,
   operations: deviceOperations,
   checkChanges: (changes, { context }) => checkDeviceChanges(changes, context.replica),
+  // Removing a device also deletes its password. A change without a value is a deletion.
   impliedChanges: (changes, { context }) =>
     endedDevices(changes, context.replica)
       .filter((id) => passwordTable.get(context.replica, id) !== undefined)
       .map((id) => passwordTable.change(id)),
+  // A sensor that is used automatically has no row, so edits start from its discovered settings.
   defaultsOf: (entryKey, { context }) =>
     officeDevices(context.replica).get(deviceTable.keyOf(entryKey) ?? "")?.settings,
   problems: (devices) => [...deviceProblems(devices), ...confirmationProblems(devices)],

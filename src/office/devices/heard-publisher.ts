@@ -51,42 +51,46 @@ export class HeardPublisher implements Service {
     });
   }
 
+  /** Marks the sensors that send so frequently that this Pi, their first listener, is enough. */
   private writeFrequent(): void {
     const { context } = this.devices;
     const { replica, self } = context;
-    const old = new Set(frequentTable.rowsIn(replica.state(self)).map(({ key }) => key));
+    const leftover = new Set(frequentTable.rowsIn(replica.state(self)).map(({ key }) => key));
 
     for (const device of this.devices.served()) {
       const { id } = device;
       if (this.devices.pisOf(device)[0] !== self || !this.drivers.statusOf(id)?.isFrequent)
         continue;
-      if (!old.delete(id)) frequentTable.set(context, id, { isFrequent: 1 });
+
+      const isAlreadyMarked = leftover.delete(id);
+      if (!isAlreadyMarked) frequentTable.set(context, id, { isFrequent: 1 });
     }
 
-    for (const id of old) frequentTable.delete(context, id);
+    for (const id of leftover) frequentTable.delete(context, id);
   }
 
+  /** Updates this Pi's row for each device, and deletes the rows that are left over. */
   private writeHeard(): void {
     const { context } = this.devices;
     const { replica, self } = context;
     const served = new Set(this.devices.served().map(({ id }) => id));
     const rows = this.devices.rowsAbout(this.drivers.role, heardTable.rowsIn(replica.state(self)));
-    const old = new Map(rows.map((row) => [row.key, row.value]));
+    const leftover = new Map(rows.map((row) => [row.key, row.value]));
     for (const id of this.signals.keys()) if (!served.has(id)) this.signals.delete(id);
 
     for (const device of officeDevices(replica).values()) {
       if (device.role !== this.drivers.role) continue;
-      const before = old.get(device.id);
+      const before = leftover.get(device.id);
       const row = this.buildRow(device, before, served);
       if (row === undefined) continue;
 
-      old.delete(device.id);
+      leftover.delete(device.id);
       const isSame = before && row.signal === before.signal && row.battery === before.battery;
       if (!isSame || choicesText(row) !== choicesText(before))
         heardTable.set(context, device.id, row);
     }
 
-    for (const id of old.keys()) heardTable.delete(context, id);
+    for (const id of leftover.keys()) heardTable.delete(context, id);
   }
 
   /** Returns the row that this Pi should publish for a device, or undefined if it needs none. */
@@ -105,13 +109,20 @@ export class HeardPublisher implements Service {
     const choices = isServed ? (truncateChoices(status?.choices) ?? before?.choices ?? []) : [];
 
     if (config.platform !== "bluetooth") {
-      if (!isServed || (status?.signal ?? battery ?? choices[0]) === undefined) return undefined;
-      const steady = this.signals.get(id) ?? new SteadySignal();
-      this.signals.set(id, steady);
-      steady.add(status?.signal, nowMs);
-      return { battery, choices, signal: status?.signal === undefined ? undefined : steady.value };
+      const hasData = (status?.signal ?? battery ?? choices[0]) !== undefined;
+      if (!isServed || !hasData) return undefined;
+
+      const smoothedSignal = this.signals.get(id) ?? new SteadySignal();
+      this.signals.set(id, smoothedSignal);
+      smoothedSignal.add(status?.signal, nowMs);
+      return {
+        battery,
+        choices,
+        signal: status?.signal === undefined ? undefined : smoothedSignal.value,
+      };
     }
 
+    // A Pi can hear a Bluetooth sensor without serving it. The last signal stays valid for a while.
     const scanner = this.drivers.bluetooth?.scanner;
     const sender = scanner?.senders.get(config.mac);
     const lastsMs = SIGNAL_MS[config.sends] + (isServed ? SERVING_BONUS_MS : 0);
@@ -133,8 +144,12 @@ function truncateChoices(choices: SensorStatus["choices"]): Heard["choices"] | u
     names: choice.names.slice(0, CHOICES_MAX.names),
   }));
   // Put the kinds that still need someone's choice first, so that they aren't cut off.
-  short?.sort((left, right) => Number(left.used !== undefined) - Number(right.used !== undefined));
+  short?.sort((left, right) => choiceRank(left) - choiceRank(right));
   return short?.slice(0, CHOICES_MAX.kinds);
+}
+
+function choiceRank({ used }: { readonly used?: string | undefined }): number {
+  return used === undefined ? 0 : 1;
 }
 
 function choicesText({ choices }: Heard): string {

@@ -61,14 +61,12 @@ export function describeWiring(device: DeviceConfig): string | undefined {
 export function pinWarning(device: DeviceConfig): string | undefined {
   const { config } = device;
   const lines = otherChip(device) === undefined ? linesOf(device) : [];
-  for (const { label, bus, at_start } of PINS.filter((pin) =>
-    lines.some(([, line]) => line === pin.gpio),
-  )) {
-    if (
-      config.platform === "relay" &&
-      config.safe === "off" &&
-      config.inverted === (at_start === "low")
-    ) {
+  const usedPins = PINS.filter((pin) => lines.some(([, line]) => line === pin.gpio));
+
+  for (const { label, bus, at_start } of usedPins) {
+    // An inverted relay is on while its pin is low, and any other relay while its pin is high.
+    const startsLow = at_start === "low";
+    if (config.platform === "relay" && config.safe === "off" && config.inverted === startsLow) {
       const better = config.inverted ? "a pin from GPIO5 to GPIO8" : "a pin from GPIO16 to GPIO27";
       return (
         `${label} is ${at_start} while the Pi is starting, which switches this relay on. Use ` +

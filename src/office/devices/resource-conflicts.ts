@@ -24,7 +24,7 @@ interface Claim {
   /** The key of the setting that selects the resource. */
   readonly key: string;
   /** The resource's name, such as "GPIO17". It is also used in error messages. */
-  readonly what: string;
+  readonly resource: string;
   /** Two devices can only share the resource if both set this to the same value. */
   readonly sharedAs?: string | undefined;
 }
@@ -48,8 +48,8 @@ export function checkDeviceChanges(changes: readonly Change[], replica: Replica)
 
     const device = parsed.value;
     // A device can still be renamed after its Pi was removed.
-    const isKnown = device.pi === before.get(id)?.pi || replica.state(device.pi) !== undefined;
-    const mistake = isKnown
+    const isPiKnown = device.pi === before.get(id)?.pi || replica.state(device.pi) !== undefined;
+    const mistake = isPiKnown
       ? findMistake(device)
       : { ...mistakeAt(["node"], refusal("pi-unknown")), detail: NO_SUCH_PI };
     if (mistake !== undefined) throw refuseDevice(422, id, mistake);
@@ -79,11 +79,12 @@ export const blockedDevices = ofTables(
   DEVICE_SOURCES,
   (replica): ReadonlyMap<string, Diagnosis> => {
     const taken = new TakenResources();
+    const rankOf = ({ isAdopted }: { readonly isAdopted: boolean }) => (isAdopted ? 0 : 1);
     const inOrder = [...officeDevices(replica).values()].sort(
-      (left, right) =>
-        Number(right.isAdopted) - Number(left.isAdopted) || (left.id < right.id ? -1 : 1),
+      (left, right) => rankOf(left) - rankOf(right) || (left.id < right.id ? -1 : 1),
     );
     const reasons = inOrder.flatMap((device) => {
+      // Two concurrent edits were valid separately, but their combination isn't.
       if (deviceTable.row(replica, device.id)?.isMergeInvalid) {
         return [[device.id, diagnose("conflict-merge")] as const];
       }
@@ -107,7 +108,7 @@ export function pinsOf(replica: Replica, pi: NodeId): readonly PinDocument[] {
   const devices = [...officeDevices(replica).values()].filter((device) => device.pi === pi);
   return PINS.map((pin) => {
     const user = devices.find((device) =>
-      wiredClaims(device).some(({ what }) => what === pin.label),
+      wiredClaims(device).some(({ resource }) => resource === pin.label),
     );
     return { ...pin, used_by: user === undefined ? null : { id: user.id, name: user.name } };
   });
@@ -121,17 +122,17 @@ class TakenResources {
    */
   take(device: DeviceConfig): InputMistake | undefined {
     const wanted = [
-      ...wiredClaims(device).map((claim) => [`${device.pi} ${claim.what}`, claim] as const),
-      ...officeWideClaims(device).map((claim) => [claim.what, claim] as const),
+      ...wiredClaims(device).map((claim) => [`${device.pi} ${claim.resource}`, claim] as const),
+      ...officeWideClaims(device).map((claim) => [claim.resource, claim] as const),
     ];
 
-    for (const [place, { key, what, sharedAs }] of wanted) {
+    for (const [place, { key, resource, sharedAs }] of wanted) {
       const owner = this.owners.get(place);
       if (owner === undefined || (sharedAs !== undefined && sharedAs === owner.sharedAs)) continue;
 
       // A wireless device is claimed by an internal ID, which would mean nothing to the user.
-      const resource = key === "platform" ? "the same hardware or topic" : what;
-      const detail = `"${owner.name}" already uses ${resource}. Change or remove one of the devices.`;
+      const shown = key === "platform" ? "the same hardware or topic" : resource;
+      const detail = `"${owner.name}" already uses ${shown}. Change or remove one of the devices.`;
       return { place: [key], detail, ...reason("already-used", { device: owner.name }) };
     }
 
@@ -157,7 +158,8 @@ function findMistake(device: DeviceConfig): InputMistake | undefined {
     };
   }
 
-  for (const [key, line] of otherChip(device) === undefined ? linesOf(device) : []) {
+  const headerLines = otherChip(device) === undefined ? linesOf(device) : [];
+  for (const [key, line] of headerLines) {
     const pin = PINS.find(({ gpio }) => gpio === line);
     if (pin === undefined) {
       return mistakeAt([key], refusal("pin-unknown", { pin: line }));
@@ -171,30 +173,31 @@ function findMistake(device: DeviceConfig): InputMistake | undefined {
 function wiredClaims(device: DeviceConfig): readonly Claim[] {
   const { config } = device;
   const bus = (name: Bus) =>
-    BUS_LINES[name].map((line) => ({ key: "node", what: `GPIO${line}`, sharedAs: name }));
-  if (config.platform === "iio") return [{ key: "device", what: config.device ?? "the chip" }];
+    BUS_LINES[name].map((line) => ({ key: "node", resource: `GPIO${line}`, sharedAs: name }));
+  if (config.platform === "iio") return [{ key: "device", resource: config.device ?? "the chip" }];
   if (config.platform === "w1") {
-    return [{ key: "id", what: config.id ?? "the thermometer" }, ...bus("1-Wire")];
+    return [{ key: "id", resource: config.id ?? "the thermometer" }, ...bus("1-Wire")];
   }
 
   if (config.platform === "serial") {
-    const port = { key: "path", what: config.path };
+    const port = { key: "path", resource: config.path };
     return HEADER_PORT.test(config.path) ? [port, ...bus("UART")] : [port];
   }
 
   if ("i2cBus" in config) {
-    const what = `the address 0x${config.address.toString(16)} on I2C bus ${config.i2cBus}`;
+    const resource = `the address 0x${config.address.toString(16)} on I2C bus ${config.i2cBus}`;
+    // Bus 1 is the I2C bus on the Pi's header.
     const wires = config.i2cBus === 1 ? bus("I2C") : [];
-    if (config.platform !== "ads1115") return [{ key: "address", what }, ...wires];
+    if (config.platform !== "ads1115") return [{ key: "address", resource }, ...wires];
     // Each input of an analogue-to-digital converter can be a separate sensor.
-    const input = { key: "channel", what: `input ${config.channel} of ${what}` };
-    return [{ key: "address", what, sharedAs: "ads1115" }, input, ...wires];
+    const input = { key: "channel", resource: `input ${config.channel} of ${resource}` };
+    return [{ key: "address", resource, sharedAs: "ads1115" }, input, ...wires];
   }
 
   const chip = otherChip(device);
   return linesOf(device).map(([key, line]) => ({
     key,
-    what: `GPIO${line}${chip ? ` of ${chip}` : ""}`,
+    resource: `GPIO${line}${chip ? ` of ${chip}` : ""}`,
   }));
 }
 
@@ -205,16 +208,16 @@ function wiredClaims(device: DeviceConfig): readonly Claim[] {
  */
 function officeWideClaims({ config }: DeviceConfig): readonly Claim[] {
   if (config.platform !== "shelly" && config.platform !== "tasmota") {
-    const what = discoverableOf(config.platform)?.id({ ...config });
-    return what === undefined ? [] : [{ key: "platform", what }];
+    const resource = discoverableOf(config.platform)?.id({ ...config });
+    return resource === undefined ? [] : [{ key: "platform", resource }];
   }
 
   const relay = (plug: string) => `relay ${config.channel} of ${plug}`;
   const mac = "mac" in config ? parseMac(config.mac ?? "") : undefined;
-  const byAddress = { key: "address", what: relay(config.address.toLowerCase()) };
+  const byAddress = { key: "address", resource: relay(config.address.toLowerCase()) };
   if (mac === undefined) return [byAddress];
   return [
-    { key: "mac", what: relay(mac) },
+    { key: "mac", resource: relay(mac) },
     { ...byAddress, sharedAs: "known by MAC" },
   ];
 }

@@ -27,6 +27,7 @@ export interface IndexedSample {
   /** The position of the sample in its entry. */
   readonly position: number;
   readonly channels: readonly StoredChannel[];
+  /** The entry that contains the sample, with the time at which this Pi received it. */
   held: HeldEntry;
   /** Increases whenever the readings change. */
   version: number;
@@ -73,7 +74,7 @@ export class SampleIndex {
     for (const node of replica.origins()) this.update(node);
 
     const devices = officeDevices(replica);
-    if (this.cached?.devices !== devices) this.cached = this.arrange(devices);
+    if (this.cached?.devices !== devices) this.cached = this.buildLayout(devices);
     return this.cached;
   }
 
@@ -96,6 +97,9 @@ export class SampleIndex {
     this.nodes.set(node, { revision: node.revision, entries });
   }
 
+  /**
+   * Returns an entry's samples. It discards the cached layout if their sensors or channels changed.
+   */
   private indexEntry(node: OriginState, held: HeldEntry, before: readonly IndexedSample[]) {
     if (before[0]?.held.entry === held.entry) return before;
 
@@ -116,7 +120,7 @@ export class SampleIndex {
     return samples;
   }
 
-  private arrange(devices: ReadonlyMap<string, Device>): SampleLayout {
+  private buildLayout(devices: ReadonlyMap<string, Device>): SampleLayout {
     const all = [...this.replica.origins()].flatMap((node) =>
       [...(this.nodes.get(node)?.entries.values() ?? [])].flat(),
     );
@@ -184,18 +188,19 @@ function hasChannels({ readings }: StoredSample, channels: readonly StoredChanne
 function noteReadings(sample: IndexedSample, held: HeldEntry, { readings }: StoredSample): void {
   let writtenSumMs = 0;
   let measuredSumMs = 0;
-  let isCarriedAlong = sharedSamplesTable.has(held.entry.key);
+  let isOnlyRewritten = sharedSamplesTable.has(held.entry.key);
   for (const reading of readings) {
     writtenSumMs += writtenAt(held.entry, reading);
     measuredSumMs += held.heardMs - reading.ageMs;
-    isCarriedAlong &&= reading.ageMs > (reading.lateMs ?? 0) && reading.restored !== 1;
+    // `lateMs` is the age at the first write, so a greater age means that this is a later copy.
+    isOnlyRewritten &&= reading.ageMs > (reading.lateMs ?? 0) && reading.restored !== 1;
   }
 
   const hasSameTimes =
     writtenSumMs === sample.writtenSumMs &&
     Math.abs(measuredSumMs - sample.measuredSumMs) <= SAME_TIME_MS * readings.length;
   sample.held = held;
-  if (isCarriedAlong && hasSameTimes) return;
+  if (isOnlyRewritten && hasSameTimes) return;
 
   sample.version += 1;
   sample.writtenSumMs = writtenSumMs;

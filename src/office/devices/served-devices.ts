@@ -1,6 +1,9 @@
 // The running devices feature. It keeps track of which devices this Pi serves as devices are edited
 // and other Pis come and go, and publishes the problems of those devices. `devices.ts` has the
 // rules for assigning devices to Pis.
+//
+// To "serve" a device is to talk to it and publish its values. A Pi is "absent" once it has been
+// unreachable for long enough that other Pis take over its network devices.
 
 import type { NodeId } from "#base/id";
 import { type Fault, fault } from "#base/problems/fault";
@@ -36,6 +39,8 @@ import {
 
 /** How often to look for absent Pis. */
 const POLL_MS = SECOND_MS;
+/** Makes a timer fire just after a Pi has become absent, and not just before. */
+const TIMER_MARGIN_MS = 2;
 /** A task that visits all devices pauses this long per device, so 15 s for 500 devices. */
 const MS_PER_DEVICE = 30;
 
@@ -151,7 +156,7 @@ export class Devices implements Service {
     const pis = this.workingPis();
     const offline = offlineNodes(replica, self, clock.monotonicMs());
     const basis = {
-      all: devices,
+      devices,
       edits: deviceTable.revisionIn(replica),
       passwords: passwordTable.revisionIn(replica),
       working: [...pis].join(),
@@ -161,8 +166,9 @@ export class Devices implements Service {
     };
 
     const hasChanged = (part: keyof typeof basis) => basis[part] !== this.basis[part];
-    const isSame = !(["all", "passwords", "working", "hasLeft"] as const).some(hasChanged);
-    if (isSame && !hasChanged("assignments") && !hasChanged("offline")) return;
+    // After some changes, the listeners must be told even if this Pi keeps the same devices.
+    const mustNotify = (["devices", "passwords", "working", "hasLeft"] as const).some(hasChanged);
+    if (!mustNotify && !hasChanged("assignments") && !hasChanged("offline")) return;
 
     if (hasChanged("edits") || hasChanged("working")) this.changedMs = clock.monotonicMs();
     this.basis = basis;
@@ -177,7 +183,7 @@ export class Devices implements Service {
     const isSameList =
       before.length === this.assigned.length &&
       before.every((device, index) => device.id === this.assigned[index]?.id);
-    if (!isSame || !isSameList) for (const listener of this.listeners) listener();
+    if (mustNotify || !isSameList) for (const listener of this.listeners) listener();
   }
 
   /** Filters rows by the role of their device. A deleted device counts as a sensor. */
@@ -225,8 +231,9 @@ export class Devices implements Service {
     const { replica, self, clock, timers } = this.context;
     const leftMs = nextAbsenceInMs(replica, self, clock.monotonicMs());
     this.cancelPoll?.();
+    // If the absence is further away, a later regular poll sets this timer.
     if (leftMs < 2 * POLL_MS)
-      this.cancelPoll = timers.set(Math.ceil(leftMs) + 2, () => this.poll());
+      this.cancelPoll = timers.set(Math.ceil(leftMs) + TIMER_MARGIN_MS, () => this.poll());
   }
 
   /** Returns a device's most important fault: a conflict, its driver's fault or a missing room. */

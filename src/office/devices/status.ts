@@ -37,8 +37,8 @@ import { deviceProblemTable, heardTable, passwordTable } from "./tables.ts";
 
 /** The ids of the devices for which some Pi reports a fault or a low battery. */
 const reportedDevices = ofTables([deviceProblemTable, heardTable], (replica) => {
-  const weak = heardTable.rows(replica).filter(({ value }) => batteryFault(value.battery));
-  return new Set([...deviceProblemTable.rows(replica), ...weak].map(({ key }) => key));
+  const lowBatteries = heardTable.rows(replica).filter(({ value }) => batteryFault(value.battery));
+  return new Set([...deviceProblemTable.rows(replica), ...lowBatteries].map(({ key }) => key));
 });
 
 /** Returns the API documents of the `selected` devices, or of all devices by default. */
@@ -48,7 +48,7 @@ export function deviceDocuments(
 ): readonly DeviceDocument[] {
   const { replica } = devices.context;
   const states = deviceStates(devices, selected);
-  return states.map(({ device, room, server, failure, found, reception }) => {
+  return states.map(({ device, room, server, failure, shownFault, reception }) => {
     const { id, name, role, pi, config, isAdopted } = device;
     const mayStayOn = mayKeepHeating(failSafeOf(config.platform), device.settings);
     const warning = mayStayOn ? textsIn("en", "devices")("mayKeepHeating") : pinWarning(device);
@@ -69,7 +69,7 @@ export function deviceDocuments(
       state: server === undefined ? "offline" : health,
       has_password: passwordTable.get(replica, id) !== undefined,
       ...reception,
-      ...(found && { problem: problemSentence(found, "en") }),
+      ...(shownFault && { problem: problemSentence(shownFault, "en") }),
       ...(mayStayOn && { may_keep_heating: true }),
       ...(warning !== undefined && { warning }),
     };
@@ -86,7 +86,9 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
   const suspects = allDevices(devices).filter(
     ({ id, pi }) => reported.has(id) || replica.isRetired(pi),
   );
-  const troubled = deviceStates(devices, suspects).filter(({ found }) => found !== undefined);
+  const troubled = deviceStates(devices, suspects).filter(
+    ({ shownFault }) => shownFault !== undefined,
+  );
   if (troubled.length === 0) return [];
 
   const pis = new Map(
@@ -96,24 +98,31 @@ export function deviceProblems(devices: Devices): readonly Problem[] {
       .map((pi) => [pi.id, pi]),
   );
 
-  const lacksBroker = troubled.some(({ found }) => found?.type === "device-without-broker");
+  // If some Pi still reaches the MQTT broker, the Pis that can't are at fault, and not the broker.
+  const lacksBroker = troubled.some(
+    ({ shownFault }) => shownFault?.type === "device-without-broker",
+  );
   const isBrokerUsed = lacksBroker && brokerUsers(devices).length > 0;
 
-  return troubled.flatMap(({ device, room, server, failure, found }) => {
-    if (found === undefined) return [];
+  return troubled.flatMap(({ device, room, server, failure, shownFault }) => {
+    if (shownFault === undefined) return [];
 
     const subject = deviceSubject(device);
     const reporter = server && pis.get(server);
-    if (reporter && isOfType(found, "device-without-broker")) {
+    if (reporter && isOfType(shownFault, "device-without-broker")) {
       const type = isBrokerUsed ? "pi-without-broker" : "broker-unreachable";
-      const cause = problemAt(reporter, fault(type, { reason: diagnosisOfFault(found) }));
-      return [cause, problemOf(found, { subject, room, cause: cause.id })];
+      const cause = problemAt(reporter, fault(type, { reason: diagnosisOfFault(shownFault) }));
+      return [cause, problemOf(shownFault, { subject, room, cause: cause.id })];
     }
 
     // If the device's own Pi is offline, that is the likely cause, because the Pi that took over
     // may be too far away.
     const ownPi = pis.get(device.pi);
-    return problemOf(found, { subject, room, cause: failure && ownPi && offlineProblemId(ownPi) });
+    return problemOf(shownFault, {
+      subject,
+      room,
+      cause: failure && ownPi && offlineProblemId(ownPi),
+    });
   });
 }
 
@@ -130,7 +139,9 @@ export function confirmationProblems(devices: Devices): readonly Problem[] {
 /** Returns the Pis whose MQTT devices show that they reach the broker. It may list a Pi twice. */
 export function brokerUsers(devices: Devices): readonly NodeId[] {
   const states = deviceStates(devices, allDevices(devices));
-  const cutOff = states.filter(({ found }) => found && isOfType(found, "device-without-broker"));
+  const cutOff = states.filter(
+    ({ shownFault }) => shownFault && isOfType(shownFault, "device-without-broker"),
+  );
   const cutOffPis = new Set(cutOff.map(({ server }) => server));
 
   return states.flatMap(({ device: { config }, server, failure }) => {
@@ -152,7 +163,7 @@ function allDevices({ context }: Devices): readonly Device[] {
 
 /**
  * Returns the state of each device. `server` is its serving Pi, and `failure` is a fault that keeps
- * it from working. `found` is the fault to show, which is the failure or a low battery.
+ * it from working. `shownFault` is the fault to show, which is the failure or a low battery.
  */
 function deviceStates(devices: Devices, selected: readonly Device[]) {
   const { replica, self, clock } = devices.context;
@@ -170,8 +181,8 @@ function deviceStates(devices: Devices, selected: readonly Device[]) {
 
     const isWireless = isWirelessSensor(device) || hearingPis(replica).has(id);
     const reception = isWireless ? receptionOf(id, pis, replica) : undefined;
-    const found = failure ?? batteryFault(reception?.battery);
-    return { device, room, server, failure, found, reception };
+    const shownFault = failure ?? batteryFault(reception?.battery);
+    return { device, room, server, failure, shownFault, reception };
   });
 }
 
@@ -183,7 +194,7 @@ function faultAmong(device: Device, pis: readonly NodeId[], replica: Replica): F
   if (!isPushed(device)) return deviceFault(device.id, pis, replica);
   return pis
     .map((pi) => deviceFault(device.id, [pi], replica))
-    .find((found) => found !== undefined);
+    .find((reported) => reported !== undefined);
 }
 
 function batteryFault(percent: number | undefined): Fault | undefined {

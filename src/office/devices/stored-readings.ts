@@ -1,6 +1,8 @@
 // Reads and writes the latest readings of sensors in the replicated tables. A "sample" holds one
 // sensor's latest reading of each kind. Entries can come from any Pi, so invalid readings are
 // dropped during decoding.
+//
+// `tables.ts` explains the fields of a stored reading.
 
 import { brieflyPer } from "#base/once-per";
 import { isPlausible, KIND_NAMES, type Kind } from "#base/readings/kind";
@@ -71,13 +73,13 @@ export const samplesIn = brieflyPer((entry: Entry): readonly StoredSample[] => {
 
 function validateSample(sensor: string, sample: SampleRecord): StoredSample {
   const readings: StoredReading[] = [];
-  const isInRoom = isName(sample.room);
+  const isDefaultRoomValid = isName(sample.room);
   for (const reading of sample.readings) {
     const { value, simulated, restored, wallMs, stillMs, lateMs, changedMs, ageMs = 0 } = reading;
     const { room = sample.room, everyMs = sample.everyMs } = reading;
     const kind = KNOWN_KINDS.get(reading.kind);
-    const hasRoom = room === sample.room ? isInRoom : isName(room);
-    if (kind === undefined || !isPlausible(kind, value) || !hasRoom) continue;
+    const isRoomValid = room === sample.room ? isDefaultRoomValid : isName(room);
+    if (kind === undefined || !isPlausible(kind, value) || !isRoomValid) continue;
 
     const key = `${sensor}/${kind}`;
     readings.push({
@@ -125,7 +127,10 @@ export function storedReading(
   };
 }
 
-/** Returns when a reading was measured, on the wall clock of its node. */
+/**
+ * Returns when a reading was measured, on the wall clock of its node. An older reading may store
+ * that time itself. Otherwise, it is the entry's timestamp minus the reading's age.
+ */
 export function writtenAt({ stamp }: Entry, { ageMs, wallMs }: StoredReading): Millis {
   return ageMs > 0 && wallMs !== undefined ? wallMs : Math.max(0, stamp.wallMs - ageMs);
 }

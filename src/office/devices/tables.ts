@@ -1,7 +1,14 @@
 // The replicated tables of the devices feature. Administrators write the settings of devices. Each
 // Pi writes its latest readings, the devices that it has discovered, and how well it reaches them.
 //
-// A flag is a field that is 1 when it is set.
+// A flag is a field that is 1 when it is set. In `uint(2, 100)`, 2 is the field's number in the
+// encoded record, and 100 is its maximum.
+//
+// Some options of the tables:
+// - `afterRestart` converts a Pi's row when that Pi restarts. Returning undefined drops the row.
+// - `aged` updates the ages in a row that is rewritten later.
+// - `lists` names the live lists to update. With `isRoutine`, that can happen after a short delay.
+// - `isSavedSeldom` delays writes to the SD card, and `isKeptEncoded` saves memory.
 
 import * as v from "valibot";
 import { many, nested, optional, real, record, text, uint } from "#base/bytes/tlv";
@@ -25,7 +32,10 @@ const NAME_BYTES_MAX = 64;
 /** This exceeds the number of kinds, to leave room for later versions. */
 const READINGS_PER_SAMPLE_MAX = 32;
 
-/** See `Sending`. The limits keep another Pi's entry from making this Pi's next write fail. */
+/**
+ * Statistics on how regularly a script or a board sends a value. `Sending` describes the fields.
+ * The limits keep another Pi's entry from making this Pi's next write fail.
+ */
 const sending = record({
   pausesMs: many(uint(1, 2 ** 48), PAUSES_MAX),
   burstMs: uint(2, 2 ** 16),
@@ -124,6 +134,7 @@ const sharedSample = record({ ...sampleFields, sensor: text(4, NAME_BYTES_MAX) }
 /** Slowly changing values of wireless sensors. Sharing entries makes them four times cheaper. */
 export const sharedSamplesTable = singleWriterTable({
   name: "samples",
+  // The shared entries are numbered from 0 to 999.
   key: textKey((number) => /^(?:0|[1-9]\d{0,2})$/.test(number)),
   record: record({ samples: many(nested(1, sharedSample), SHARING_MAX) }),
   afterRestart: ({ samples }) => ({ samples: samples.map(restored) }),
@@ -184,7 +195,9 @@ export const NAMES_MAX = 8;
 export const VALUES_MAX = 8;
 
 const discoveredRecord = record({
+  /** A description of the device. */
   what: text(1, TEXT_BYTES_MAX),
+  /** Where the device is connected, such as "i2c-1 0x76". */
   where: text(2, TEXT_BYTES_MAX),
   /** The `StoredDeviceSettings` as JSON. They are missing if there is no driver for the device. */
   settings: optional(text(3, 1_024)),

@@ -32,7 +32,10 @@ const CHECK_MS = 4 * SECOND_MS;
  * a connection that keeps failing is only retried about once a minute.
  */
 const AWAY_MS_MAX = 90 * SECOND_MS;
-/** This allows for a quiet Pi that drops out just before its heartbeat, and then catches up. */
+/**
+ * A Pi counts as stalled after this long without progress. That allows for a quiet Pi that drops
+ * out just before its heartbeat, and then catches up.
+ */
 const STALLED_MS = ALIVE_MS + AWAY_MS_MAX + 30 * SECOND_MS;
 
 /** The hash of the current values of all LWW maps. */
@@ -64,6 +67,7 @@ type Comparison = "same" | "different" | "unknown";
 
 /** Another Pi's newest entry and hash, from when the two Pis last made progress. */
 interface Progress {
+  /** The entry's position in the sequence of that Pi's writes. */
   readonly newest: Dot;
   readonly hash: Uint8Array;
   /** The time since the last progress. */
@@ -101,14 +105,15 @@ export class Agreement implements Service {
       if (count("same") === 0) return "alone";
       return count("offline") > 0 ? "online-agree" : "all-agree";
     };
+    // This Pi counts as agreeing with itself.
     return { state: decideState(), agreeing: 1 + count("same") };
   }
 
-  /** Names a single pair of Pis, because one bad link between two sites stalls many pairs. */
+  /** Reports a stall. It names only one pair of Pis, because one bad link can stall many pairs. */
   faults(): readonly Fault[] {
     const { replica, self, mesh } = this.context;
     const stalled = [...this.progress.keys()].find((id) => this.isStalled(id));
-    // A clone has left the mesh, and reports that instead.
+    // A Pi with a cloned SD card has left the mesh, and reports that instead.
     if (stalled === undefined || mesh.isClone) return [];
 
     const [first = "", second = ""] = [self, stalled].map((id) => nodeName(replica, id)).sort();

@@ -17,11 +17,16 @@ export function arrivalsOf({
 }: Pick<BareNode, "replica" | "joinedAs">): Arrivals {
   const uses = [...replica.origins()].flatMap(({ origin }) => {
     const { names = [], rank = 0 } = joinedAs(origin) ?? {};
+    // A missing name or room defaults to an empty list, which `flat` removes.
     const { name = [], room = [] } = piTable.get(replica, origin) ?? {};
-    return [...new Set([names, name, room].flat())].map((used) => ({ used, origin, rank }));
+    return [...new Set([names, name, room].flat())].map((nameOrRoom) => ({
+      nameOrRoom,
+      origin,
+      rank,
+    }));
   });
 
   uses.sort((left, right) => left.rank - right.rank || compareTexts(left.origin, right.origin));
-  const byName = [...groupBy(uses, ({ used }) => used)];
+  const byName = [...groupBy(uses, ({ nameOrRoom }) => nameOrRoom)];
   return new Map(byName.map(([name, nameUses]) => [name, nameUses.map(({ origin }) => origin)]));
 }

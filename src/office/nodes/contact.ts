@@ -62,7 +62,7 @@ export function unreachedMs(replica: Replica, self: NodeId, nowMs: Millis, id: N
  * Whether connections have led this process to a Pi at any time since `sinceMs`.
  *
  * This is the only proof that a Pi was running. Its entries prove nothing, because they may have
- * waited for hours on another Pi or on our own card.
+ * waited for hours on another Pi or on this Pi's SD card.
  */
 export function wasReachedSince(
   replica: Replica,
@@ -158,7 +158,8 @@ export function detectIsolation(replica: Replica, self: NodeId, nowMs: Millis) {
   const unreached = unreachedNodes(replica, self, nowMs);
   const count = (wanted: NodeState) => unreached.filter(({ state }) => state === wanted).length;
   const offline = count("offline");
-  const reached = [...replica.origins()].length - 1 - offline - count("stopped");
+  const otherPis = [...replica.origins()].length - 1;
+  const reached = otherPis - offline - count("stopped");
   return offline > reached ? { reached, others: reached + offline } : undefined;
 }
 
@@ -209,6 +210,7 @@ function reachedNodes(replica: Replica, self: NodeId, nowMs: Millis): ReadonlySe
     }
   }
 
+  // Note the time for each Pi that has just been lost.
   for (const id of memory.reached) {
     const node = reached.has(id) ? undefined : replica.state(id);
     if (node !== undefined) memory.reachedMs.set(node, nowMs);

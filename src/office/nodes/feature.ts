@@ -27,6 +27,7 @@ export const nodesFeature: Feature<Nodes> = {
       schema: schemas.nodeSchema,
       read: (nodes: Nodes) => nodes.list().map(schemas.nodeDocument),
       keyOf: ({ id }) => id,
+      // A change in these fields alone doesn't cause an item to be sent again.
       restless: ["age_s"],
       ageS: ({ state, age_s }) => (state === "online" ? undefined : age_s),
     }),
@@ -40,6 +41,7 @@ export const nodesFeature: Feature<Nodes> = {
   ],
   checkChanges: (changes, { naming }) => naming.checkChanges(changes),
   problems: (nodes, context) => piProblems(context, nodes.list(), nodes.publisher.faultsFound),
+  // A Pi that no administrator has renamed or moved has no row, so edits start from an empty one.
   defaultsOf: (entryKey) => (piTable.has(entryKey) ? {} : undefined),
   create: (context) => new Nodes(context),
 };

@@ -49,12 +49,14 @@ export class MeshStatus implements Service {
     return {
       mesh: meshId,
       self,
+      // Active peers are connected, and passive peers are known replacements for them.
       active: [...views.active.keys()],
       passive: [...views.passive.keys()],
       nodes: names.size,
       digest: toHex(replica.digest()),
       agreement: this.agreement.summarise(nodes),
       entries: replica.size(),
+      // Eager peers are sent each new entry, and lazy peers only an announcement of it.
       broadcast: { eager: [...overlay.tree.eager], lazy: [...overlay.tree.lazy] },
       connections: transport.stats().map(({ peer, remote, bytesIn, bytesOut }) => {
         const rttMs = keepAlives.rttMs(peer);

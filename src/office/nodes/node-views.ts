@@ -68,6 +68,8 @@ export function namedNodes(
   const absent = new Set(absentNodes(replica, self, nowMs));
   const unproven = new Set(unprovenNodes(replica, self, nowMs));
 
+  // List everything that the result depends on. The two maps sit between the sets as separators, so
+  // that the list changes when an ID moves from one set to another.
   const basis = [
     ...silent,
     arrivals,
@@ -168,7 +170,9 @@ function nodeNames(
   const running = [...names.keys()].filter((id) => !silent.has(id));
   const holders = groupBy(running, (id) => nodeName(replica, id));
   for (const [name, ids] of holders) {
-    const [, ...later] = ids.length < 2 ? [] : sortByArrival(ids, arrivals.get(name) ?? []);
+    if (ids.length < 2) continue;
+
+    const [, ...later] = sortByArrival(ids, arrivals.get(name) ?? []);
     for (const id of later) names.set(id, distinctName(name, id));
   }
   return names;
@@ -183,19 +187,16 @@ const addressesIn = oncePer(({ addresses }: { readonly addresses: readonly strin
   addresses.map(parseAddress).filter((address) => address !== undefined),
 );
 
-function nodeView(
-  { node: origin, name }: NamedNode,
-  { state, ageMs }: Contact,
-): NodeView | undefined {
-  const published = nodeRecordOf(origin);
+function nodeView({ node, name }: NamedNode, { state, ageMs }: Contact): NodeView | undefined {
+  const published = nodeRecordOf(node);
   if (published === undefined) return undefined;
 
-  const connections = state === "online" ? connectionsTable.valueIn(origin, ONLY) : undefined;
+  const connections = state === "online" ? connectionsTable.valueIn(node, ONLY) : undefined;
   const { version, api } = published;
   return {
-    id: origin.origin,
+    id: node.origin,
     name,
-    room: roomOfNode(origin),
+    room: roomOfNode(node),
     version,
     addresses: addressesIn(published),
     api,

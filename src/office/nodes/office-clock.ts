@@ -33,6 +33,7 @@ function estimateOffsets({ self, replica, clock }: ClockContext): ReadonlyMap<No
   for (const { origin, held } of replica.origins()) {
     if (origin === self || silent.has(origin)) continue;
 
+    // An entry's "dot" is its position in the sequence of its node's writes.
     let newest: HeldEntry | undefined;
     for (const candidate of held.values()) {
       if (newest === undefined || compareDots(candidate.entry.dot, newest.entry.dot) > 0)
@@ -95,7 +96,10 @@ export function agreedWallMs(
     (wallMs) => wallMs >= CLOCK_SET_S * SECOND_MS && wallMs <= WALL_MS_MAX,
   );
   plausible.sort((left, right) => left - right);
-  return plausible[Math.floor((plausible.length - (tie === "earlier" ? 1 : 0)) / 2)] ?? ownMs;
+
+  const middle = (plausible.length - 1) / 2;
+  const index = tie === "earlier" ? Math.floor(middle) : Math.ceil(middle);
+  return plausible[index] ?? ownMs;
 }
 
 /** Returns a fault if this Pi's clock is unset or wrong. Each Pi only checks its own clock. */

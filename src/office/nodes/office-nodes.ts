@@ -28,6 +28,7 @@ export class Nodes {
 
   constructor(private readonly context: FeatureContext) {
     const { replica, run } = context;
+    // A Pi writes the entry with this key each time that it starts.
     const starts = { isChangedBy: (key: string) => key === INCARNATION_KEY };
     replica.onKeyChange([starts, piTable], () => {
       this.cachedArrivals = undefined;
@@ -59,6 +60,7 @@ export class Nodes {
       .map((pi) => this.withPending(pi));
   }
 
+  /** Adds the name and room that an administrator has chosen, if the Pi hasn't applied them yet. */
   private withPending(pi: NodeView): NodeView {
     const { name = pi.name, room = pi.room } = piTable.get(this.context.replica, pi.id) ?? {};
     return name === pi.name && room === pi.room ? pi : { ...pi, pending: { name, room } };

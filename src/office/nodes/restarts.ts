@@ -29,6 +29,7 @@ export const restartTable = lwwMap({
   example: { key: EXAMPLE_KEY, value: { boot: "5f3a" } },
 });
 
+/** Declares a field for a version such as 0.5.0. Any other text is rejected when it is decoded. */
 const versionField = (id: number) =>
   mapped(
     text(id, 64),
@@ -38,6 +39,7 @@ const versionField = (id: number) =>
 
 const attemptRecord = record({
   version: versionField(1),
+  /** Identifies the rollout. Each start of a rollout gets a new ID. */
   round: text(2, 32),
   step: oneOf(3, ["installing", "updated", "not-installed", "rolled-back"] as const),
   /** One of `UPDATE_REASONS`, or "no_answer" if the updater did not take the request. */
@@ -50,6 +52,7 @@ export type UpdateAttempt = Parameters<typeof attemptRecord.encode>[0];
 
 const updaterRecord = record({
   boot: text(1, BOOT_LENGTH_MAX),
+  /** 1 if the Pi has a source from which it can download updates. */
   hasSource: uint(2, 1),
   needsRestart: uint(3, 1),
   /** The newest release that the Pi's update source offers. */

@@ -31,11 +31,13 @@ const START_GRACE_MS = 3 * SECOND_MS;
 const RECENTLY_HEARD_MS = 2 * ALIVE_MS + SELDOM_FLUSH_MS;
 
 export class SelfPublisher implements Service {
+  /** The last row that `writeNode` wrote, as JSON. */
   private writtenNode = "";
   /** Keeps unstable connections from flooding the office: 8 writes, then one in four seconds. */
   private readonly connectionWrites = new TokenBucket(1 / 4, 8);
   /** The wall clock minus the monotonic clock, at the last check. */
   private clockOffsetMs: number | undefined;
+  /** The IDs of the Pis that were offline at the last poll, joined with commas. */
   private offline = "";
   private cancelPoll: (() => void) | undefined;
   private isStopped = false;
@@ -110,11 +112,13 @@ export class SelfPublisher implements Service {
     });
   }
 
+  /** Publishes the connections, and notifies dashboards if the set of offline Pis has changed. */
   private poll(): void {
     const { mesh, replica, self, clock } = this.context;
     this.writeConnections();
 
     const unreached = unreachedNodes(replica, self, clock.monotonicMs());
+    // An unreached Pi that still counts as online is about to time out, so check again soon.
     if (unreached.some(({ state }) => state === "online")) this.pollSoon();
     const offline = unreached.flatMap(({ id, state }) => (state === "online" ? [] : id)).join();
     if (offline !== this.offline) mesh.notifyOverlay();
@@ -136,18 +140,22 @@ export class SelfPublisher implements Service {
     const isConfirmed = published.some((id) =>
       connectionsTable.get(replica, id, ONLY)?.active.includes(self),
     );
-    const isInDoubt = active.length > 0 && !isConfirmed;
-    if (isInDoubt) this.pollSoon();
+    const mayLookOffline = active.length > 0 && !isConfirmed;
+    if (mayLookOffline) this.pollSoon();
 
     const ageMs = nowMs - (ownRow?.heardMs ?? -Infinity);
-    const mustRefute = isInDoubt && ageMs >= SECOND_MS;
+    const mustProveAlive = mayLookOffline && ageMs >= SECOND_MS;
     const settings = this.settings.now();
     const isHashOld = !equalBytes(ownRow?.value.settings ?? settings, settings);
     const isHashDue = isHashOld && ageMs >= HASH_PAUSE_MS * [...replica.origins()].length;
     if (isHashOld && !isHashDue) this.pollSoon();
 
-    const haveChanged = active.join() !== published.join();
-    if (mustRefute || isHashDue || (haveChanged && this.connectionWrites.take(1, nowMs))) {
+    const haveConnectionsChanged = active.join() !== published.join();
+    if (
+      mustProveAlive ||
+      isHashDue ||
+      (haveConnectionsChanged && this.connectionWrites.take(1, nowMs))
+    ) {
       connectionsTable.set(this.context, ONLY, { active, settings });
     }
   }

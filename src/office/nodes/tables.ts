@@ -12,6 +12,7 @@ import { faultRecord } from "./fault-record.ts";
 
 const NAME_BYTES_MAX = 64;
 const ADDRESS_BYTES_MAX = 262;
+/** The live lists that API clients receive again when one of these tables changes. */
 const lists = ["nodes", "mesh"];
 
 /** A Pi's name, room, version and addresses. */

@@ -47,6 +47,7 @@ function exportRooms({ replica, use }: FeatureContext): Values {
   }
 
   for (const { key } of calendarTable.rows(replica)) {
+    // A calendar's address is a secret, so only a placeholder is exported.
     rooms = withValue(rooms, [key.room, "calendar"], "(set)");
   }
 

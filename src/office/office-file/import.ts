@@ -1,4 +1,6 @@
 // Compares an office file with the office, and builds the changes that make the office match it.
+//
+// A change without a value, such as `deviceTable.change(id)`, deletes its row.
 
 import type { Change } from "#base/change";
 import { parseNodeId } from "#base/id";
@@ -68,10 +70,13 @@ export function importChanges(
   unlisted: Unlisted,
 ): Change[] {
   const current = exportOffice(context);
-  const givenTwice = renameOldKeys(given);
-  const keptDevices = unlisted === "remove" && given.devices !== undefined ? {} : current.devices;
-  const inOldSections = convertOldFile(context, given, mappingOf(keptDevices));
 
+  // Convert a file from an older version to the current format, in place.
+  const duplicateKeyMistakes = renameOldKeys(given);
+  const keptDevices = unlisted === "remove" && given.devices !== undefined ? {} : current.devices;
+  const oldSectionMistakes = convertOldFile(context, given, mappingOf(keptDevices));
+
+  // Note the keys that the file sets to null, fill in the fields that it omits, and validate it.
   const cleared = findClearedKeys(given);
   const file = unlisted === "keep" ? completeItems(given, findKeptValues(context, current)) : given;
   removeEmptyKeys(officeFileSchema, file);
@@ -79,8 +84,13 @@ export function importChanges(
   const mistakes = findProblems(officeFileSchema, file).filter(
     ({ keys, isUnknownKey }) => isUnknownKey || !isIntegrationSetting(String(keys[0])),
   );
-  mistakes.push(...givenTwice, ...inOldSections, ...findMissingSecrets(file, current));
+  mistakes.push(
+    ...duplicateKeyMistakes,
+    ...oldSectionMistakes,
+    ...findMissingSecrets(file, current),
+  );
 
+  // Build a row for everything that the file says about devices and rooms.
   const { rooms, devices, ...settings } = file;
   const prunesDevices = unlisted === "remove" && devices !== undefined;
   const prunesRooms = unlisted === "remove" && rooms !== undefined;
@@ -90,6 +100,7 @@ export function importChanges(
   ];
   if (mistakes.length > 0) throw refuseFile(422, mistakes.map(inputMistake));
 
+  // Add the settings and the removals, and leave out whatever the office already has.
   const wanted = resolveRoomKeys(context, written).map(withKeyOfNewRoom);
   const listed = new Set(wanted.map(({ key }) => key));
   const differing = wanted.filter((change) => !isAsExported(change, current, context));
@@ -117,14 +128,14 @@ function keepListed(
   const implied = [...features].flatMap(
     ([declared, feature]) => declared.impliedChanges?.(changes, feature) ?? [],
   );
-  const endangered = new Set(implied.map(({ key }) => key));
-  for (const { key } of changes) endangered.delete(key);
+  const keysAtRisk = new Set(implied.map(({ key }) => key));
+  for (const { key } of changes) keysAtRisk.delete(key);
 
   const settingRows = settingsTable
     .rows(replica)
     .filter(({ key }) => valueAt(settings, key.split(".")) !== undefined)
     .map(({ key, value }) => settingsTable.change(key, value));
-  return [...rows, ...settingRows].filter(({ key }) => endangered.has(key));
+  return [...rows, ...settingRows].filter(({ key }) => keysAtRisk.has(key));
 }
 
 /**
@@ -141,13 +152,14 @@ function findKeptValues({ use }: FeatureContext, exported: Values): Values {
 
 /** Deletes the row for a key that is null in the file, if that key has a row of its own. */
 function clearRow(keys: readonly string[], current: Values): Change[] {
+  // `keys` is a path such as ["rooms", "lab", "thermostat", "mode"].
   const [section, id = "", part, field] = keys;
   if (section === "devices" && part === "password") return [passwordTable.change(id)];
   if (section !== "rooms") return [];
   if (part === "calendar") return [calendarTable.change({ room: id })];
   if (part !== "thermostat" || valueAt(current, keys) === undefined) return [];
 
-  const fields = THERMOSTAT_FIELDS.filter((name) => name === (field ?? name));
+  const fields = THERMOSTAT_FIELDS.filter((name) => field === undefined || name === field);
   return fields.map((name) => thermostatTable.change({ room: id, field: name }));
 }
 
@@ -199,6 +211,7 @@ function changedSettings(
   // The import removes everything that `before` has and the file lacks.
   const rules = pickSharedKeys(current.values.rules, settings.rules);
   let before = unlisted === "remove" ? pickSharedKeys(current.values, settings) : { rules };
+  // The rules that protect the building, such as the frost alert, stay even if the file omits them.
   for (const name of PROTECTIVE_RULES) {
     if (before.rules && !(name in rules)) before = withValue(before, ["rules", name], undefined);
   }

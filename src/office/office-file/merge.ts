@@ -23,7 +23,10 @@ export function completeItems(file: Values, current: Values): Values {
   return { ...file, ...Object.fromEntries(sections) };
 }
 
-/** A null that clears nothing stays in the item, so that a misspelt key is still reported. */
+/**
+ * Applies a patch to one item. A null that clears nothing stays in the result, so that a misspelt
+ * key is still reported.
+ */
 function completeItem(current: unknown, patch: unknown): unknown {
   if (!isMapping(patch)) return patch;
 

@@ -29,11 +29,13 @@ export function previewChanges(
     if (table === undefined || keysInFile === undefined) return [];
 
     const setting = settingsTable.keyOf(key);
-    const unwrap = (row: unknown) => {
+    // Converts a stored row to the form that it has in a file.
+    const toFileForm = (row: unknown) => {
       if (setting) return mappingOf(row).value ?? undefined;
       return row && deviceTable.has(key) ? toApiSettings(row as StoredDeviceSettings) : row;
     };
-    const show = (field: unknown) => {
+    // Hides a secret, and replaces a Pi's ID with its name.
+    const toDisplayValue = (field: unknown) => {
       if (field === undefined) return null;
       if (setting) return withoutSecret(setting, field);
       if (table.isPrivate(key)) return "(set)";
@@ -42,12 +44,12 @@ export function previewChanges(
       return pi ? nodeName(replica, pi) : field;
     };
 
-    const before = unwrap(table.winner(replica, key)?.value ?? findDefaults(context, key));
-    const after = unwrap(value);
+    const before = toFileForm(table.winner(replica, key)?.value ?? findDefaults(context, key));
+    const after = toFileForm(value);
     const fields = changedFields(before, after).map((path) => ({
       field: path.join("."),
-      before: show(valueAt(before, path)),
-      after: show(valueAt(after, path)),
+      before: toDisplayValue(valueAt(before, path)),
+      after: toDisplayValue(valueAt(after, path)),
     }));
     return { key: keysInFile.join("."), action: after === undefined ? "remove" : "set", fields };
   });

@@ -12,6 +12,7 @@ import { officeNowMs } from "../credentials.ts";
 import type { AuditCategory, AuditEvent } from "./retention.ts";
 import { AUDIT_VALUE_BYTES_MAX } from "./tables.ts";
 
+/** The JSON that stands for a row that was deleted or didn't exist. */
 export const NO_VALUE = "null";
 /** A request with more changes than this counts as a bulk change. */
 const SINGLE_CHANGES_MAX = 20;
@@ -22,6 +23,10 @@ export interface AuditedChange extends Change {
   readonly before: unknown;
 }
 
+/**
+ * Returns the audit events for some changes. A table's `log` option can restrict them: "never"
+ * records nothing, and "without key" only records the table's name, and only for administrators.
+ */
 export function describeChanges(
   context: FeatureContext,
   changes: readonly AuditedChange[],
@@ -60,7 +65,10 @@ export function categorise({ mesh }: NodeContext, key: string): AuditCategory {
 export function serialiseValue(table: AnyLwwMap, key: string, value: unknown): string | undefined {
   const { log } = table;
   if (value === undefined) return NO_VALUE;
-  if ((log !== "with value" && typeof log !== "object") || table.isPrivate(key)) return undefined;
+
+  // The table's `log` option can allow the whole value, or list the fields to record.
+  const logsValues = log === "with value" || typeof log === "object";
+  if (!logsValues || table.isPrivate(key)) return undefined;
 
   const json = log === "with value" ? JSON.stringify(value) : JSON.stringify(value, [...log]);
   return utf8(json).length <= AUDIT_VALUE_BYTES_MAX ? json : undefined;

@@ -25,6 +25,8 @@ export function readAuditLog(context: NodeContext): AuditEventDocument[] {
   const recorded = selectRetained(listStoredEvents(replica));
   const recordedIds = new Set(recorded.map(({ key, wallMs }) => `${wallMs} ${key}`));
 
+  // Make up an event for each current value that has no recorded event. It gets the `count` 0,
+  // because only recorded events are numbered.
   const tables = mesh.tables.lwwMaps.filter(({ log }) => log !== "never" && log !== "without key");
   const unrecorded = tables.flatMap((table) =>
     table.winners(replica).flatMap(({ key: rowKey, value, by, author, wallMs }) => {
@@ -36,10 +38,10 @@ export function readAuditLog(context: NodeContext): AuditEventDocument[] {
   const categories = groupBy(unrecorded, ({ key }) => categorise(context, key));
   const newest = [...categories.values()].flatMap(selectNewest);
 
-  return [...recorded, ...newest].sort(byTime).map((event) => documentOf(event, replica));
+  return [...recorded, ...newest].sort(newestFirst).map((event) => documentOf(event, replica));
 }
 
-function byTime(left: ListedEvent, right: ListedEvent): number {
+function newestFirst(left: ListedEvent, right: ListedEvent): number {
   return right.wallMs - left.wallMs || right.count - left.count || left.pi.localeCompare(right.pi);
 }
 

@@ -33,7 +33,7 @@ export type AuditCategory = keyof typeof AUDIT_LIMITS | ClosedCategory;
 /** Version 0.5.0 listed this many events of authenticated authors, and as many of all others. */
 export const NEWEST_MAX = 500;
 
-/** An event counts once more for each time that its values have this many characters. */
+/** A large event counts as several: one more for every 400 characters of its old and new values. */
 const VALUE_LENGTH_PER_EVENT = 400;
 /** This part of each category holds its newest events, whoever caused them. */
 const RECENT_SHARE = 0.25;
@@ -73,7 +73,7 @@ export function selectRetained<E extends RecordedEvent>(events: readonly E[]): E
     (left, right) =>
       right.count - left.count ||
       compareTexts(left.pi, right.pi) ||
-      Number(left.holder === left.pi) - Number(right.holder === right.pi) ||
+      copiesFirst(left, right) ||
       compareTexts(left.holder, right.holder),
   );
   // The last of several equal events wins, which is the original for as long as it exists.
@@ -82,6 +82,12 @@ export function selectRetained<E extends RecordedEvent>(events: readonly E[]): E
   return [...groupBy(distinct.values(), ({ category }) => category)].flatMap(([category, all]) =>
     isClosed(category) ? selectNewest(all) : shareFairly(all, AUDIT_LIMITS[category]),
   );
+}
+
+/** Sorts the copies of an event before the original, which the Pi that recorded it still holds. */
+function copiesFirst(left: RecordedEvent, right: RecordedEvent): number {
+  const rankOf = ({ holder, pi }: RecordedEvent) => (holder === pi ? 1 : 0);
+  return rankOf(left) - rankOf(right);
 }
 
 function isClosed(category: AuditCategory): category is ClosedCategory {
@@ -100,24 +106,28 @@ export function selectNewest<E extends Pick<RecordedEvent, "wallMs" | "pi" | "au
 }
 
 /**
- * Drops the oldest events of the series that take the most space (max-min fairness). A script that
- * repeats a request every minute therefore replaces its own events, and not those of other people.
+ * Returns the events that fit into `limit`. It groups them into series, such as one author's
+ * changes to targets, and drops the oldest events of the largest series (max-min fairness). A
+ * script that repeats a request every minute therefore only replaces its own events.
  */
 function shareFairly<E extends RecordedEvent>(newestFirst: readonly E[], limit: number): E[] {
-  const sizes = new Map<string, number>();
+  // An event's rank is the space that its series needs up to and including that event. The newest
+  // events of the category all get the rank 0.
+  const seriesSizes = new Map<string, number>();
   let total = 0;
   const ranked = newestFirst.map((event) => {
     const series = findSeries(event);
-    const size = (sizes.get(series) ?? 0) + weigh(event);
-    sizes.set(series, size);
-    total += weigh(event);
+    const size = (seriesSizes.get(series) ?? 0) + sizeOf(event);
+    seriesSizes.set(series, size);
+    total += sizeOf(event);
     return { event, rank: total <= limit * RECENT_SHARE ? 0 : size };
   });
 
+  // Keep the events with the lowest ranks, until the space runs out.
   const retained: E[] = [];
   let space = limit;
   for (const { event } of ranked.sort((left, right) => left.rank - right.rank)) {
-    space -= weigh(event);
+    space -= sizeOf(event);
     if (space < 0) break;
     retained.push(event);
   }
@@ -135,6 +145,6 @@ function findSeries({ category, author, address, key }: AuditEvent): string {
   return `${author.id ?? author.name} ${source} ${table === "action" ? key : table}`;
 }
 
-function weigh({ value = "", before = "" }: AuditEvent): number {
+function sizeOf({ value = "", before = "" }: AuditEvent): number {
   return 1 + Math.floor((value.length + before.length) / VALUE_LENGTH_PER_EVENT);
 }

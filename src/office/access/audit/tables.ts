@@ -29,9 +29,13 @@ import {
 export const AUDIT_VALUE_BYTES_MAX = 3_072;
 export const ADDRESS_BYTES_MAX = 64;
 const PI_NAME_BYTES_MAX = 256;
-const SLOTS = Math.max(...Object.values(AUDIT_LIMITS), 2 * NEWEST_MAX);
+/** A category of version 0.5.0 has two groups of events: by authenticated authors and by others. */
+const CLOSED_CATEGORY_LIMIT = 2 * NEWEST_MAX;
+/** The number of slots per category. One Pi has enough to hold the largest category alone. */
+const SLOTS = Math.max(...Object.values(AUDIT_LIMITS), CLOSED_CATEGORY_LIMIT);
 /** When all Pis learn of a removal at once, they make about this many copies together. */
 const COPIES_MAX = 1_000;
+/** However long the log is, at least this many Pis copy it. */
 const COPYING_PIS_MIN = 2;
 
 /** The audit events that a Pi holds. `RecordedEvent` describes the fields. */
@@ -52,8 +56,11 @@ export const auditTable = singleWriterTable({
     pi: optional(nodeIdField(8)),
     piName: optional(text(9, PI_NAME_BYTES_MAX)),
   }),
+  // Nobody waits for an audit event, so dashboards may be updated with a short delay.
   isRoutine: true,
+  // Save memory by not caching the decoded rows.
   isKeptEncoded: true,
+  // This is called when a Pi is removed, so that its events survive.
   kept: copyEvents,
 });
 
@@ -61,6 +68,7 @@ export interface StoredEvent extends RecordedEvent {
   readonly slot: number;
 }
 
+/** Decodes an entry into an event, and caches the result. */
 const readEvent = oncePer((entry: Entry): StoredEvent | undefined => {
   const row = auditTable.read(entry);
   return row && { ...row.value, ...row.key, pi: row.value.pi ?? row.origin, holder: row.origin };
@@ -86,12 +94,12 @@ export function assignSlots(
     const existing = stored.filter((event) => event.category === category);
     const retained = new Set(selectRetained([...existing, ...events]));
     const ownEvents = existing.filter((event) => event.holder === self && retained.has(event));
-    const taken = new Set(ownEvents.map(({ slot }) => slot));
-    const free = [...Array(SLOTS).keys()].filter((slot) => !taken.has(slot));
+    const takenSlots = new Set(ownEvents.map(({ slot }) => slot));
+    const freeSlots = [...Array(SLOTS).keys()].filter((slot) => !takenSlots.has(slot));
 
     return events
       .filter((event) => retained.has(event))
-      .map((event, index) => ({ ...event, slot: free[index] ?? 0 }));
+      .map((event, index) => ({ ...event, slot: freeSlots[index] ?? 0 }));
   });
 }
 
@@ -102,27 +110,30 @@ function copyEvents(
   removed: readonly Entry[],
   nowMs: Millis,
 ): ToWrite[] {
-  const leaving = new Set(removed.map(({ origin }) => origin));
-  const staying = listStoredEvents(replica).filter(({ holder }) => !leaving.has(holder));
-  const known = new Set(staying.map(identifyEvent));
+  const leavingPis = new Set(removed.map(({ origin }) => origin));
+  const remainingEvents = listStoredEvents(replica).filter(({ holder }) => !leavingPis.has(holder));
+  const remainingIds = new Set(remainingEvents.map(identifyEvent));
   const missing = removed
     .flatMap((entry) => readEvent(entry) ?? [])
-    .filter((event) => !known.has(identifyEvent(event)))
+    .filter((event) => !remainingIds.has(identifyEvent(event)))
     .map((event) => ({
       ...event,
       holder: self,
       piName: event.piName ?? nodeName(replica, event.pi),
     }));
-  const copies = assignSlots(self, staying, missing);
+  const copies = assignSlots(self, remainingEvents, missing);
 
-  // The Pi that removes another Pi makes the copies beforehand. If a Pi removes itself, all the
-  // others get here at once, and only the online Pis with the lowest IDs copy a long log.
-  if ([...leaving].some((pi) => replica.isRetired(pi))) {
-    const silent = new Set(silentNodes(replica, self, nowMs));
-    const ahead = [...replica.origins()].filter(
-      ({ origin }) => origin < self && !silent.has(origin) && !leaving.has(origin),
+  // Normally, the Pi that removes another Pi makes the copies beforehand. But if a Pi has removed
+  // itself, all the others get here at once. To limit the duplicates, this Pi then copies nothing
+  // if enough online Pis have a lower ID.
+  const isAlreadyRemoved = [...leavingPis].some((pi) => replica.isRetired(pi));
+  if (isAlreadyRemoved) {
+    const offlinePis = new Set(silentNodes(replica, self, nowMs));
+    const pisWithLowerId = [...replica.origins()].filter(
+      ({ origin }) => origin < self && !offlinePis.has(origin) && !leavingPis.has(origin),
     );
-    if (ahead.length >= Math.max(COPYING_PIS_MIN, COPIES_MAX / copies.length)) return [];
+    const copyingPisNeeded = Math.max(COPYING_PIS_MIN, COPIES_MAX / copies.length);
+    if (pisWithLowerId.length >= copyingPisNeeded) return [];
   }
 
   return copies.map((copy) => ({ key: auditTable.entryKey(copy), value: auditTable.encode(copy) }));

@@ -36,18 +36,20 @@ export function recordEvents(
 
   for (const event of events) writeToSystemLog(context, event);
 
+  // Number the new events after all known ones, including those from before this Pi's restart.
   mesh.mergeFormerIncarnation();
   const stored = listStoredEvents(replica);
   const lastCount = stored.reduce((highest, { count }) => Math.max(highest, count), 0);
-  const added = events.map((event, at) => ({
+  const added = events.map((event, index) => ({
     ...event,
     address: event.address && cutToBytes(event.address, ADDRESS_BYTES_MAX),
-    count: Math.min(lastCount + 1 + at, Number.MAX_SAFE_INTEGER),
+    count: Math.min(lastCount + 1 + index, Number.MAX_SAFE_INTEGER),
     pi: self,
     piName: nodeName(replica, self),
     holder: self,
   }));
 
+  // Find slots for the new events. The slot of the event that they replace counts as free.
   const outdated = stored.find(
     ({ holder, pi, count }) => holder === self && pi === self && count === replaced?.count,
   );
@@ -101,6 +103,7 @@ function writeToSystemLog({ log }: NodeContext, event: AuditEvent): void {
   });
 }
 
+/** Returns the stored events that no longer fit into the log. */
 const findSurplus = ofTables([auditTable], (replica) => {
   const stored = listStoredEvents(replica);
   const retained = new Set(selectRetained(stored));

@@ -24,12 +24,15 @@ export interface LoggedChange {
 }
 
 interface ParsedChange extends LoggedChange {
-  /** The parts of the key after the LWW map's name. */
-  readonly first: string;
-  readonly second: string;
+  /**
+   * The segments of the key after the LWW map's name. In `target/lab/temperature`, `id` is "lab"
+   * and `part` is "temperature".
+   */
+  readonly id: string;
+  readonly part: string;
   /** The fields of `value` and of `before`. */
-  readonly now: Fields;
-  readonly old: Fields;
+  readonly newFields: Fields;
+  readonly oldFields: Fields;
   /** Whether the author is the administrator with this name. */
   isAuthor(name: string | undefined): boolean;
 }
@@ -51,62 +54,69 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
   exclusion,
   action,
 
-  "history-import"({ deleted, now, old }, words) {
-    const { name, digest } = deleted ? old : now;
+  "history-import"({ deleted, newFields, oldFields }, words) {
+    const { name, digest } = deleted ? oldFields : newFields;
     if (!deleted) return words.say("history-import", { name: textOf(name) });
     return words.say("history-import-undone", { name: digest ? textOf(name) : undefined });
   },
 
-  switch({ first, second, now: { state, forMs } }, words) {
+  switch({ id, part, newFields: { state, forMs } }, words) {
     const span = typeof forMs === "number" ? spanText(forMs) : undefined;
     const name = state === "on" || state === "off" ? (`switch-${state}` as const) : "switch-auto";
-    return words.say(name, { device: words.device(second), room: words.reader.room(first), span });
+    return words.say(name, { device: words.device(part), room: words.reader.room(id), span });
   },
   // The log can still contain these events from version 0.5.0.
-  "chosen-sensor"({ first, second, deleted, value, before }, words) {
+  "chosen-sensor"({ id, part, deleted, value, before }, words) {
     // The key of a sensor is `DEVICE` or `DEVICE.PART`.
     const sensor = (key: unknown) => textOf(key) && words.device(String(key).split(".")[0] ?? "");
     return words.say(deleted ? "sensor-reset" : "sensor", {
-      room: words.reader.room(first),
-      kind: words.kind(second),
+      room: words.reader.room(id),
+      kind: words.kind(part),
       from: sensor(before),
       to: sensor(value),
     });
   },
-  plan: ({ first, deleted }, words) =>
-    words.say(deleted ? "plan-removed" : "plan", { room: words.reader.room(first) }),
-  "plan-picture": ({ deleted, now, old }, words) =>
-    words.say(deleted ? "picture-removed" : "picture", { floor: textOf(now.floor ?? old.floor) }),
-  silence: ({ deleted, now, old }, words) =>
-    words.say(deleted ? "silence-removed" : "silence", { title: textOf(now.title ?? old.title) }),
+  plan: ({ id, deleted }, words) =>
+    words.say(deleted ? "plan-removed" : "plan", { room: words.reader.room(id) }),
+  "plan-picture": ({ deleted, newFields, oldFields }, words) =>
+    words.say(deleted ? "picture-removed" : "picture", {
+      floor: textOf(newFields.floor ?? oldFields.floor),
+    }),
+  silence: ({ deleted, newFields, oldFields }, words) =>
+    words.say(deleted ? "silence-removed" : "silence", {
+      title: textOf(newFields.title ?? oldFields.title),
+    }),
   "plan-picture-part": () => [],
-  calendar: ({ first, deleted }, words) =>
-    words.say(deleted ? "calendar-removed" : "calendar", { room: words.reader.room(first) }),
+  calendar: ({ id, deleted }, words) =>
+    words.say(deleted ? "calendar-removed" : "calendar", { room: words.reader.room(id) }),
 
-  "device-password"({ first, deleted, before }, words) {
+  "device-password"({ id, deleted, before }, words) {
     // Removing any device deletes its password too.
-    if (deleted && (before === null || words.reader.device(first) === undefined)) return [];
+    if (deleted && (before === null || words.reader.device(id) === undefined)) return [];
     const name = deleted ? "device-password-removed" : "device-password";
-    return words.say(name, { device: words.device(first) });
+    return words.say(name, { device: words.device(id) });
   },
-  successor: ({ first, deleted, value }, words) =>
+  successor: ({ id, deleted, value }, words) =>
     words.say(deleted ? "successor-removed" : "successor", {
-      from: words.reader.pi(first),
+      from: words.reader.pi(id),
       pi: words.pi(String(value)),
     }),
-  "removed-pi"({ first, now }, words) {
-    const name = textOf(now.name) ?? words.reader.pi(first);
+  "removed-pi"({ id, newFields }, words) {
+    const name = textOf(newFields.name) ?? words.reader.pi(id);
     return words.say(name ? "pi-removed" : "pi-removed-unnamed", { name });
   },
-  update: ({ deleted, now }, words) =>
-    words.say(deleted ? "update-ended" : "update", { to: textOf(now.version) }),
-  "update-cancel": ({ deleted, now }, words) =>
-    words.say(deleted ? "update-cancel-removed" : "update-cancel", { to: textOf(now.version) }),
-  "update-skip": ({ first, deleted }, words) =>
-    words.say(deleted ? "update-skip-removed" : "update-skip", { pi: words.pi(first) }),
-  restart: ({ first, deleted }, words) =>
-    words.say(deleted ? "restart-removed" : "restart", { pi: words.pi(first) }),
-  "removed-reporter": ({ now }, words) => words.say("reporter-removed", { name: textOf(now.name) }),
+  update: ({ deleted, newFields }, words) =>
+    words.say(deleted ? "update-ended" : "update", { to: textOf(newFields.version) }),
+  "update-cancel": ({ deleted, newFields }, words) =>
+    words.say(deleted ? "update-cancel-removed" : "update-cancel", {
+      to: textOf(newFields.version),
+    }),
+  "update-skip": ({ id, deleted }, words) =>
+    words.say(deleted ? "update-skip-removed" : "update-skip", { pi: words.pi(id) }),
+  restart: ({ id, deleted }, words) =>
+    words.say(deleted ? "restart-removed" : "restart", { pi: words.pi(id) }),
+  "removed-reporter": ({ newFields }, words) =>
+    words.say("reporter-removed", { name: textOf(newFields.name) }),
   "dismissed-conflict": (_, words) => words.say("conflict-settled"),
   phone({ deleted, before }, words) {
     if (deleted) return words.say("phone-removed");
@@ -117,44 +127,47 @@ export const AUDIT_EVENTS: Readonly<Record<string, AuditEventText>> = {
     return words.say(before === null ? "host-named" : "host-changed");
   },
   "last-history": () => [],
-  "join-code": ({ deleted, now: { uses } }, words) =>
+  "join-code": ({ deleted, newFields: { uses } }, words) =>
     words.say(deleted ? "code-deleted" : "code-created", {
       uses: Number(uses) > 1 ? String(uses) : undefined,
     }),
   "revoked-code": (_, words) => words.say("code-revoked"),
 
-  administrator({ now, old, before, isAuthor }, words) {
-    const name = textOf(now.name);
+  administrator({ newFields, oldFields, before, isAuthor }, words) {
+    const name = textOf(newFields.name);
     if (before === null && isAuthor(name)) return words.say("first-administrator");
     if (!before) return words.say("administrator-added", { name });
-    return words.say("administrator-renamed", { from: textOf(old.name), to: name });
+    return words.say("administrator-renamed", { from: textOf(oldFields.name), to: name });
   },
-  "removed-administrator": ({ now }, words) =>
-    words.say("administrator-removed", { name: textOf(now.name) }),
+  "removed-administrator": ({ newFields }, words) =>
+    words.say("administrator-removed", { name: textOf(newFields.name) }),
   // Adding and removing an administrator also write the password.
-  password: ({ first, deleted, before, isAuthor }, words) => {
+  password: ({ id, deleted, before, isAuthor }, words) => {
     if (deleted || before === null) return [];
 
-    const name = words.administrator(first);
+    const name = words.administrator(id);
     return words.say(isAuthor(name) ? "own-password" : "password", { name });
   },
-  token({ now }, words) {
-    const role = (["view", "use", "push", "admin"] as const).find((name) => name === now.role);
-    const figures = { name: textOf(now.name), role: role && words.say(`role-${role}`) };
+  token({ newFields }, words) {
+    const role = (["view", "use", "push", "admin"] as const).find(
+      (name) => name === newFields.role,
+    );
+    const figures = { name: textOf(newFields.name), role: role && words.say(`role-${role}`) };
     return words.say("token-created", figures);
   },
-  "revoked-token": ({ now }, words) => words.say("token-revoked", { name: textOf(now.name) }),
+  "revoked-token": ({ newFields }, words) =>
+    words.say("token-revoked", { name: textOf(newFields.name) }),
 };
 
-/** Describes an event that isn't a change to an LWW map. `first` is the name of the action. */
-function action({ first, address, now, isAuthor }: ParsedChange, words: Wording): string {
-  const name = textOf(now.name);
-  if (first === "session-ended" && isAuthor(name)) return words.say("own-session-ended");
-  if (first === "failed-sign-in" && Number(now.attempts) > 1) {
-    return words.say("failed-sign-ins", { name, attempts: String(now.attempts) });
+/** Describes an event that isn't a change to an LWW map. `id` is the name of the action. */
+function action({ id, address, newFields, isAuthor }: ParsedChange, words: Wording): string {
+  const name = textOf(newFields.name);
+  if (id === "session-ended" && isAuthor(name)) return words.say("own-session-ended");
+  if (id === "failed-sign-in" && Number(newFields.attempts) > 1) {
+    return words.say("failed-sign-ins", { name, attempts: String(newFields.attempts) });
   }
 
-  if (first === "test-notification") {
+  if (id === "test-notification") {
     // A destination's ID begins with its type, as in `webhook-x7k2`.
     return words.say("action-test-notification", {
       destination: words.destination(name?.split("-")[0]),
@@ -162,38 +175,36 @@ function action({ first, address, now, isAuthor }: ParsedChange, words: Wording)
   }
 
   // A newer version may record actions that this version has no text for.
-  return words.say(`action-${first}` as AuditEventName, { name, address }, "unknown");
+  return words.say(`action-${id}` as AuditEventName, { name, address }, "unknown");
 }
 
-function target({ first, second: kind, now, old }: ParsedChange, words: Wording): string {
-  const removed = now.value === undefined ? old.value : undefined;
-  const from = now.from ?? now.before ?? removed;
-  const amounts = words.amounts(kind, from === now.value ? undefined : from, now.value);
-  const figures = { ...amounts, room: words.reader.room(first), kind: words.kind(kind) };
+function target({ id, part: kind, newFields, oldFields }: ParsedChange, words: Wording): string {
+  // The previous target is recorded in the new row or, after a removal, is that of the old row.
+  const removed = newFields.value === undefined ? oldFields.value : undefined;
+  const from = newFields.from ?? newFields.before ?? removed;
+  const amounts = words.amounts(kind, from === newFields.value ? undefined : from, newFields.value);
+  const figures = { ...amounts, room: words.reader.room(id), kind: words.kind(kind) };
 
-  const { preset } = now;
+  const { preset } = newFields;
   if (preset === "comfort" || preset === "eco") return words.say(`preset-${preset}`, figures);
-  if (typeof now.value !== "number") return words.say("target-removed", figures);
+  if (typeof newFields.value !== "number") return words.say("target-removed", figures);
   return words.say(kind === "temperature" ? kind : "target", figures);
 }
 
-/** `second` names what changed: a comfort temperature, standby, the working hours or the mode. */
-function thermostat(
-  { first, second, deleted, value, before }: ParsedChange,
-  words: Wording,
-): string {
-  const room = words.reader.room(first);
-  if (second === "comfort" || second === "comfort_cooling") {
+/** `part` names what changed: a comfort temperature, standby, the working hours or the mode. */
+function thermostat({ id, part, deleted, value, before }: ParsedChange, words: Wording): string {
+  const room = words.reader.room(id);
+  if (part === "comfort" || part === "comfort_cooling") {
     const amounts = words.amounts("temperature", before, value);
-    return words.say(deleted ? `${second}-reset` : second, { ...amounts, room });
+    return words.say(deleted ? `${part}-reset` : part, { ...amounts, room });
   }
 
-  if (second === "standby_offset") {
+  if (part === "standby_offset") {
     if (typeof value !== "number" || value === 0) return words.say("standby-off", { room });
     return words.say("standby", { room, to: words.differences("temperature", 0, value).to });
   }
 
-  if (second === "hours") {
+  if (part === "hours") {
     const from = before ? hoursText(before, words) : "";
     const to = value ? hoursText(value, words) : "";
     return words.say(deleted ? "hours-reset" : "hours", { room, from, to });
@@ -215,132 +226,160 @@ function hoursText(hours: unknown, words: Wording): string {
 
   // Consecutive days with the same hours are written as one range.
   const starts = [...days.keys()].filter((index) => days[index] !== days[index - 1]);
-  const parts = starts.map((start, index) => {
+  const ranges = starts.map((start, index) => {
     const end = (starts[index + 1] ?? days.length) - 1;
     const range = start === end ? names[start] : `${names[start]}–${names[end]}`;
     if (days[start] === "closed") return `${range} ${words.say("closed")}`;
     return `${range} ${days[start]}`;
   });
-  return `“${parts.join(", ")}”`;
+  return `“${ranges.join(", ")}”`;
 }
 
-function room({ first, deleted, before, now, old }: ParsedChange, words: Wording) {
-  const room = words.reader.room(first);
+function room({ id, deleted, before, newFields, oldFields }: ParsedChange, words: Wording) {
+  const room = words.reader.room(id);
   if (deleted) return words.say("room-reset", { room });
 
-  const from = textOf(old.name) ?? nameOfRoomKey(first);
-  const to = textOf(now.name) ?? nameOfRoomKey(first);
-  if (now.deleted) return words.say("room-deleted", { room: now.name ? to : from });
+  const from = textOf(oldFields.name) ?? nameOfRoomKey(id);
+  const to = textOf(newFields.name) ?? nameOfRoomKey(id);
+  if (newFields.deleted) return words.say("room-deleted", { room: newFields.name ? to : from });
 
-  const parts = [
-    ...placeChanges(room, old, now, words),
-    ...bookableChanges(room, old, now, words),
-    ...comfortChanges(room, old, now, words),
+  const phrases = [
+    ...placeChanges(room, oldFields, newFields, words),
+    ...bookableChanges(room, oldFields, newFields, words),
+    ...comfortChanges(room, oldFields, newFields, words),
   ];
-  if (before && from !== to) parts.unshift(words.say("room-renamed", { from, to }));
+  if (before && from !== to) phrases.unshift(words.say("room-renamed", { from, to }));
 
-  const existed = before && !old.deleted;
-  if (existed && parts.length > 0) return parts;
+  const existed = before && !oldFields.deleted;
+  if (existed && phrases.length > 0) return phrases;
 
   // A room that only had sensors gets its first row when it is renamed or moved, and isn't new.
-  const isNew = (before === null || old.deleted) && parts.length === 0 && roomKey(to) === first;
-  return [words.say(isNew ? "room-added" : "room-saved", { room: to }), ...parts];
+  const hadNoRow = before === null || oldFields.deleted;
+  const isNew = hadNoRow && phrases.length === 0 && roomKey(to) === id;
+  return [words.say(isNew ? "room-added" : "room-saved", { room: to }), ...phrases];
 }
 
 /** Describes a change of a room's floor, its building, or both. */
-function placeChanges(room: string, old: Fields, now: Fields, words: Wording): string[] {
-  const floor = textOf(now.floor);
-  const building = textOf(now.building);
-  if (floor && building && !old.floor && !old.building)
+function placeChanges(
+  room: string,
+  oldFields: Fields,
+  newFields: Fields,
+  words: Wording,
+): string[] {
+  const floor = textOf(newFields.floor);
+  const building = textOf(newFields.building);
+  if (floor && building && !oldFields.floor && !oldFields.building)
     return [words.say("floor-and-building", { room, floor, building })];
 
   return (["floor", "building"] as const).flatMap((place) => {
-    if (now[place] === old[place]) return [];
+    if (newFields[place] === oldFields[place]) return [];
 
-    const figures = { room, from: textOf(old[place]), to: textOf(now[place]) };
+    const figures = { room, from: textOf(oldFields[place]), to: textOf(newFields[place]) };
     if (figures.to === undefined) return words.say(`${place}-removed`, figures);
     return words.say(place, figures);
   });
 }
 
-function comfortChanges(room: string, old: Fields, now: Fields, words: Wording): string[] {
-  const before = mappingOf(old.comfort_range);
-  const after = mappingOf(now.comfort_range);
+function comfortChanges(
+  room: string,
+  oldFields: Fields,
+  newFields: Fields,
+  words: Wording,
+): string[] {
+  const before = mappingOf(oldFields.comfort_range);
+  const after = mappingOf(newFields.comfort_range);
   if (COMFORT_FIELDS.every((field) => before[field] === after[field])) return [];
   return [words.say("comfort-range", { room })];
 }
 
 /** A room is bookable unless its field is explicitly false. */
-function bookableChanges(room: string, old: Fields, now: Fields, words: Wording): string[] {
-  const isBookable = now.bookable !== false;
-  const wasBookable = old.bookable !== false;
+function bookableChanges(
+  room: string,
+  oldFields: Fields,
+  newFields: Fields,
+  words: Wording,
+): string[] {
+  const isBookable = newFields.bookable !== false;
+  const wasBookable = oldFields.bookable !== false;
   if (isBookable === wasBookable) return [];
   return [words.say(isBookable ? "bookable" : "not-bookable", { room })];
 }
 
-function device({ first, deleted, before, now, old }: ParsedChange, words: Wording) {
-  const name = textOf(now.name ?? old.name) ?? words.reader.device(first);
-  const device = name === undefined ? words.device(first) : `“${name}”`;
+function device({ id, deleted, before, newFields, oldFields }: ParsedChange, words: Wording) {
+  const name = textOf(newFields.name ?? oldFields.name) ?? words.reader.device(id);
+  const device = name === undefined ? words.device(id) : `“${name}”`;
   const roomOf = ({ room }: Fields) => textOf(room) && words.reader.room(String(room));
   if (deleted) return words.say(name ? "device-removed" : "device-removed-unnamed", { device });
-  if (before === null) return words.say("device-added", { device, room: roomOf(now) });
+  if (before === null) return words.say("device-added", { device, room: roomOf(newFields) });
   if (before === undefined) return words.say("device-changed", { device });
 
-  const parts = changedKeys(old, now).flatMap((field) => {
+  const phrases = changedKeys(oldFields, newFields).flatMap((field) => {
     if (field === "name") {
-      return words.say("device-renamed", { from: textOf(old.name), to: name });
+      return words.say("device-renamed", { from: textOf(oldFields.name), to: name });
     }
-    if (field === "room" && now.room !== undefined) {
-      return words.say("device-moved", { device, from: roomOf(old), to: roomOf(now) });
+    if (field === "room" && newFields.room !== undefined) {
+      return words.say("device-moved", { device, from: roomOf(oldFields), to: roomOf(newFields) });
     }
     if (field === "pi") {
-      const from = words.pi(String(old.pi));
-      const to = words.pi(String(now.pi));
+      const from = words.pi(String(oldFields.pi));
+      const to = words.pi(String(newFields.pi));
       return words.say("device-moved", { device, from, to });
     }
     if (field === "counts_for_room") return words.say("device-counting", { device });
     if (field === "offsets")
-      return offsetChanges(device, Object(old[field]), Object(now[field]), words);
+      return offsetChanges(device, Object(oldFields[field]), Object(newFields[field]), words);
     return words.say("device-changed", { device });
   });
-  if (parts.length === 0) return words.say("device-changed", { device });
+  if (phrases.length === 0) return words.say("device-changed", { device });
 
   // Several fields can produce the same general phrase.
-  return [...new Set(parts)];
+  return [...new Set(phrases)];
 }
 
 /** Describes the changes to a device's offsets, whose keys are `KIND` or `PART.KIND`. */
-function offsetChanges(device: string, old: Fields, now: Fields, words: Wording): string[] {
-  return changedKeys(old, now).map((channel) => {
+function offsetChanges(
+  device: string,
+  oldFields: Fields,
+  newFields: Fields,
+  words: Wording,
+): string[] {
+  return changedKeys(oldFields, newFields).map((channel) => {
     const kind = channel.split(".").at(-1) ?? "";
-    const amounts = words.differences(kind, Number(old[channel] ?? 0), Number(now[channel] ?? 0));
+    const amounts = words.differences(
+      kind,
+      Number(oldFields[channel] ?? 0),
+      Number(newFields[channel] ?? 0),
+    );
     return words.say("device-offset", { ...amounts, device, kind: words.kind(kind) });
   });
 }
 
 /** A Pi can be renamed and moved to another room in the same change. */
-function pi({ first, now, old }: ParsedChange, words: Wording) {
-  const name = textOf(now.name);
-  const pi = name === undefined ? words.pi(first) : `“${name}”`;
-  const from = textOf(old.room) && words.reader.room(String(old.room));
-  const to = textOf(now.room) && words.reader.room(String(now.room));
+function pi({ id, newFields, oldFields }: ParsedChange, words: Wording) {
+  const name = textOf(newFields.name);
+  const pi = name === undefined ? words.pi(id) : `“${name}”`;
+  const from = textOf(oldFields.room) && words.reader.room(String(oldFields.room));
+  const to = textOf(newFields.room) && words.reader.room(String(newFields.room));
   const isMoved = to !== undefined && to !== from;
 
-  const parts: string[] = [];
-  if (name !== undefined && (name !== old.name || !isMoved)) {
-    const former = old.name === name ? undefined : textOf(old.name);
-    parts.push(words.say(former ? "pi-renamed" : "pi-named", { from: former, to: name }));
+  const phrases: string[] = [];
+  if (name !== undefined && (name !== oldFields.name || !isMoved)) {
+    const former = oldFields.name === name ? undefined : textOf(oldFields.name);
+    phrases.push(words.say(former ? "pi-renamed" : "pi-named", { from: former, to: name }));
   }
-  if (isMoved || (to && !name)) parts.push(words.say("pi-moved", { pi, from, to }));
+  if (isMoved || (to && !name)) phrases.push(words.say("pi-moved", { pi, from, to }));
 
-  if (parts.length === 0) return words.say("pi-reset", { pi });
-  return parts;
+  if (phrases.length === 0) return words.say("pi-reset", { pi });
+  return phrases;
 }
 
 /** Matches an ID such as `rule-x7k2`, or such as `mybo81bj-m0r` from version 0.5.0. */
 const GENERATED_RULE_ID = /^rule-|^[m-p][a-z\d]{7}-[a-z\d]{3}$/;
 
-function setting({ key, deleted, before, now, old }: ParsedChange, words: Wording): string {
+function setting(
+  { key, deleted, before, newFields, oldFields }: ParsedChange,
+  words: Wording,
+): string {
   const { reader } = words;
   const path = key.slice("setting/".length);
   const describe = (value: unknown) => {
@@ -349,15 +388,17 @@ function setting({ key, deleted, before, now, old }: ParsedChange, words: Wordin
     const text = reader.settingValue(path, value);
     if (!path.startsWith("rules.")) return `“${text}”`;
 
-    // A rule is a sentence of its own, which often quotes a message.
+    // A rule is a sentence of its own. Add a full stop unless it already ends with punctuation,
+    // which may be inside a quoted message.
     return /[.!?]”?$/.test(text) ? text : `${text}.`;
   };
-  const from = describe(old.value);
-  const to = describe(now.value);
+  const from = describe(oldFields.value);
+  const to = describe(newFields.value);
 
+  // A path looks like `presence.away_after`, `notifications.ID.to` or `rules.ID`.
   const [section, id = "", field] = path.split(".");
   if (section === "notifications" && field === "to" && (deleted || before === null)) {
-    const destination = words.destination(deleted ? old.value : now.value);
+    const destination = words.destination(deleted ? oldFields.value : newFields.value);
     return words.say(deleted ? "destination-removed" : "destination-added", { destination });
   }
   if (section !== "rules") {
@@ -365,7 +406,7 @@ function setting({ key, deleted, before, now, old }: ParsedChange, words: Wordin
     return words.say(deleted ? "setting-reset" : "setting", figures);
   }
 
-  const isRemoved = deleted || now.value === null;
+  const isRemoved = deleted || newFields.value === null;
   // A generated ID would tell the reader nothing.
   if (GENERATED_RULE_ID.test(id)) {
     if (isRemoved) return words.say("unnamed-rule-removed", { from });
@@ -378,8 +419,8 @@ function setting({ key, deleted, before, now, old }: ParsedChange, words: Wordin
 }
 
 /** An exclusion marks the readings of a device during some period as wrong. */
-function exclusion({ deleted, now, old }: ParsedChange, words: Wording): string {
-  const { device, kind, fromMs, toMs, zone } = deleted ? old : now;
+function exclusion({ deleted, newFields, oldFields }: ParsedChange, words: Wording): string {
+  const { device, kind, fromMs, toMs, zone } = deleted ? oldFields : newFields;
   const timeOf = (atMs: unknown) =>
     typeof atMs === "number" ? zonedText(String(zone), atMs) : undefined;
   const readings = words.say("readings", {
@@ -390,9 +431,9 @@ function exclusion({ deleted, now, old }: ParsedChange, words: Wording): string 
   return words.say(deleted ? "exclusion-removed" : "exclusion", figures);
 }
 
-function changedKeys(old: Fields, now: Fields): string[] {
-  const keys = Object.keys({ ...old, ...now });
-  return keys.filter((key) => JSON.stringify(old[key]) !== JSON.stringify(now[key]));
+function changedKeys(oldFields: Fields, newFields: Fields): string[] {
+  const keys = Object.keys({ ...oldFields, ...newFields });
+  return keys.filter((key) => JSON.stringify(oldFields[key]) !== JSON.stringify(newFields[key]));
 }
 
 /** Returns the value if it is a non-empty string, and otherwise undefined. */

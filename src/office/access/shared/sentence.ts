@@ -20,6 +20,7 @@ export function changeSentences(
   changes: readonly AuthoredChange[],
   reader: ChangeReader,
 ): string[] {
+  // Finds a name among the logged values of a key, such as `device/heater`, and of its subkeys.
   const formerName = (key: string) =>
     changes
       .filter((change) => `${change.key}/`.startsWith(`${key}/`))
@@ -36,20 +37,22 @@ export function changeSentences(
 }
 
 function buildSentence(change: AuthoredChange, words: Wording): string {
-  const [table = "", first = "", second = ""] = change.key.split("/");
+  const [table = "", id = "", part = ""] = change.key.split("/");
   const eventText = Object.hasOwn(AUDIT_EVENTS, table) ? AUDIT_EVENTS[table] : undefined;
   const isAuthor = (name: string | undefined) =>
     change.kind === "administrator" && change.who === name;
   const parsed = {
     ...change,
     isAuthor,
-    first,
-    second,
-    now: Object(change.value),
-    old: Object(change.before),
+    id,
+    part,
+    // `Object` turns a missing value into an empty object.
+    newFields: Object(change.value),
+    oldFields: Object(change.before),
   };
 
-  const did = words.list([eventText?.(parsed, words) ?? words.say("unknown")].flat());
+  const phrases = eventText?.(parsed, words) ?? words.say("unknown");
+  const did = words.list([phrases].flat());
   const sentence = did && words.say("sentence", { who: nameAuthor(change, words), did });
 
   // A rule's text already ends with punctuation, so remove the extra full stop.

@@ -24,6 +24,7 @@ export interface ChangeReader {
   settingValue(key: string, value: unknown): string;
 }
 
+/** The texts for a phrase's placeholders, such as `{ room: "Lab", to: "23 °C" }`. */
 type Figures = Readonly<Record<string, string | undefined>>;
 
 export type AuditEventName = keyof Catalogues["audit-events"];

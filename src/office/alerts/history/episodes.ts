@@ -67,7 +67,9 @@ export const openEpisodes = ofTables([episodeTable], (replica): ReadonlyMap<stri
   const open = new Map<string, Episode>();
   for (const row of winningRows(replica)) {
     const { id, startMs, endMs } = row.value;
-    const alert = endMs === undefined && readAlert(row.value);
+    if (endMs !== undefined) continue;
+
+    const alert = readAlert(row.value);
     if (!alert) continue;
 
     const episode = open.get(id) ?? { alert, startMs, rows: [] };
@@ -87,7 +89,10 @@ export const resolvedEpisodes = ofTables([episodeTable], (replica): readonly Res
   const counts = { critical: 0, warning: 0, info: 0 };
   return merged
     .sort((left, right) => right.endMs - left.endMs)
-    .filter(({ alert: { severity } }) => ++counts[severity] <= HISTORY_MAX[severity]);
+    .filter(({ alert: { severity } }) => {
+      counts[severity] += 1;
+      return counts[severity] <= HISTORY_MAX[severity];
+    });
 });
 
 /** Turns the ended rows of one alert, oldest first, into episodes that don't overlap. */
@@ -111,8 +116,9 @@ function mergeOverlaps(rows: readonly EpisodeRow[]): ResolvedEpisode[] {
 }
 
 /**
- * A Pi that loses its Wi-Fi believes that all other Pis have failed. If the rest of the office
- * recorded that Pi as offline at the time, the history only has their version.
+ * Whether a row comes from an isolated Pi that the rest of the office recorded as offline at the
+ * time. The history leaves such rows out, because a Pi that loses its Wi-Fi wrongly believes that
+ * all other Pis have failed.
  */
 function isRefuted({ value }: EpisodeRow, byAlert: ReadonlyMap<string, readonly EpisodeRow[]>) {
   if (value.isolatedPi === undefined) return false;
@@ -125,7 +131,7 @@ function isRefuted({ value }: EpisodeRow, byAlert: ReadonlyMap<string, readonly 
   );
 }
 
-/** Returns undefined if the record's type doesn't fit its subject. */
+/** Decodes an episode's alert. Returns undefined if the alert's type doesn't fit its subject. */
 const readAlert = oncePer((episode: EpisodeRecord): Problem | undefined => {
   const { id, subjectKind, subjectId, subjectName, room, severity } = episode;
   const fault = faultOfRecord(episode.fault, [subjectKind]);

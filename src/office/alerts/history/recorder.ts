@@ -1,9 +1,12 @@
 // Records when alerts start and end, so that all Pis show the same times and remember them.
+// Each period in which an alert fires is stored as an "episode", which is "open" until it ends.
 //
 // Every Pi finds the alerts for itself, but one record is enough. The online Pi with the lowest ID
 // writes it at once, and the others only step in if no record arrives. The Pi that opened an
 // episode also ends it, unless that Pi has gone offline. An alert that another alert has caused
 // gets no episode, and shares the start time of its cause.
+//
+// An alert that nothing else has caused is "independent", and has its own ID as its `cause`.
 
 import { cutToBytes, utf8 } from "#base/bytes/bytes";
 import { isOfType } from "#base/problems/fault";
@@ -25,17 +28,20 @@ import { type EpisodeRow, identify, openEpisodes, resolvedEpisodes } from "./epi
 /** How long the second Pi waits for a record, and how much longer each further Pi waits. */
 const STANDBY_MS = 10 * SECOND_MS;
 const TURN_MS = 250;
-/** An effect can outlive its cause by a few seconds, which isn't worth an episode. */
+/**
+ * An alert must be independent for this long to get an episode, because it can outlive its cause by
+ * a few seconds.
+ */
 const CONFIRM_MS = 5 * SECOND_MS;
-/** One of Watercooler's own checks can miss its alert for this long, as during a failover. */
+/** An alert must be gone for this long to end, because a check can miss it during a failover. */
 const GAP_MS = 20 * SECOND_MS;
-/** After a restart, those checks need this long to find their alerts again. */
+/** No episode ends this soon after a restart, while the checks are finding their alerts again. */
 const WARM_UP_MS = 2 * MINUTE_MS;
 /** A flood of warnings leaves this many of a Pi's rows free for critical alerts. */
 const CRITICAL_SLOTS = 50;
 
 /** An alert that this Pi has found. `startMs` is a Unix time, and the others are monotonic. */
-interface Sighting {
+interface SeenAlert {
   readonly alert: Problem;
   readonly startMs: Millis;
   /** Since when no other alert has explained this one. */
@@ -44,12 +50,12 @@ interface Sighting {
 }
 
 export class AlertRecorder {
-  private readonly sightings = new Map<string, Sighting>();
+  private readonly seenAlerts = new Map<string, SeenAlert>();
   /** Since when the alerts of open rows have been over, on the monotonic clock. */
   private readonly overSince = new WeakMap<EpisodeRecord, Millis>();
   private readonly startedMs: Millis;
   /** The episodes when this Pi last deleted the rows that are no longer needed. */
-  private pruned: unknown;
+  private episodesAtLastPrune: unknown;
 
   /** `isOver` says whether an alert that isn't listed has ended, rather than being hidden. */
   constructor(
@@ -60,12 +66,12 @@ export class AlertRecorder {
   }
 
   /**
-   * A leak can trip the fuses. Every Pi therefore saves all it knows as soon as a critical alert
-   * starts, so that the first Pi to return doesn't send an all-clear.
+   * Saves this Pi's data to disk whenever a critical alert starts. A leak can trip the fuses, and
+   * the first Pi to return must not send an all-clear.
    */
   start(): void {
     const { mesh, clock } = this.context;
-    let saved = { id: "", atMs: -Infinity };
+    let lastSave = { id: "", atMs: -Infinity };
 
     mesh.onEntries((entries) => {
       for (const entry of entries) {
@@ -73,9 +79,9 @@ export class AlertRecorder {
         if (episode?.severity !== "critical" || episode.endMs !== undefined) continue;
 
         // A loose contact must not wear out every SD card in the office.
-        if (episode.id === saved.id && clock.monotonicMs() - saved.atMs < MINUTE_MS) continue;
+        if (episode.id === lastSave.id && clock.monotonicMs() - lastSave.atMs < MINUTE_MS) continue;
 
-        saved = { id: episode.id, atMs: clock.monotonicMs() };
+        lastSave = { id: episode.id, atMs: clock.monotonicMs() };
         mesh.saveAll();
       }
     });
@@ -85,18 +91,18 @@ export class AlertRecorder {
   note(alerts: readonly Problem[]): void {
     const nowMs = this.context.clock.monotonicMs();
     for (const alert of alerts) {
-      const known = this.sightings.get(alert.id);
+      const known = this.seenAlerts.get(alert.id);
       const wasIndependent = known !== undefined && known.alert.cause === alert.id;
       const startMs = known?.startMs ?? this.wallMs();
       const independentSinceMs = wasIndependent ? known.independentSinceMs : nowMs;
-      this.sightings.set(alert.id, { alert, startMs, independentSinceMs, seenMs: nowMs });
+      this.seenAlerts.set(alert.id, { alert, startMs, independentSinceMs, seenMs: nowMs });
     }
   }
 
   /** Returns an alert's recorded start as a Unix time, or else when this Pi first saw it. */
   findStartMs({ id, cause }: Problem): Millis {
     const open = openEpisodes(this.context.replica);
-    return (open.get(id) ?? open.get(cause) ?? this.sightings.get(id))?.startMs ?? this.wallMs();
+    return (open.get(id) ?? open.get(cause) ?? this.seenAlerts.get(id))?.startMs ?? this.wallMs();
   }
 
   /** Returns the alerts whose start or end this Pi may have to record. */
@@ -105,15 +111,18 @@ export class AlertRecorder {
   }
 
   /**
-   * Opens and ends episodes. `listed` must have been noted, and must include all firing alerts of
-   * `listFollowed` that are in scope.
+   * Opens and ends episodes. With the scope "rules", only the alerts of rules can end.
+   *
+   * `listed` holds the firing alerts, which must already have been passed to `note`. An alert of
+   * `listFollowed` that is in scope but not listed is taken to have stopped firing.
    */
   record(listed: readonly Problem[], scope: "all" | "rules"): void {
     const nowMs = this.context.clock.monotonicMs();
     const severities = new Map(listed.map(({ id, severity }) => [id, severity]));
 
-    for (const [id, { alert, seenMs }] of this.sightings) {
-      if (!severities.has(id) && nowMs - seenMs >= timingOf(alert).gapMs) this.sightings.delete(id);
+    for (const [id, { alert, seenMs }] of this.seenAlerts) {
+      if (!severities.has(id) && nowMs - seenMs >= timingOf(alert).gapMs)
+        this.seenAlerts.delete(id);
     }
 
     for (const { alert, row } of this.listOwnOpenRows()) {
@@ -128,9 +137,9 @@ export class AlertRecorder {
     this.openIfDue(this.listUnrecorded().filter(({ alert }) => severities.has(alert.id)));
   }
 
-  private listUnrecorded(): readonly Sighting[] {
+  private listUnrecorded(): readonly SeenAlert[] {
     const open = openEpisodes(this.context.replica);
-    return [...this.sightings.values()].filter(
+    return [...this.seenAlerts.values()].filter(
       ({ alert: { id, cause } }) => cause === id && !open.has(id),
     );
   }
@@ -141,29 +150,29 @@ export class AlertRecorder {
     const episodes = [...openEpisodes(replica).values()];
     if (episodes.length === 0) return [];
 
-    const silent = silentNodes(replica, self, clock.monotonicMs());
-    const standsIn = silent.length > 0 && this.findTurn() === 0;
-    const owners = new Set(standsIn ? [self, ...silent] : [self]);
+    const offlinePis = silentNodes(replica, self, clock.monotonicMs());
+    const standsIn = offlinePis.length > 0 && this.countPisAhead() === 0;
+    const owners = new Set(standsIn ? [self, ...offlinePis] : [self]);
     return episodes.flatMap(({ alert, rows }) =>
       rows.filter(({ origin }) => owners.has(origin)).map((row) => ({ alert, row })),
     );
   }
 
   /** Returns the number of online Pis that have a lower ID than this one. */
-  private findTurn(): number {
+  private countPisAhead(): number {
     const { replica, self, clock } = this.context;
-    const silent = new Set(silentNodes(replica, self, clock.monotonicMs()));
-    return [...replica.origins()].filter(({ origin }) => origin < self && !silent.has(origin))
+    const offlinePis = new Set(silentNodes(replica, self, clock.monotonicMs()));
+    return [...replica.origins()].filter(({ origin }) => origin < self && !offlinePis.has(origin))
       .length;
   }
 
-  private openIfDue(sightings: readonly Sighting[]): void {
-    if (sightings.length === 0) return;
+  private openIfDue(seenAlerts: readonly SeenAlert[]): void {
+    if (seenAlerts.length === 0) return;
 
     const { replica, self, clock } = this.context;
-    const turn = this.findTurn();
-    const waitMs = turn === 0 ? 0 : STANDBY_MS + turn * TURN_MS;
-    const due = sightings.filter(
+    const pisAhead = this.countPisAhead();
+    const waitMs = pisAhead === 0 ? 0 : STANDBY_MS + pisAhead * TURN_MS;
+    const due = seenAlerts.filter(
       ({ alert, independentSinceMs }) =>
         clock.monotonicMs() - independentSinceMs >= timingOf(alert).confirmMs + waitMs &&
         utf8(alert.id).length <= ID_BYTES_MAX,
@@ -171,23 +180,23 @@ export class AlertRecorder {
     if (due.length === 0) return;
 
     const slots = findFreeSlots(replica, self);
-    for (const episode of due.map((sighting) => this.describe(sighting))) {
+    for (const episode of due.map((seen) => this.describe(seen))) {
       if (episode.severity === "critical" || slots.length > CRITICAL_SLOTS) {
         this.write(slots.shift(), episode);
       }
     }
   }
 
-  private describe({ alert, startMs }: Sighting): EpisodeRecord {
+  private describe({ alert, startMs }: SeenAlert): EpisodeRecord {
     const { replica, self, use } = this.context;
     const { id, severity, subject, room } = alert;
     const isFirstHand = isOfType(alert, "rule") || subject.id === self;
-    const isInDoubt = !isFirstHand && use(nodesFeature).isInSmallerPart();
+    const mayBeDueToIsolation = !isFirstHand && use(nodesFeature).isInSmallerPart();
 
     // If another Pi has ended an alert that is still firing here, the new episode follows that one.
     const ends = episodeTable
       .rows(replica)
-      .map(({ value }) => (value.id === id && value.endMs) || 0);
+      .map(({ value }) => (value.id === id ? (value.endMs ?? 0) : 0));
     const lastEndMs = Math.min(Math.max(0, ...ends), this.wallMs());
     return {
       id,
@@ -198,7 +207,7 @@ export class AlertRecorder {
       subjectName: cutToBytes(subject.name, NAME_BYTES_MAX),
       room: cutToBytes(room, NAME_BYTES_MAX),
       startMs: Math.max(startMs, lastEndMs),
-      isolatedPi: isInDoubt ? self : undefined,
+      isolatedPi: mayBeDueToIsolation ? self : undefined,
     };
   }
 
@@ -211,17 +220,20 @@ export class AlertRecorder {
     const { gapMs, warmUpMs } = timingOf(alert);
     if (nowMs - sinceMs < gapMs || nowMs - this.startedMs < warmUpMs) return;
 
+    // The episode ended when its alert disappeared, but it lasts at least 1 ms.
     const endMs = Math.max(value.startMs + 1, this.wallMs() - Math.round(nowMs - sinceMs));
-    this.write(origin === self ? key : findFreeSlots(replica, self)[0], { ...value, endMs });
+    // A Pi can only write its own rows, so it ends another Pi's episode with a copy in a free slot.
+    const slot = origin === self ? key : findFreeSlots(replica, self)[0];
+    this.write(slot, { ...value, endMs });
   }
 
   /** Deletes this Pi's rows that no longer appear in the history. */
   private prune(): void {
     const { replica, self } = this.context;
     const open = openEpisodes(replica);
-    if (open === this.pruned) return;
+    if (open === this.episodesAtLastPrune) return;
 
-    this.pruned = open;
+    this.episodesAtLastPrune = open;
     const own = episodeTable.rowsIn(replica.state(self));
     if (own.length === 0) return;
 

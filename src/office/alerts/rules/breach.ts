@@ -19,6 +19,7 @@ import type { ReadingView } from "../../rooms/views.ts";
 export interface AlertingRule extends Rule {
   readonly id: string;
   readonly kind: Kind;
+  /** The alert's message, such as "Open a window". */
   readonly say: string;
   readonly severity: Severity;
 }
@@ -46,6 +47,7 @@ export interface Circumstances {
   /** The present time on this Pi's monotonic clock. */
   readonly nowMs: Millis;
   readonly targets: RoomFacts["targets"];
+  /** How the readings of several sensors are combined into the room's value. */
   readonly roomRule: RoomRule;
   /** Whether the rule's hours and occupancy allow an alert. Undefined if that can't be checked. */
   meetsConditions(): boolean | undefined;
@@ -54,18 +56,21 @@ export interface Circumstances {
 }
 
 type WatchedSensor = Pick<ReadingView, "kind" | "sensorKey"> & {
+  /** Whether the sensor is set not to count for its room. */
   readonly isRuledOut?: boolean;
   readonly mountedOn?: "window" | "door";
 };
 
-const OPEN = { kind: "contact", below: 1, hysteresis: 0 } as const;
+/** A contact reads 0 while it is open, and 1 while it is closed. */
+const OPEN_CONTACT_LIMIT = { kind: "contact", below: 1, hysteresis: 0 } as const;
 /** A Pi that has just started gets this long to hear of a newer state than the one it saved. */
 const CATCH_UP_MS = MINUTE_MS;
 
 /** Picks the rules that raise alerts. An open door or window becomes a limit for contacts. */
 export function findAlertingRules(rules: readonly Rule[]): readonly AlertingRule[] {
   return rules.flatMap((written) => {
-    const rule = (written.window ?? written.door) ? { ...written, ...OPEN } : written;
+    const contactCondition = written.window ?? written.door;
+    const rule = contactCondition ? { ...written, ...OPEN_CONTACT_LIMIT } : written;
     const { id, kind, say, severity = "info" } = rule;
     if (id === undefined || kind === undefined || say === undefined) return [];
 
@@ -80,7 +85,9 @@ export function watches(rule: AlertingRule, sensor: WatchedSensor): boolean {
   if (rule.sensor) return rule.sensor === sensorKey || rule.sensor === deviceOfSensor(sensorKey);
   if (isRuledOut) return false;
 
-  return (rule.window ?? rule.door) === undefined || rule[mountedOn] !== undefined;
+  // A rule about windows ignores the contacts on doors, and the other way round.
+  const acceptsAnyMounting = (rule.window ?? rule.door) === undefined;
+  return acceptsAnyMounting || rule[mountedOn] !== undefined;
 }
 
 /**
@@ -119,7 +126,8 @@ export function evaluate(
   if (measured) return { ...measured, state: findState(rule, measured.sinceMs, circumstances) };
   if (before === undefined || !isUnknown(rule, readings, before, circumstances)) return undefined;
 
-  // A suggestion such as "Open a window" is only useful while it is known to be true.
+  // From here on, the sensor has stopped reporting during a breach. A suggestion such as "Open a
+  // window" is withdrawn, because it is only useful while it is known to be true.
   if (rule.severity === "info" || before.state === "suppressed") {
     if (before.state === "pending") return undefined;
     return { ...before, state: "suppressed", isStale: true };
@@ -129,6 +137,7 @@ export function evaluate(
   return { ...before, state: findState(rule, before.sinceMs, circumstances), isStale: true };
 }
 
+/** Returns the breach that the fresh readings show, or undefined if they show none. */
 function measureBreach(
   rule: AlertingRule,
   readings: readonly ReadingView[],
@@ -138,6 +147,7 @@ function measureBreach(
   const reading = roomReading(readings, roomRule);
   if (reading === undefined) return undefined;
 
+  // `updateStanding` applies the rule's limits and hysteresis. It has its own names for the states.
   const state = before?.state === "pending" ? "waiting" : "active";
   const earlier = before && ({ lastedMs: nowMs - before.sinceMs, state } as const);
   const standing = updateStanding(rule, { readings: [reading], targets }, earlier);
@@ -153,8 +163,9 @@ function measureBreach(
 }
 
 /**
- * A contact may only report changes, so a window that was opened at lunch has a stale reading by
- * closing time. For a warning or a critical alert, its last state still counts.
+ * Returns a breach based on a contact's stale reading, for a warning or a critical alert. A contact
+ * may only report changes, so a window that was opened at lunch has a stale reading by closing
+ * time.
  */
 function recallContact(
   rule: AlertingRule,
@@ -203,6 +214,7 @@ function findState(
   if (nowMs < sinceMs + rule.forMs) return "pending";
 
   // A missing motion sensor or an unset clock must not hide a warning.
-  const isMet = meetsConditions() ?? rule.severity !== "info";
+  const isWarningOrWorse = rule.severity !== "info";
+  const isMet = meetsConditions() ?? isWarningOrWorse;
   return isMet ? "firing" : "suppressed";
 }

@@ -45,8 +45,13 @@ export function watchesSensor({ replica }: FeatureContext, rule: AlertingRule, s
   return watches(rule, { kind, sensorKey, isRuledOut, mountedOn: mountingOf(device) });
 }
 
+/**
+ * Whether a rule's hours, its occupancy condition (`while`) and its cooling condition (`needs`) are
+ * met in a room. Returns undefined if that depends on a time or occupancy that is unknown.
+ */
 function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: string) {
   const thermostats = use(thermostatsFeature);
+  // `time` is false if the rule doesn't depend on the time, and undefined if the time is unknown.
   const time = needsTime(rule) && ruleTime(thermostats.weekOf(room), thermostats.nowMs());
   if (time && !isInTime(rule, time)) return false;
 
@@ -59,7 +64,10 @@ function meetsConditions({ use }: FeatureContext, rule: AlertingRule, room: stri
   return meetsOccupancy && lacksTime ? undefined : meetsOccupancy;
 }
 
-/** A sensor has no reading at all for a while after a power cut or a failover. */
+/**
+ * Whether a rule watches a sensor that has no reading at all, which happens for a while after a
+ * power cut or a failover.
+ */
 function isAwaited(context: FeatureContext, rule: AlertingRule, room: string, sensorKey: string) {
   const rooms = context.use(roomsFeature);
   const id = deviceOfSensor(sensorKey);

@@ -46,9 +46,11 @@ export function restoreBreach(
 
   return {
     state: "firing",
+    // The alert has already fired, so the breach has lasted long enough for any rule.
     sinceMs: -Infinity,
     value: Number(figures.value) || 0,
     sensorKey,
+    // An alert only has a sensor's name if there was exactly one sensor. 2 stands for several.
     sensorCount: figures.sensor_name === undefined ? 2 : 1,
     isStale: true,
   };

@@ -3,6 +3,9 @@
 // A room's value can only be beyond a limit if the value of one of its sensors is. So each arriving
 // reading is merely compared with the limits, and only the rooms that fail this comparison are
 // evaluated. In an office where all is well, there are no such rooms.
+//
+// A "breach" is a period in which a value is beyond a rule's limits (see `breach.ts`). An "episode"
+// is the record of its alert in the replicated history.
 
 import { groupBy } from "#base/group-by";
 import { isOfType } from "#base/problems/fault";
@@ -70,6 +73,7 @@ export class RuleWatch {
   private readonly outdated = new Set<string>();
   /** When the next pending breach will have lasted long enough, on the monotonic clock. */
   private dueMs: Millis = Infinity;
+  /** The timer for the next call of `onCrossing`. `atMs` is Infinity while none is set. */
   private wake: { readonly atMs: Millis; readonly cancel?: () => void } = { atMs: Infinity };
 
   /** `onCrossing` is called when a reading, or the passing of time, may have changed an alert. */
@@ -87,6 +91,7 @@ export class RuleWatch {
 
   stop(): void {
     this.wake.cancel?.();
+    // No time is earlier than this, so `wakeAt` won't set another timer.
     this.wake = { atMs: -Infinity };
   }
 
@@ -121,10 +126,11 @@ export class RuleWatch {
     const readings = this.context.use(roomsFeature).readingsIn(room);
     const own = readings.filter(({ sensorKey }) => sensorKey === figures.sensor);
     return this.rules.some(
-      (rule) => (rule.room ?? room) === room && groupByAlert(rule, own).has(String(figures.rule)),
+      (rule) => appliesInRoom(rule, room) && groupByAlert(rule, own).has(String(figures.rule)),
     );
   }
 
+  /** Compares the readings in an entry with the limits of all rules that apply to them. */
   private compare(entry: Entry): void {
     for (const reading of readingsIn(entry)) {
       const rules = this.rulesByKind.get(reading.kind);
@@ -133,11 +139,12 @@ export class RuleWatch {
       const device = officeDevices(this.context.replica).get(deviceOfSensor(reading.sensor));
       const room = roomOfReading(reading, device);
       for (const rule of rules) {
-        if ((rule.room ?? room) === room) this.compareWith(rule, room, reading);
+        if (appliesInRoom(rule, room)) this.compareWith(rule, room, reading);
       }
     }
   }
 
+  /** Marks a room for evaluation if a reading is beyond a rule's limit, or the room already was. */
   private compareWith(rule: AlertingRule, room: string, { value, sensor }: StoredReading): void {
     const { context } = this;
     const wasBeyond = this.watched.get(room)?.rules.has(rule) === true;
@@ -189,6 +196,7 @@ export class RuleWatch {
     this.basis = { rules, devices, targets, recorded };
   }
 
+  /** Evaluates all rules in the outdated rooms. */
   private update(): void {
     const { use, clock } = this.context;
     this.followChanges();
@@ -202,7 +210,7 @@ export class RuleWatch {
     for (const room of this.outdated) {
       const next: WatchedRoom = { rules: new Set(), breaches: new Map() };
       for (const rule of this.rules) {
-        if ((rule.room ?? room) === room) this.apply(rule, room, readings.get(room) ?? [], next);
+        if (appliesInRoom(rule, room)) this.apply(rule, room, readings.get(room) ?? [], next);
       }
 
       if (next.rules.size > 0) this.watched.set(room, next);
@@ -266,8 +274,14 @@ export class RuleWatch {
       if (breach === undefined) continue;
 
       const name = nameAlert(rule, breach.sensorKey);
-      if ((earlier.get(name)?.state ?? "pending") === "pending") earlier.set(name, breach);
+      const known = earlier.get(name);
+      if (known === undefined || known.state === "pending") earlier.set(name, breach);
     }
     return earlier;
   }
+}
+
+/** A rule that names no room applies in every room. */
+function appliesInRoom(rule: AlertingRule, room: string): boolean {
+  return (rule.room ?? room) === room;
 }

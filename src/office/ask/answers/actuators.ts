@@ -33,8 +33,9 @@ export const answerActuator: Answering<"actuator"> = (view, phrasing, asked) => 
     return answerReading(view, phrasing, { type: "reading", kind: "light", where, isRated: true });
   }
 
-  const isOn = ({ state }: ActuatorView) => Number(state === "on");
-  const shown = found.toSorted((left, right) => isOn(right) - isOn(left)).slice(0, LINES_MAX);
+  // List the actuators that are on first.
+  const rankOf = ({ state }: ActuatorView) => (state === "on" ? 0 : 1);
+  const shown = found.toSorted((left, right) => rankOf(left) - rankOf(right)).slice(0, LINES_MAX);
   return [
     ...shown.map((actuator) => stateLine(withCurrentValue(actuator, view.rooms), phrasing)),
     ...truncationNote(phrasing, found, LINES_MAX, "notAllDevices"),
@@ -55,11 +56,16 @@ export const answerSwitch: Answering<"switch"> = (view, phrasing, asked) => {
 
   // Prefer the thermostat, because it stops at the target. A request with a duration needs a manual
   // override instead.
-  const [thermostat, ...more] = view.thermostats.filter(
+  const [thermostat, ...otherThermostats] = view.thermostats.filter(
     ({ room, actuators }) =>
       isWithin(where, room) && found.some(({ actuator }) => actuators.includes(actuator)),
   );
-  if (thermostat && more.length === 0 && isThermostatJob(first.kind) && forMs === undefined) {
+  if (
+    thermostat &&
+    otherThermostats.length === 0 &&
+    isThermostatJob(first.kind) &&
+    forMs === undefined
+  ) {
     return proposeThermostatChange(view, phrasing, thermostat, { job: first.kind, state });
   }
 
@@ -97,9 +103,9 @@ function proposeThermostatChange(
   const slots = { slug: phrasing.roomInCommand(room), mode };
   const text = phrasing.text("modeHow", slots);
 
-  const wouldSave =
+  const wouldSaveEnergy =
     preset === "eco" || reason === "standby" || (reason === "off" && !view.comfortIn(room).applies);
-  if (state === "on" && wouldSave) {
+  if (state === "on" && wouldSaveEnergy) {
     return [
       { text, thermostat: { room, mode, preset: "comfort" } },
       { text: phrasing.text("presetToo", slots) },
@@ -108,10 +114,11 @@ function proposeThermostatChange(
 
   if (mode !== before) return [{ text, thermostat: { room, mode } }];
   if (state === "on") return [alreadyOnLine(phrasing, thermostat, job)];
-  return [{ text: phrasing.text(ALREADY[job].off, { room: phrasing.room(room) }) }];
+  return [{ text: phrasing.text(ALREADY_IN_MODE[job].off, { room: phrasing.room(room) }) }];
 }
 
-const ALREADY = {
+/** The sentences for a thermostat that is already in the requested mode. */
+const ALREADY_IN_MODE = {
   heating: { on: "alreadyHeating", off: "alreadyNotHeating", offer: "offerWarmer" },
   cooling: { on: "alreadyCooling", off: "alreadyNotCooling", offer: "offerCooler" },
 } as const;
@@ -124,14 +131,16 @@ function alreadyOnLine(
 ): AnswerLine {
   const { room, target, next, setpoint, override } = thermostat;
   const slots = { room: phrasing.room(room), value: phrasing.value("temperature", target) };
-  const text = phrasing.withNextChange(phrasing.text(ALREADY[job].on, slots), next);
+  const text = phrasing.withNextChange(phrasing.text(ALREADY_IN_MODE[job].on, slots), next);
 
   // A new target won't help while a window is open, or while the devices ignore the thermostat.
   const value = suggestTarget(thermostat, job, phrasing.isFahrenheit ? "F" : "C");
   const isAllowedForVisitors = isVisitorTarget("temperature", value);
   if (setpoint === null || override !== undefined || !isAllowedForVisitors) return { text };
 
-  const offer = phrasing.text(ALREADY[job].offer, { value: phrasing.value("temperature", value) });
+  const offer = phrasing.text(ALREADY_IN_MODE[job].offer, {
+    value: phrasing.value("temperature", value),
+  });
   return { text: `${text} ${offer}`, alternative: { room, kind: "temperature", value } };
 }
 

@@ -15,23 +15,27 @@ type RoomValue = Pick<ReadingView, "room" | "kind" | "value">;
 const DISCOMFORT_KINDS: readonly Kind[] = ["temperature", "co2", "sound"];
 
 /**
- * Whether a value is above, below or within ("fine") its room's comfort range, as `is` specifies.
- * If the question gave a `limit`, that replaces the range. For a contact, "above" means closed.
+ * Whether a value is above, below or within ("fine") its room's comfort range, as `condition`
+ * specifies. If the question gave a `limit`, that replaces the range. A contact reads 1 while it is
+ * closed, so "above" means closed and "below" means open.
  */
 export function matchesCondition(
   view: AskView,
   reading: RoomValue,
-  is: Side | "fine",
+  condition: Side | "fine",
   limit?: number,
 ) {
   const { room, kind } = reading;
   const value = Number(reading.value);
-  if (kind === "contact") return is === (value >= 0.5 ? "above" : "below");
-  if (limit !== undefined) return is === "above" ? value > limit : value < limit;
+  if (kind === "contact") return condition === (value >= 0.5 ? "above" : "below");
+  if (limit !== undefined) return condition === "above" ? value > limit : value < limit;
 
   const side = sideOf(view.comfortIn(room).limits, kind, value) ?? "fine";
+  if (side === condition) return true;
+
   // Nobody minds air that is too fresh, or a room that is too quiet.
-  return is === side || (is === "fine" && side === "below" && (kind === "co2" || kind === "sound"));
+  const isHarmlesslyLow = side === "below" && (kind === "co2" || kind === "sound");
+  return condition === "fine" && isHarmlesslyLow;
 }
 
 /** Whether an uncomfortable value is ignored because its room is unused outside working hours. */

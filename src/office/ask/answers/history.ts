@@ -12,7 +12,7 @@ import { noSensor, readingOf, sortByValue } from "./readings.ts";
 /** The default resolution. It is fine enough for "at 13:25", and still fast for a whole day. */
 const STEP_MS = 5 * MINUTE_MS;
 /** Periods longer than this are read in steps of one hour. */
-const STEPS_MS_MAX = 2 * DAY_MS;
+const FINE_PERIOD_MS_MAX = 2 * DAY_MS;
 /**
  * The most rooms whose history is read at once. Reading one day of one room was measured at 6 ms,
  * and takes up to ten times as long on a small Pi.
@@ -31,7 +31,7 @@ export async function readRoomHistories(
   kind: Kind,
   span: Pick<TimeSpan, "fromMs" | "toMs"> & { readonly stepMs?: Millis },
 ): Promise<readonly RoomPast[]> {
-  const { fromMs, toMs, stepMs = toMs - fromMs > STEPS_MS_MAX ? HOUR_MS : STEP_MS } = span;
+  const { fromMs, toMs, stepMs = toMs - fromMs > FINE_PERIOD_MS_MAX ? HOUR_MS : STEP_MS } = span;
   const query = { kind, fromMs: Math.floor(fromMs / stepMs) * stepMs, toMs, stepMs };
   // Read the rooms in parallel, because each may have to wait for readings from other Pis.
   return Promise.all(
@@ -51,7 +51,7 @@ export async function withExactHour(
   kind: Kind,
   { span, atMs }: { readonly span: TimeSpan; readonly atMs: Millis },
 ): Promise<RoomPast> {
-  if (span.toMs - span.fromMs <= STEPS_MS_MAX) return { room, points };
+  if (span.toMs - span.fromMs <= FINE_PERIOD_MS_MAX) return { room, points };
 
   const [exact] = await readRoomHistories(view, [room], kind, {
     fromMs: atMs,

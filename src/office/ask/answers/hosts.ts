@@ -33,6 +33,9 @@ export const answerDevice: Answering<"device"> = (view, phrasing, { mac }) => {
 /**
  * Looks up hosts and Pis by owner, room, name or address, or lists or counts them. It answers
  * questions such as "IP of Ana's phone", "IP of the lab Pi" and "who has 192.168.1.20?".
+ *
+ * `every` asks for a list of all Pis ("node") or all hosts ("device"), or for a "count" of hosts.
+ * `name` is empty if the question names no host.
  */
 export const answerDevices: Answering<"devices"> = (
   view,
@@ -63,29 +66,33 @@ export const answerDevices: Answering<"devices"> = (
   }
 
   if (name === "") {
-    const owned = view.devices.filter(isRegistered);
+    const registered = view.devices.filter(isRegistered);
     if (every === "count") {
-      const here = owned.filter(({ state }) => state === "here");
+      const here = registered.filter(({ state }) => state === "here");
       const text = phrasing.text("devicesOwned", { count: String(here.length) });
       return [
         { text },
-        unownedLine(view, phrasing),
-        ...unknownCount(view, phrasing),
+        unregisteredCountLine(view, phrasing),
+        ...uncheckedCountLines(view, phrasing),
         ...unreadableLines(view, phrasing),
       ];
     }
 
-    if (every === undefined || owned.length === 0) return [{ text: phrasing.text("deviceWhich") }];
-    const lines = owned.map((device) => deviceLine(view, phrasing, device));
+    if (every === undefined || registered.length === 0)
+      return [{ text: phrasing.text("deviceWhich") }];
+    const lines = registered.map((device) => deviceLine(view, phrasing, device));
     return [...firstLines(phrasing, lines), { text: phrasing.text("devicesWithoutPis") }];
   }
 
-  // Search by name, ignoring a plural "s". Assigned names rank before discovered names.
+  // Search by name, ignoring a plural "s" after at least three characters, as in "printers".
+  // Assigned names rank before discovered names (`found`).
   const singular = name.replace(/(?<=...)s$/, "");
   const matches = (text = "") => wordsOf(text).join(" ").includes(singular);
-  const given = view.devices.filter((host) => host.ips.includes(name) || matches(namesOf(host)));
+  const byAssignedName = view.devices.filter(
+    (host) => host.ips.includes(name) || matches(namesOf(host)),
+  );
   const named = [
-    ...new Set([...given, ...view.devices.filter(({ found }) => matches(found?.name))]),
+    ...new Set([...byAssignedName, ...view.devices.filter(({ found }) => matches(found?.name))]),
   ];
 
   if (named.length === 0)
@@ -177,17 +184,18 @@ function unreadableLines({ subnets }: AskView, phrasing: Phrasing): Lines {
 }
 
 /** Counts the unregistered hosts other than Pis, without listing the phones of visitors. */
-function unownedLine(view: AskView, phrasing: Phrasing): AnswerLine {
+function unregisteredCountLine(view: AskView, phrasing: Phrasing): AnswerLine {
   if (view.hidesDevices) return { text: phrasing.noData("devicesHidden") };
 
-  const unowned = view.devices.filter(
+  const unregistered = view.devices.filter(
     (device) => device.state === "here" && !isRegistered(device) && device.node === undefined,
   );
-  const text = phrasing.text("devicesUnowned", { count: String(unowned.length) });
+  const text = phrasing.text("devicesUnowned", { count: String(unregistered.length) });
   return { text, ageMs: 0, sources: [...new Set(view.devices.flatMap(({ seen_by }) => seen_by))] };
 }
 
-function unknownCount(view: AskView, phrasing: Phrasing): Lines {
+/** Counts the hosts for which no Pi can tell whether they are on the network. */
+function uncheckedCountLines(view: AskView, phrasing: Phrasing): Lines {
   const count = view.devices.filter(({ state }) => state === "unknown").length;
   return count === 0 ? [] : [{ text: phrasing.text("devicesUnchecked", { count: String(count) }) }];
 }

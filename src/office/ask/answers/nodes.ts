@@ -12,10 +12,10 @@ import { noSensor, readingOf, roomReadingLine, roomsOf } from "./readings.ts";
 export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, about }) => {
   if (about === "batteries") return batteryLines(view, phrasing, where);
 
-  const asked = roomsOf(view, where);
-  const hasReadings = view.rooms.some(({ room }) => asked.includes(room));
-  if (kind && hasReadings && !asked.some((room) => readingOf(view, room, kind))) {
-    return [noSensor(view, phrasing, where.scope === "rooms" ? asked : [], kind)];
+  const askedRooms = roomsOf(view, where);
+  const hasReadings = view.rooms.some(({ room }) => askedRooms.includes(room));
+  if (kind && hasReadings && !askedRooms.some((room) => readingOf(view, room, kind))) {
+    return [noSensor(view, phrasing, where.scope === "rooms" ? askedRooms : [], kind)];
   }
 
   const alerts = view.problems.filter(({ room }) => isWithin(where, room));
@@ -36,22 +36,25 @@ export const answerNodes: Answering<"nodes"> = (view, phrasing, { where, kind, a
   const online = nodes.filter(({ state }) => state === "online");
   if (online.length === 0) return [...troubles, ...suggestions];
 
+  // Say how many Pis and sensors work.
   const slots = { count: String(online.length), node: online[0]?.name ?? "" };
-  const several = online.length < nodes.length ? "nodesOthers" : "nodesOnline";
+  const sentenceForSeveral = online.length < nodes.length ? "nodesOthers" : "nodesOnline";
   const readings = view.rooms.flatMap((roomView) =>
     isWithin(where, roomView.room) ? roomView.readings : [],
   );
-  const working = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
-  const fine = [
-    phrasing.text(online.length === 1 ? "nodeFine" : several, slots),
-    ...(working.size === 0 ? [] : [phrasing.text("sensorsFine", { count: String(working.size) })]),
+  const workingSensors = new Set(readings.flatMap(({ stale, sensor }) => (stale ? [] : sensor)));
+  const goodNews = [
+    phrasing.text(online.length === 1 ? "nodeFine" : sentenceForSeveral, slots),
+    ...(workingSensors.size === 0
+      ? []
+      : [phrasing.text("sensorsFine", { count: String(workingSensors.size) })]),
   ];
 
-  const [only, ...others] = online;
-  const age = only !== undefined && others.length === 0 ? { ageMs: only.ageMs } : {};
+  const [firstOnline, ...others] = online;
+  const age = firstOnline !== undefined && others.length === 0 ? { ageMs: firstOnline.ageMs } : {};
   return [
     ...troubles,
-    { text: fine.join(" "), sources: online.map(({ id }) => id), ...age },
+    { text: goodNews.join(" "), sources: online.map(({ id }) => id), ...age },
     ...suggestions,
   ];
 };

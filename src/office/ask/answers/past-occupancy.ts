@@ -1,5 +1,8 @@
 // Answers questions about the past use of rooms, such as "was anyone in the lab yesterday?", from
 // the history of their motion sensors.
+//
+// In a yes-or-no question, `wanted` is the state that makes the answer yes: "taken" for "was anyone
+// there?", and "free" for "was it empty?".
 
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
 import { pastOccupancy } from "../../rooms/occupancy.ts";
@@ -31,7 +34,8 @@ export const answerVisits: Answering<"visits", Promise<Lines>> = async (view, ph
 
   const span = spanToSearch(view, asked.span);
   // The history contains no names, but for today we can use people's arrival times instead.
-  const isToday = span.fromMs >= localMs(view, 0, 0);
+  const midnightMs = localMs(view, 0, 0);
+  const isToday = span.fromMs >= midnightMs;
   if (isAboutNames && isToday && where.scope === "office") return answerArrivals(view, phrasing);
 
   const histories = await readUntilMotion(view, rooms, span);
@@ -65,7 +69,7 @@ export const answerVisits: Answering<"visits", Promise<Lines>> = async (view, ph
 function spanToSearch(view: AskView, span: TimeSpan) {
   if (!span.isMoment) return span;
 
-  // A room stays in use for one half-life after a motion.
+  // After a motion, a room counts as in use for the time in the setting `occupancy.half_life`.
   return { ...span, fromMs: span.fromMs - view.halfLifeMs, isMoment: false, stepMs: MINUTE_MS };
 }
 
@@ -162,6 +166,7 @@ function timeInStateMs(
   if (occupancy?.state === undefined) return undefined;
 
   if (occupancy.state === "taken") {
+    // Replay the motion history, to find the last point at which the room counted as empty.
     const peopleAt = pastOccupancy(view.halfLifeMs);
     const lastEmpty = points.map(({ atMs, max }) => peopleAt(atMs, max)).lastIndexOf("empty");
     const start = points[lastEmpty + 1];

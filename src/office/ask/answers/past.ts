@@ -1,5 +1,8 @@
 // Answers questions about past readings, such as "how warm was the lab yesterday?" and "since when
 // has it been noisy?".
+//
+// A question's `side` is "above" if it asks about high values, and "below" for low ones. Its `form`
+// says whether it asks for the range of the values or for their mean.
 
 import { DAY_MS, HOUR_MS, type Millis } from "#base/time/time";
 import type { ChartPoint } from "../../history/charts.ts";
@@ -192,7 +195,7 @@ function overallMeanLines(
 
   const mean = meanOf(known.flatMap(({ points }) => points.map((point) => point.mean)));
   const text = phrasing.text("pastMean", {
-    room: phrasing.text(view.isPart ? "theseRooms" : "office"),
+    room: phrasing.text(view.isFloorOrBuilding ? "theseRooms" : "office"),
     when: phrasing.during(span),
     kind: phrasing.measure(kind),
     value: phrasing.amount(kind, mean),
@@ -202,6 +205,7 @@ function overallMeanLines(
 
 /** Says whether a door or window was open during a period, and when it was last open. */
 function wasOpenLine(phrasing: Phrasing, { room, points }: RoomPast, span: TimeSpan): AnswerLine {
+  // A contact reads 1 while it is closed, so a lower minimum means that it was open.
   const open = points.findLast(({ min }) => min < 1);
   const slots = { room: phrasing.room(room), when: phrasing.during(span) };
   if (open === undefined) return { text: phrasing.text("wasClosed", slots) };
@@ -218,12 +222,15 @@ function wasWetLine(phrasing: Phrasing, { room, points }: RoomPast, span: TimeSp
 
 /** Finds the highest or lowest value in all the rooms. In a tie, the first one wins. */
 function findPeak(histories: readonly RoomPast[], side: Side): Peak | undefined {
-  const sign = side === "above" ? 1 : -1;
+  const isMoreExtreme = (value: number, other: number) =>
+    side === "above" ? value > other : value < other;
+
   let peak: Peak | undefined;
   for (const { room, points } of histories) {
     for (const { atMs, min, max } of points) {
       const value = side === "above" ? max : min;
-      if (peak === undefined || sign * (value - peak.value) > 0) peak = { side, room, atMs, value };
+      if (peak === undefined || isMoreExtreme(value, peak.value))
+        peak = { side, room, atMs, value };
     }
   }
   return peak;

@@ -9,8 +9,8 @@ import { explainMissingNames, peopleLine, unknownLines, whyUnknown } from "./pre
 
 /** Says whether people are in, where and since when. */
 export const answerWhere: Answering<"where"> = (view, phrasing, { people, isInRoom }) => {
-  const refused = explainMissingNames(view, phrasing);
-  if (refused !== undefined) return [refused];
+  const whyNoNames = explainMissingNames(view, phrasing);
+  if (whyNoNames !== undefined) return [whyNoNames];
 
   const askedNames = people.map((person) => wordsOf(person).join(" "));
   const found = view.people.filter((candidate) =>
@@ -72,8 +72,8 @@ export const answerIam: Answering<"iam"> = (_view, phrasing, { mac }) => {
 
 /** Answers "who is out?" and "is everyone in?" with the people who are away or unknown. */
 export const answerAway: Answering<"away"> = (view, phrasing, { isYesNo }) => {
-  const refused = explainMissingNames(view, phrasing);
-  if (refused !== undefined) return [refused];
+  const whyNoNames = explainMissingNames(view, phrasing);
+  if (whyNoNames !== undefined) return [whyNoNames];
 
   const away = view.people.filter(({ isIn }) => isIn === false);
   const unknown = unknownLines(view, phrasing);
@@ -104,13 +104,13 @@ function earliestFirst(left: AskedPerson, right: AskedPerson): number {
 
 /** Answers "who came in first?" and "who was here today?" with today's people and their times. */
 export function answerArrivals(view: AskView, phrasing: Phrasing): Lines {
-  const refused = explainMissingNames(view, phrasing);
-  if (refused !== undefined) return [refused];
+  const whyNoNames = explainMissingNames(view, phrasing);
+  if (whyNoNames !== undefined) return [whyNoNames];
 
-  const today = localMs(view, 0, 0);
+  const midnightMs = localMs(view, 0, 0);
   const inside = view.people.filter(({ isIn }) => isIn).sort(earliestFirst);
   const away = view.people.filter(({ isIn }) => isIn === false);
-  const gone = away.filter(({ sinceWallMs = 0 }) => sinceWallMs >= today);
+  const gone = away.filter(({ sinceWallMs = 0 }) => sinceWallMs >= midnightMs);
 
   const lines: AnswerLine[] = [];
   if (inside.length > 0) lines.push(lineWithTimes(phrasing, "arrivals", inside));

@@ -22,6 +22,7 @@ import { type Language, phrasesOf } from "../languages/language.ts";
 import type { AnswerDocument } from "../schemas.ts";
 import type { AskView } from "../view.ts";
 
+/** Removes the plural suffix from a key, so that `peopleIn_other` becomes `peopleIn`. */
 type WithoutPlural<Key> = Key extends `${infer Name}_${string}` ? Name : Key;
 export type SentenceName = WithoutPlural<keyof Catalogues["answers"]["sentences"]>;
 type TimeUnit = "second" | "minute" | "hour" | "day";
@@ -33,6 +34,8 @@ const SPANS: readonly (readonly [TimeUnit, Millis])[] = [
   ["minute", MINUTE_MS],
 ];
 const UNITS_MIN = 2;
+const DECIMALS_MAX = 3;
+/** Anything more recent than this is described as happening now. */
 const NOW_MS_MAX = 1_000;
 const WEEK_DAYS = 7;
 /** The most lines or items in a list, so that an answer is easy to read on a phone. */
@@ -152,7 +155,7 @@ export class Phrasing {
   /** Formats the ends of a range, such as "406" and "972 ppm". Only the second has the unit. */
   range(kind: Kind, low: number, high: number) {
     return {
-      low: this.formats.number(this.round(low, unitOf(kind)), 3),
+      low: this.formats.number(this.round(low, unitOf(kind)), DECIMALS_MAX),
       high: this.amount(kind, high),
     };
   }
@@ -249,6 +252,7 @@ export class Phrasing {
   during({ fromMs, toMs, isMoment }: TimeSpan): string {
     if (isMoment) return this.at(fromMs);
 
+    // Whole days. The period's end is exclusive, so its last day is that of `toMs - 1`.
     if (this.isMidnight(fromMs) && this.isMidnight(toMs)) {
       const isRecent = this.daysBetween(fromMs, this.nowMs) < WEEK_DAYS;
       const first = this.day(fromMs);
@@ -256,11 +260,14 @@ export class Phrasing {
       return first === last ? this.onDay(fromMs) : this.text("fromTo", { first, last });
     }
 
+    // From the start of a day until now: "today" or "since Monday".
     if (toMs === this.nowMs && this.isMidnight(fromMs)) {
       const when = this.day(fromMs);
       return this.daysBetween(fromMs, toMs) === 0 ? when : this.text("sinceTime", { when });
     }
 
+    // Any other period until now. Give its start if rounding its length to hours would lose
+    // minutes.
     if (toMs === this.nowMs) {
       const spanMs = toMs - fromMs;
       return spanMs > UNITS_MIN * HOUR_MS && spanMs % HOUR_MS > 0
@@ -306,7 +313,8 @@ export class Phrasing {
   /** Names a day with its preposition, if it needs one: "yesterday" or "on Monday". */
   private onDay(atMs: Millis): string {
     const day = this.day(atMs);
-    return [0, 1].includes(this.daysBetween(atMs, this.nowMs)) ? day : this.text("onDay", { day });
+    const isTodayOrYesterday = [0, 1].includes(this.daysBetween(atMs, this.nowMs));
+    return isTodayOrYesterday ? day : this.text("onDay", { day });
   }
 
   /** Names a day, such as "today", "Monday" or "18 Dec". */
@@ -334,7 +342,7 @@ export class Phrasing {
   }
 
   private withUnit(count: number, unit: Unit | TimeUnit): string {
-    const number = this.formats.number(count, 3);
+    const number = this.formats.number(count, DECIMALS_MAX);
     return unit === "1" || unit === "boolean" ? number : this.t(`units.${unit}`, { count, number });
   }
 }

@@ -1,5 +1,8 @@
 // Answers questions about who is in, which rooms are free and when they are booked. The answers
 // combine registered phones, motion sensors, door counters and calendars.
+//
+// In a yes-or-no question, `wanted` is the state that makes the answer yes: "taken" for "is anyone
+// in?", and "free" for "is the lab empty?".
 
 import { groupBy } from "#base/group-by";
 import type { Millis } from "#base/time/time";
@@ -78,7 +81,7 @@ function withoutBookings(view: AskView): AskView {
 function whoIsInOffice(view: AskView, phrasing: Phrasing, wanted: Occupied | undefined): Lines {
   // People whose room is unknown may be outside the part that the question is about.
   const mayBeElsewhere = (person: AskedPerson) =>
-    view.isPart && person.room === undefined && !person.isInNamedBuilding;
+    view.isFloorOrBuilding && person.room === undefined && !person.isInNamedBuilding;
   const inside = view.people.filter(({ isIn }) => isIn);
   const placed = inside.filter((person) => !mayBeElsewhere(person));
 
@@ -91,8 +94,8 @@ function whoIsInOffice(view: AskView, phrasing: Phrasing, wanted: Occupied | und
   }
 
   // Only explain why there are no names if the question asked for names.
-  const refused = wanted === undefined && explainMissingNames(view, phrasing);
-  const opening = refused ? [refused] : [];
+  const whyNoNames = wanted === undefined && explainMissingNames(view, phrasing);
+  const opening = whyNoNames ? [whyNoNames] : [];
   const doubts = [...unplaced, ...unknownLines(view, phrasing)];
   if (seen.length > 0) return [...opening, ...seen, ...doubts];
 
@@ -299,23 +302,25 @@ function occupancySentence(view: AskView, found: FullRoomView): SentenceName {
 function unknownOccupancy(view: AskView, phrasing: Phrasing, room: string): AnswerLine {
   const kind = readingOf(view, room, "motion") === undefined ? "count" : "motion";
   const line = roomReadingLine(view, phrasing, room, kind);
-  if (line.sources !== undefined && readingOf(view, room, kind)?.stale !== false) return line;
+  // The line only has sources if it is about a reading or an offline Pi.
+  const hasFreshReading = readingOf(view, room, kind)?.stale === false;
+  if (line.sources !== undefined && !hasFreshReading) return line;
   return { text: phrasing.noData("noMotionSensor", { room: phrasing.room(room) }) };
 }
 
 /** Suggests a free room. Unless the question asks for another quality, it picks the quietest. */
 export const answerFind: Answering<"find"> = (view, phrasing, asked) => {
-  const { where, isForSome } = asked;
+  const { where, mentionsGroupSize } = asked;
   const named = namedRoomLines(view, phrasing, asked);
-  const size = isForSome ? [{ text: phrasing.text("sizeUnknown") }] : [];
+  const sizeNote = mentionsGroupSize ? [{ text: phrasing.text("sizeUnknown") }] : [];
 
   // If a room that the question names is free, there is no need to suggest another.
   const free = freeRooms(view);
-  if (free.some(({ room }) => isNamed(where, room))) return [...named, ...size];
+  if (free.some(({ room }) => isNamed(where, room))) return [...named, ...sizeNote];
 
   const suggestion = suggestRoom(view, phrasing, free, asked.quality);
   if (suggestion === undefined) return [...named, { text: phrasing.text("noneFree") }];
-  return [...named, suggestion, ...size];
+  return [...named, suggestion, ...sizeNote];
 };
 
 function isNamed(where: Where, room: string): boolean {
@@ -430,11 +435,15 @@ export function bookingText(view: AskView, phrasing: Phrasing, room: string): st
   if (now === "unknown") return phrasing.text("bookingsUnknown");
 
   if (first === undefined || now === "not-booked") {
+    // Without a next booking, `fromMs` is NaN, which makes `startsToday` false.
     const fromMs = Date.parse(first?.from ?? "");
-    const isSoon = fromMs < endOfDay(view.zone, view.wallMs);
-    return phrasing.text(isSoon ? "bookedFrom" : "notBooked", { when: phrasing.clock(fromMs) });
+    const startsToday = fromMs < endOfDay(view.zone, view.wallMs);
+    return phrasing.text(startsToday ? "bookedFrom" : "notBooked", {
+      when: phrasing.clock(fromMs),
+    });
   }
 
+  // Extend the end through every booking that touches or overlaps it. ISO times compare as text.
   const end = bookings.reduce(
     (until, { from, to }) => (from <= until && to > until ? to : until),
     first.to,

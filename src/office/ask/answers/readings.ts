@@ -1,6 +1,13 @@
 // Answers questions about current readings, such as "how warm is the lab?" and "which room is the
 // quietest?". Other answers also use its helpers to look up readings, and to explain why a reading
 // is missing.
+//
+// Some terms in this file:
+// - A `condition` is what a yes-or-no question asks: whether a value is "above" the comfort range,
+//   "below" it or "fine".
+// - To "rate" a value is to describe it with a word such as "cold" or "comfortable".
+// - A "danger" is a warning or a critical alert that one of the office's rules has raised.
+// - A "contact" is a door or window sensor. Its value is true while it is closed.
 
 import { messageIn } from "#base/problems/rule-message";
 import { KINDS, type Kind, ROOM_KINDS } from "#base/readings/kind";
@@ -21,26 +28,28 @@ import {
   truncationNote,
 } from "./phrasing.ts";
 
-type YesOrNo = IntentOfType<"reading"> & { readonly is: Side | "fine" };
+type YesOrNo = IntentOfType<"reading"> & { readonly condition: Side | "fine" };
 
 /** Gives the value of one kind in the given rooms, or says where it is hot, noisy and so on. */
 export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
-  const { kind, where, is, isRated = false } = asked;
+  const { kind, where, condition, isRated = false } = asked;
   if (where.scope === "rooms") {
     return where.rooms.map((room) =>
       withAlerts(view, phrasing, room, answerInRoom(view, phrasing, room, asked)),
     );
   }
 
-  const isJudged = is !== undefined || isRated;
-  const dangers = findDangers(view).filter(({ figures }) => isJudged || figures.kind === kind);
+  const asksAboutComfort = condition !== undefined || isRated;
+  const dangers = findDangers(view).filter(
+    ({ figures }) => asksAboutComfort || figures.kind === kind,
+  );
   // An answer such as "No room is hot" would contradict the alert, so it gives the values instead.
   const isContradicted =
     dangers.some(({ figures }) => figures.kind === kind) &&
     freshReadings(view, kind).every((reading) => isReassuring(view, reading, asked));
   return [
     ...problemLines(view, phrasing, dangers),
-    ...answerInOffice(view, phrasing, isContradicted ? { ...asked, is: undefined } : asked),
+    ...answerInOffice(view, phrasing, isContradicted ? { ...asked, condition: undefined } : asked),
   ];
 };
 
@@ -48,39 +57,46 @@ export const answerReading: Answering<"reading"> = (view, phrasing, asked) => {
 function isReassuring(
   view: AskView,
   reading: RoomReadingView,
-  { is, limit }: IntentOfType<"reading">,
+  { condition, limit }: IntentOfType<"reading">,
 ) {
-  return is !== undefined && matchesCondition(view, reading, is, limit) === (is === "fine");
+  if (condition === undefined) return false;
+
+  const isYes = matchesCondition(view, reading, condition, limit);
+  return condition === "fine" ? isYes : !isYes;
 }
 
 /** Answers a question about one kind in all rooms. */
 function answerInOffice(view: AskView, phrasing: Phrasing, asked: IntentOfType<"reading">): Lines {
-  const { kind, is, isRated } = asked;
+  const { kind, condition, isRated } = asked;
   const fresh = freshReadings(view, kind);
   if (fresh.length === 0) return noReadings(view, phrasing, kind);
 
-  const hasAnswer = is !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
-  if (is !== undefined && hasAnswer) {
+  const canCheckCondition =
+    condition !== "fine" || kind === "contact" || KINDS[kind].comfort !== undefined;
+  if (condition !== undefined && canCheckCondition) {
+    const areAllClosed = fresh.every(({ value }) => value === true);
     // For part of the office, list the rooms. "All are closed" would sound like the whole office.
-    if (kind === "contact" && view.isPart && fresh.every(({ value }) => value === true)) {
+    if (kind === "contact" && view.isFloorOrBuilding && areAllClosed) {
       return [
         ...fresh.map((reading) => valueLine(phrasing, reading)),
-        ...silentContacts(view, phrasing),
+        ...staleContactLines(view, phrasing),
       ];
     }
 
-    const silent = kind === "contact" ? silentContacts(view, phrasing) : [];
-    // Don't say "all are closed", because a door with a silent sensor may be open.
-    if (silent.length > 0 && fresh.every(({ value }) => value === true)) return silent;
+    const staleContacts = kind === "contact" ? staleContactLines(view, phrasing) : [];
+    // Don't say "all are closed", because a door with a stale reading may be open.
+    if (staleContacts.length > 0 && areAllClosed) return staleContacts;
 
     const unrated = fresh.filter(
       (reading) => asked.limit === undefined && isUnrated(view, reading),
     );
     const others = fresh.filter((reading) => !unrated.includes(reading));
     return [
-      ...(others.length > 0 ? [answerAnywhere(view, phrasing, others, { ...asked, is })] : []),
+      ...(others.length > 0
+        ? [answerAnywhere(view, phrasing, others, { ...asked, condition })]
+        : []),
       ...(unrated.length > 0 ? [unratedLine(phrasing, unrated)] : []),
-      ...silent,
+      ...staleContacts,
     ];
   }
 
@@ -117,23 +133,22 @@ function answerInRoom(
   room: string,
   asked: IntentOfType<"reading">,
 ) {
-  const { kind, is, limit, isRated } = asked;
+  const { kind, condition, limit, isRated } = asked;
   const line = roomReadingLine(view, phrasing, room, kind);
   const reading = readingOf(view, room, kind);
   if (reading === undefined || reading.stale) return line;
-  if (is === undefined) return isRated ? ratedLine(view, phrasing, reading) : line;
+  if (condition === undefined) return isRated ? ratedLine(view, phrasing, reading) : line;
 
   // A plain yes or no would mislead here. For example, a lit room is bright, but not too bright.
-  const needsRating = (kind === "light" && is === "above") || isUnrated(view, reading);
+  const needsRating = (kind === "light" && condition === "above") || isUnrated(view, reading);
   if (needsRating && limit === undefined) return ratedLine(view, phrasing, reading);
 
   // A kind without a comfort range, such as a door contact, is neither fine nor bad.
-  if (is === "fine" && KINDS[kind].comfort === undefined) return line;
+  if (condition === "fine" && KINDS[kind].comfort === undefined) return line;
   if (isInDanger(view, room) && isReassuring(view, reading, asked)) return line;
-  return {
-    ...line,
-    text: `${phrasing.text(matchesCondition(view, reading, is, limit) ? "yes" : "no")} ${line.text}`,
-  };
+
+  const yesOrNo = matchesCondition(view, reading, condition, limit) ? "yes" : "no";
+  return { ...line, text: `${phrasing.text(yesOrNo)} ${line.text}` };
 }
 
 /** Appends the messages of the room's rule alerts, which its card on the dashboard shows too. */
@@ -144,9 +159,9 @@ function withAlerts(view: AskView, { language }: Phrasing, room: string, line: A
 }
 
 /** Lists the doors and windows whose sensors have stopped reporting, because they may be open. */
-function silentContacts(view: AskView, phrasing: Phrasing): Lines {
-  const silent = view.rooms.filter(({ room }) => readingOf(view, room, "contact")?.stale);
-  return silent
+function staleContactLines(view: AskView, phrasing: Phrasing): Lines {
+  const staleContacts = view.rooms.filter(({ room }) => readingOf(view, room, "contact")?.stale);
+  return staleContacts
     .slice(0, LINES_MAX)
     .map(({ room }) => roomReadingLine(view, phrasing, room, "contact"));
 }
@@ -180,22 +195,22 @@ function answerAnywhere(
   fresh: readonly RoomReadingView[],
   asked: YesOrNo,
 ): AnswerLine {
-  const { is, limit } = asked;
-  if (fresh[0]?.kind === "contact") return openContactsLine(phrasing, fresh, is);
+  const { condition, limit } = asked;
+  if (fresh[0]?.kind === "contact") return openContactsLine(phrasing, fresh, condition);
 
-  const found = fresh.filter((reading) => matchesCondition(view, reading, is, limit));
-  if (is === "fine") {
+  const found = fresh.filter((reading) => matchesCondition(view, reading, condition, limit));
+  if (condition === "fine") {
     const others = fresh.filter((reading) => !found.includes(reading));
     if (others.length === 0)
       return lineOf(phrasing.text("allFine", { kind: phrasing.measure(asked.kind) }), fresh);
     return lineOf(phrasing.text("notFine", { rooms: withValues(phrasing, others) }), others);
   }
 
-  const [closest] = sortByValue(fresh, is);
+  const [closest] = sortByValue(fresh, condition);
   if (closest === undefined) return { text: "" };
-  const quality = qualityText(phrasing, closest.kind, is, limit);
+  const quality = qualityText(phrasing, closest.kind, condition, limit);
   if (found.length > 0) {
-    const rooms = withValues(phrasing, sortByValue(found, is));
+    const rooms = withValues(phrasing, sortByValue(found, condition));
     return lineOf(phrasing.text("beyond", { quality, rooms, count: String(found.length) }), found);
   }
 
@@ -211,7 +226,7 @@ function answerAnywhere(
 function openContactsLine(
   phrasing: Phrasing,
   fresh: readonly RoomReadingView[],
-  is: Side | "fine",
+  condition: Side | "fine",
 ): AnswerLine {
   const open = fresh.filter(({ value }) => value === false);
   if (open.length === 0) return lineOf(phrasing.text("allClosed"), fresh);
@@ -221,7 +236,7 @@ function openContactsLine(
   const closed = fresh
     .filter((reading) => !open.includes(reading))
     .map(({ room }) => phrasing.room(room));
-  if (is === "below" || closed.length === 0) return lineOf(text, open);
+  if (condition === "below" || closed.length === 0) return lineOf(text, open);
   return lineOf(`${text} ${phrasing.text("closedDoors", { rooms: phrasing.list(closed) })}`, fresh);
 }
 
@@ -253,13 +268,13 @@ export const answerCompare: Answering<"compare"> = (
   }
 
   const [best] = sortByValue(fresh, side);
-  const isFirst =
+  const firstRoomWins =
     best?.room === rooms[0] &&
     fresh.every((reading) => reading === best || reading.value !== best?.value);
   const values = sortByValue(fresh, side).map(
     (reading) => roomReadingLine(view, phrasing, reading.room, kind).text,
   );
-  const yesOrNo = isFirst ? "yes" : "no";
+  const yesOrNo = firstRoomWins ? "yes" : "no";
   const start = isYesNo ? [phrasing.text(yesOrNo)] : [];
 
   const [first, second] = fresh.map(({ value }) => Number(value));
@@ -286,7 +301,7 @@ export const answerRoom: Answering<"room"> = (
     const fresh = (kinds ?? ROOM_KINDS).flatMap((kind) =>
       readings.filter((reading) => reading.kind === kind && !reading.stale),
     );
-    const [old] = readings;
+    const [anyReading] = readings;
     if (fresh.length > 0) {
       const value = phrasing.list(
         fresh.map((reading) => phrasing.value(reading.kind, reading.value)),
@@ -313,8 +328,8 @@ export const answerRoom: Answering<"room"> = (
     }
 
     const text = phrasing.noData("noReadings", { room: phrasing.room(room) });
-    const reason = old
-      ? roomReadingLine(view, phrasing, room, old.kind)
+    const reason = anyReading
+      ? roomReadingLine(view, phrasing, room, anyReading.kind)
       : offlineRoom(view, phrasing, room);
     return [withAlerts(view, phrasing, room, reason ?? { text })];
   });
@@ -441,7 +456,8 @@ export function noSensor(
   rooms: readonly string[],
   kind: Kind,
 ): AnswerLine {
-  const askedRooms = rooms.length === 0 && view.isPart ? view.rooms.map(({ room }) => room) : rooms;
+  const askedRooms =
+    rooms.length === 0 && view.isFloorOrBuilding ? view.rooms.map(({ room }) => room) : rooms;
   const room = phrasing.rooms(askedRooms);
   const why = kind === "contact" ? "noContact" : "notMeasured";
   const slots = { room, kind: phrasing.kind(kind) };

@@ -24,6 +24,11 @@ const WINDOW_SENTENCES = {
   closing: ["keepWindowOpen", "closeWindow"],
 } as const;
 
+/**
+ * Gives a recommendation. `about` is the topic: opening a window ("window"), closing one, the
+ * heating, or how the asker feels. `side` is "above" if the concern is a value that is too high, as
+ * in "I'm hot", and "below" if it is too low.
+ */
 export const answerRecommendation: Answering<"recommendation"> = (
   view,
   phrasing,
@@ -33,47 +38,58 @@ export const answerRecommendation: Answering<"recommendation"> = (
   const readings = freshReadings(view, kind).filter(({ room }) => askedRooms.includes(room));
 
   // A remark about a place, such as "the ground floor feels cold", is answered with its readings.
-  const isPlace = view.isPart === true && about === "feeling";
-  if (readings.length === 0 || about === "heating" || isPlace) {
-    return answerReading(view, phrasing, { type: "reading", kind, where, is: side });
+  const isRemarkAboutPlace = view.isFloorOrBuilding === true && about === "feeling";
+  if (readings.length === 0 || about === "heating" || isRemarkAboutPlace) {
+    return answerReading(view, phrasing, { type: "reading", kind, where, condition: side });
   }
+  if (about === "feeling") return [suggestBetterRoom(view, phrasing, kind, side)];
 
-  if (about !== "feeling") {
-    // "Can I close the window?" refers to the rooms in which a window is open.
-    const open = readings.filter(({ room }) => readingOf(view, room, "contact")?.value === false);
-    const relevant = about === "closing" && open.length > 0 ? open : readings;
-    const stuffy = relevant.filter((reading) => matchesCondition(view, reading, side));
-    const shown = stuffy.length > 0 ? stuffy : sortByValue(relevant, side).slice(0, 1);
+  // The question is about a window, so the readings are CO₂ levels. "Can I close the window?"
+  // refers to the rooms in which a window is open.
+  const withOpenWindow = readings.filter(({ room }) => isWindowOpen(view, room));
+  const relevant = about === "closing" && withOpenWindow.length > 0 ? withOpenWindow : readings;
 
-    const slots = { rooms: withValues(phrasing, shown) };
-    const [ifStuffy, ifFresh] = WINDOW_SENTENCES[about];
-    const text = phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots);
-    if (where.scope === "office") return [lineOf(text, shown)];
+  // Name the stuffy rooms or, if there are none, the room with the worst air.
+  const stuffy = relevant.filter((reading) => matchesCondition(view, reading, side));
+  const listed = stuffy.length > 0 ? stuffy : sortByValue(relevant, side).slice(0, 1);
+  const slots = { rooms: withValues(phrasing, listed) };
+  const [ifStuffy, ifFresh] = WINDOW_SENTENCES[about];
+  const text = phrasing.text(stuffy.length > 0 ? ifStuffy : ifFresh, slots);
+  if (where.scope === "office") return [lineOf(text, listed)];
 
-    // Also mention other discomfort, such as heat, and windows that are already open or closed.
-    const [only, ...others] = askedRooms;
-    const isFine = only !== undefined && others.length === 0 && stuffy.length === 0;
-    const already = askedRooms.filter(
-      (room) => readingOf(view, room, "contact")?.value === (about === "closing"),
-    );
-    return [
-      lineOf(isFine ? withDrawbacks(view, phrasing, only, text) : text, shown),
-      ...already.map((room) => roomReadingLine(view, phrasing, room, "contact")),
-    ];
-  }
-
-  return [suggestBetterRoom(view, phrasing, kind, side)];
+  // Also mention other discomfort, such as heat, and windows that are already open or closed.
+  const [firstRoom, ...otherRooms] = askedRooms;
+  const isOneFreshRoom = firstRoom !== undefined && otherRooms.length === 0 && stuffy.length === 0;
+  const roomsAlreadyAsWanted = askedRooms.filter((room) =>
+    about === "closing" ? isWindowClosed(view, room) : isWindowOpen(view, room),
+  );
+  return [
+    lineOf(isOneFreshRoom ? withDrawbacks(view, phrasing, firstRoom, text) : text, listed),
+    ...roomsAlreadyAsWanted.map((room) => roomReadingLine(view, phrasing, room, "contact")),
+  ];
 };
+
+/** A contact reads false while it is open. A room without a contact is neither open nor closed. */
+function isWindowOpen(view: AskView, room: string): boolean {
+  return readingOf(view, room, "contact")?.value === false;
+}
+
+function isWindowClosed(view: AskView, room: string): boolean {
+  return readingOf(view, room, "contact")?.value === true;
+}
 
 /** Suggests the best free room for someone who is too hot or too cold. */
 function suggestBetterRoom(view: AskView, phrasing: Phrasing, kind: Kind, side: Side): AnswerLine {
   const free = new Set(freeRooms(view).map(({ room }) => room));
-  const better = side === "above" ? "below" : "above";
-  const best = sortByValue(freshReadings(view, kind), better).find(({ room }) => free.has(room));
+  const oppositeSide = side === "above" ? "below" : "above";
+  const best = sortByValue(freshReadings(view, kind), oppositeSide).find(({ room }) =>
+    free.has(room),
+  );
   if (best === undefined) return { text: phrasing.text("noneFree") };
 
   const slots = {
-    quality: phrasing.quality(kind, better, "degrees") ?? "",
+    // The form "degrees" is the superlative, such as "coolest".
+    quality: phrasing.quality(kind, oppositeSide, "degrees") ?? "",
     room: phrasing.room(best.room),
     value: phrasing.value(kind, best.value),
   };

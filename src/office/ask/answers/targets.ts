@@ -13,13 +13,13 @@ import { missingActuatorLine } from "./actuators.ts";
 import type { Answering, AnswerLine, Phrasing } from "./phrasing.ts";
 import { readingOf, roomReadingLine, roomsOf } from "./readings.ts";
 
+type Target = AskView["targets"][number];
+
 /** Gives the targets of rooms, and how far the values are from them. */
 export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where }) => {
   const { targets } = view;
-  if (
-    where.scope === "office" &&
-    !targets.some((target) => (kind ?? target.kind) === target.kind)
-  ) {
+  const isOfAskedKind = (target: Target) => kind === undefined || target.kind === kind;
+  if (where.scope === "office" && !targets.some(isOfAskedKind)) {
     return [
       { text: phrasing.text("targetNoneInOffice", { kind: phrasing.kind(kind ?? "temperature") }) },
     ];
@@ -32,9 +32,7 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
   const others = { rooms: phrasing.list(roomsWithoutTarget.map((room) => phrasing.room(room))) };
 
   const lines = rooms.flatMap((room): AnswerLine[] => {
-    const found = targets.filter(
-      (target) => target.room === room && (kind === undefined || target.kind === kind),
-    );
+    const found = targets.filter((target) => target.room === room && isOfAskedKind(target));
     if (found.length === 0) {
       if (where.scope === "office") return [];
       const text = phrasing.text("targetNone", { room: phrasing.room(room) });
@@ -43,41 +41,42 @@ export const answerTarget: Answering<"target"> = (view, phrasing, { kind, where 
       return isMeasured ? [none, roomReadingLine(view, phrasing, room, kind)] : [none];
     }
 
-    return found.map((target) => {
-      const slots = {
-        room: phrasing.room(room),
-        value: phrasing.value(target.kind, target.value),
-        person:
-          target.anonymous || isIpAddress(target.who)
-            ? phrasing.text("visitor")
-            : translateAuthor(target.who, phrasing.language.name),
-      };
-      const note = thermostatNote(view, phrasing, room, target.kind);
-      const text = phrasing.text(target.comfort ? "targetComfort" : "target", slots) + note;
-      const setOn = view.nodes.filter(({ id }) => id === target.node);
-      const sources = setOn.map(({ id }) => id);
-      const warning = warnIfNotFollowed(view, phrasing, room, target.kind);
-      if (warning !== undefined) return { text: `${text} ${warning}`, sources };
-
-      const reading = readingOf(view, room, target.kind);
-      const isKnown = reading !== undefined && !reading.stale;
-      const value = isKnown ? phrasing.value(target.kind, reading.value) : "";
-      const side = Number(reading?.value) > Number(target.value) ? "targetAbove" : "targetBelow";
-      const name = value === slots.value ? "targetNow" : side;
-      const apart = phrasing.apart(
-        target.kind,
-        Math.abs(Number(reading?.value) - Number(target.value)),
-      );
-      return {
-        text: isKnown ? `${text} ${phrasing.text(name, { value, apart })}` : text,
-        sources,
-      };
-    });
+    return found.map((target) => targetLine(view, phrasing, target));
   });
 
   const isListed = where.scope === "office" && roomsWithoutTarget.length > 0;
   return isListed ? [...lines, { text: phrasing.text("withoutTarget", others) }] : lines;
 };
+
+/** Gives one target, who set it, and how far the room's current value is from it. */
+function targetLine(view: AskView, phrasing: Phrasing, target: Target): AnswerLine {
+  const { room } = target;
+  const slots = {
+    room: phrasing.room(room),
+    value: phrasing.value(target.kind, target.value),
+    person:
+      target.anonymous || isIpAddress(target.who)
+        ? phrasing.text("visitor")
+        : translateAuthor(target.who, phrasing.language.name),
+  };
+  const note = thermostatNote(view, phrasing, room, target.kind);
+  const text = phrasing.text(target.comfort ? "targetComfort" : "target", slots) + note;
+  const setOn = view.nodes.filter(({ id }) => id === target.node);
+  const sources = setOn.map(({ id }) => id);
+  const warning = warnIfNotFollowed(view, phrasing, room, target.kind);
+  if (warning !== undefined) return { text: `${text} ${warning}`, sources };
+
+  const reading = readingOf(view, room, target.kind);
+  if (reading === undefined || reading.stale) return { text, sources };
+
+  const value = phrasing.value(target.kind, reading.value);
+  const difference = Number(reading.value) - Number(target.value);
+  const apart = phrasing.apart(target.kind, Math.abs(difference));
+  const sentenceIfApart = difference > 0 ? "targetAbove" : "targetBelow";
+  // The target counts as reached if both values look the same after rounding.
+  const sentence = value === slots.value ? "targetNow" : sentenceIfApart;
+  return { text: `${text} ${phrasing.text(sentence, { value, apart })}`, sources };
+}
 
 /**
  * Says how to set the target. The question itself must not change anything: it is a GET request,
@@ -88,6 +87,8 @@ export const answerSetTarget: Answering<"set-target"> = (
   phrasing,
   { kind, where, value: requested, degrees, job },
 ) => {
+  // `job` is "heating" or "cooling" in a request such as "cool the lab to 23". Only the rooms whose
+  // thermostats can do that job are considered then.
   const capable = view.thermostats.filter(({ modes }) => job && modes.includes(MODE_FOR[job]));
   const rooms = roomsOf(view, where).filter(
     (key) => !job || capable.some(({ room }) => room === key),
@@ -98,17 +99,10 @@ export const answerSetTarget: Answering<"set-target"> = (
       ? [missingActuatorLine(phrasing, { actuator: { text: phrasing.actuator(job) }, where })]
       : [];
   }
-  if (rooms.length > 1)
-    return [
-      {
-        text: phrasing.text("setWhich", {
-          rooms: phrasing.list(
-            rooms.map((room) => phrasing.room(room)),
-            "or",
-          ),
-        }),
-      },
-    ];
+  if (rooms.length > 1) {
+    const names = rooms.map((key) => phrasing.room(key));
+    return [{ text: phrasing.text("setWhich", { rooms: phrasing.list(names, "or") }) }];
+  }
 
   // For an asker who uses Fahrenheit, "set the lab to 70" means °F, as 70 is too high for °C.
   const impliesFahrenheit =
@@ -130,6 +124,7 @@ export const answerSetTarget: Answering<"set-target"> = (
     slug: phrasing.roomInCommand(room),
     kind,
     value: written,
+    // The mode to suggest if the thermostat is off. The last mode uses all of the room's devices.
     mode: modes.at(-1) ?? "",
   };
   const line = { text: phrasing.text("setHow", slots), target: { room, kind, value } };

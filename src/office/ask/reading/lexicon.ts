@@ -41,6 +41,7 @@ export class Lexicon {
     const { vocabulary } = language;
     const { kinds, words, times, most } = vocabulary;
     for (const kind of ROOM_KINDS) this.add(phrasesOf(kinds[kind]), { tags: ["kind"], kind });
+    // Add the words for high values ("above") and for low values ("below").
     for (const side of ["above", "below"] as const) {
       for (const kind of ROOM_KINDS) {
         const { qualities, degrees, comparatives } = vocabulary;
@@ -104,6 +105,7 @@ export class Lexicon {
 
   /** Works like `expandWords`, but also corrects typos and counts them. */
   correctSpelling(typed: Words, names: Names): { readonly words: Words; readonly typos: number } {
+    // A word needs no correction if it is a form of a known word, a number, or part of a name.
     const isKnown = (word: string) =>
       [word, `${word}s`, word.replace(this.endings, "")].some((form) => this.words.has(form)) ||
       /^-?\d/.test(word) ||
@@ -113,14 +115,14 @@ export class Lexicon {
     if (unknown.length === 0 || unknown.length > UNKNOWN_MAX) return { words, typos: 0 };
 
     const known = [...names.words, ...this.words];
-    const meant = words.map((word) =>
+    const corrected = words.map((word) =>
       unknown.includes(word)
         ? (correctTypo(word, known) ?? correctTypo(word.replace(this.endings, ""), known) ?? word)
         : word,
     );
 
-    const typos = meant.filter((word, index) => word !== words[index]).length;
-    return { words: this.expandWords(meant, names), typos };
+    const typos = corrected.filter((word, index) => word !== words[index]).length;
+    return { words: this.expandWords(corrected, names), typos };
   }
 
   /**
@@ -171,17 +173,21 @@ export class Lexicon {
     // General words don't abbreviate a room's name. "Room" alone doesn't identify a room, and
     // "open" doesn't mean the open space.
     const isGeneral = this.terms.get(word)?.tags.some((tag) => GENERAL.includes(tag));
-    const short = order === "shortNamesFirst" && !isGeneral ? names.rooms.containing([word]) : [];
-    if (short.length > 0) return { text: word, tags: ["roomName"], rooms: short };
+    const abbreviatedRooms =
+      order === "shortNamesFirst" && !isGeneral ? names.rooms.containing([word]) : [];
+    if (abbreviatedRooms.length > 0)
+      return { text: word, tags: ["roomName"], rooms: abbreviatedRooms };
 
     for (let length = Math.min(this.wordsMax, words.length - index); length > 0; length--) {
       const text = words.slice(index, index + length).join(" ");
       const stem = text.replace(this.endings, "");
+      // Removing an ending can take an "e" with it: "arrived" has the stem "arriv".
       const term = [text, stem, `${stem}e`].flatMap((form) => this.terms.get(form) ?? [])[0];
       if (term !== undefined) return { ...term, text };
     }
 
     if (isNumber(word)) return { text: word, tags: ["number"], number: Number(word) };
+    // A time such as "9:30" gets the number 9.5.
     const [, hours, minutes] = /^(\d+):([0-5]\d)$/.exec(word) ?? [];
     if (hours) return { text: word, tags: ["clock"], number: Number(hours) + Number(minutes) / 60 };
     return { text: word, tags: ["unknown"] };
@@ -196,9 +202,9 @@ export class Lexicon {
     for (let index = 0; index < terms.length; ) {
       const room = this.findMisspeltRoom(terms, index, names);
       const term = terms[index] as Term;
-      resolved.push(
-        room ?? (isUnknown(term) ? names.findMisspeltPerson(term.text) : undefined) ?? term,
-      );
+      const mayBePerson = room === undefined && isUnknown(term);
+      const person = mayBePerson ? names.findMisspeltPerson(term.text) : undefined;
+      resolved.push(room ?? person ?? term);
       index += room === undefined ? 1 : room.length;
     }
     return resolved;

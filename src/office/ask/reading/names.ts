@@ -16,7 +16,9 @@ const SHORT_LENGTH_MIN = 3;
 /** Typos aren't corrected in shorter names, because "Ana" and "Ada" are different people. */
 const PERSON_TYPO_LENGTH_MIN = 4;
 
+/** The words of a name, and the meaning that they get in a question. */
 type Name = readonly [words: Words, term: Omit<Term, "text">];
+/** Maps a room's name to a comma-separated list of other words for it. */
 type Synonyms = Readonly<Record<string, string>>;
 type Replacements = readonly (readonly [other: string, name: string])[];
 
@@ -52,7 +54,7 @@ export class Names {
     const first = full.map(([words, person]) => [words.slice(0, 1), person] as const);
     this.people = [...full, ...first].filter(([words]) => words.length > 0);
     // Add the possessive forms, as in "Ana's phone". Apostrophes have already been removed.
-    const owners = this.people.map(
+    const possessives = this.people.map(
       ([name, person]) => [[...name.slice(0, -1), `${name.at(-1)}s`], person] as const,
     );
 
@@ -69,7 +71,7 @@ export class Names {
     // A floor whose name is only a number is recognised by the word "floor" next to it.
     const places = placesOf(view).filter((place) => /\p{L}/u.test(place));
     this.others = [
-      ...[...this.people, ...owners].map(
+      ...[...this.people, ...possessives].map(
         ([name, person]): Name => [name, { tags: ["person"], person }],
       ),
       ...actuators
@@ -177,8 +179,10 @@ export class Names {
     if (cached !== undefined) return cached;
 
     // Try removing a doubled letter first, because "labb" is too short for normal typo correction.
-    const single = this.rooms.named(words.map((word) => word.replace(/(\p{L})\1/u, "$1")));
-    const rooms = single.length > 0 ? single : this.rooms.match(words);
+    const withoutDoubledLetter = this.rooms.named(
+      words.map((word) => word.replace(/(\p{L})\1/u, "$1")),
+    );
+    const rooms = withoutDoubledLetter.length > 0 ? withoutDoubledLetter : this.rooms.match(words);
     this.similarRooms.set(text, rooms);
     return rooms;
   }

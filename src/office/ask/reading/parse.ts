@@ -2,7 +2,8 @@
 //
 // Text that matches a command template is a request for a change. Any other text is read once in
 // each language: the lexicon splits it into terms, the scope and the time are extracted, and the
-// rules interpret the remaining terms. The language that leaves the fewest doubts wins.
+// rules interpret the remaining terms. The language that leaves the fewest doubts wins,
+// where a doubt is an unknown, misspelt or shortened word.
 
 import { type Words, wordsOf } from "#base/text/words";
 import type { Intent } from "../intent.ts";
@@ -42,9 +43,10 @@ export class Parser {
     preferredLanguage: string | undefined,
   ) {
     this.names = new Names(view);
-    this.languages = LANGUAGES.toSorted(
-      (a, b) => Number(b.name === preferredLanguage) - Number(a.name === preferredLanguage),
-    );
+    this.languages = [
+      ...LANGUAGES.filter(({ name }) => name === preferredLanguage),
+      ...LANGUAGES.filter(({ name }) => name !== preferredLanguage),
+    ];
   }
 
   /** Parses any text, in the language that recognises most of its words. */
@@ -59,6 +61,8 @@ export class Parser {
     }
 
     const words = wordsOf(text);
+    // Choose the language with the fewest doubts. Half a point breaks a tie in favour of a language
+    // in which the question was understood.
     const costOf = ({ intent, doubts }: Parsed) => doubts + (intent.type === "unknown" ? 0.5 : 0);
     const parsed = this.languages
       .map((language) => this.read(words, language))
@@ -87,6 +91,7 @@ export class Parser {
       kind: kind && phrasesOf(language.vocabulary.kinds[kind])[0],
     };
 
+    // Ignore filler words, except at the end, where they may be the start of a longer word.
     const typed = terms.filter(
       (term, index) => !is(term, "filler", "here") || index === terms.length - 1,
     );
@@ -100,6 +105,8 @@ export class Parser {
       const parsed = this.read(words, language);
       if (parsed.intent.type === "unknown" || parsed.intent.type === "refusal") return [];
 
+      // A suggestion scores one point for each filled placeholder, two for each typed word that it
+      // contains, and one for each term that has the same role as a typed one.
       const sharedWords = typed.filter(({ text }) => ` ${words.join(" ")}`.includes(` ${text}`));
       const sharedTerms = parsed.terms.filter(
         (term) => is(term, ...tags) && (term.kind === undefined || term.kind === kind),

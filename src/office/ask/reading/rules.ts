@@ -1,5 +1,8 @@
 // The grammar of questions: one rule for each kind of question that Watercooler can answer.
 //
+// A question arrives as a list of terms, which are words or phrases. Each term has tags for its
+// roles, such as "roomName". `languages/english.ts` shows the words behind the tags.
+//
 // A rule lists the tags that a question must have, and the tags that it may have. The first rule
 // that accounts for every term decides the intent, so the order of the rules matters. If no rule
 // does, the question isn't understood. The comments in quotes are examples of matching questions.
@@ -33,6 +36,7 @@ const PLACE: readonly Tag[] = ["roomName", "room"];
 const PRESENCE: readonly Tag[] = ["anyone", "nobody", "everyone", "free", "taken", "gone"];
 const PRESENT = ["now", "today"] as const;
 const UNTIL_NOW = [...PRESENT, "past"] as const;
+const OPPOSITE_STATE = { free: "taken", taken: "free" } as const;
 
 const SMALL_TALK: readonly QuestionRule[] = [
   {
@@ -227,8 +231,12 @@ const PEOPLE: readonly QuestionRule[] = [
     needs: [["lockUp"]],
     takes: [...PRESENCE, ...PLACE, "should", "self", "who"],
     means: (sentence) => {
-      const isAsked = sentence.isYesNo && sentence.roomCount === 0 && sentence.has("should");
-      return { type: "who", where: whereOf([]), wanted: isAsked ? sentence.wanted : undefined };
+      const wantsYesOrNo = sentence.isYesNo && sentence.roomCount === 0 && sentence.has("should");
+      return {
+        type: "who",
+        where: whereOf([]),
+        wanted: wantsYesOrNo ? sentence.wanted : undefined,
+      };
     },
   },
   {
@@ -249,9 +257,7 @@ const PEOPLE: readonly QuestionRule[] = [
       ["who", "everyone"],
       ["gone", "absent", "not", "here", "arrived"],
     ],
-    applies: (sentence) =>
-      !(sentence.has("not") && sentence.has("gone", "absent")) &&
-      (sentence.has("absent", "not") || sentence.has("who") === sentence.has("gone")),
+    applies: asksWhoIsAway,
     means: (sentence) => ({ type: "away", isYesNo: sentence.isYesNo && !sentence.has("absent") }),
   },
   {
@@ -259,16 +265,9 @@ const PEOPLE: readonly QuestionRule[] = [
     needs: [[...PRESENCE, "who", "kind", "arrived"]],
     takes: [...PLACE, "when", "howLong", "first", "last", "howMany"],
     tenses: UNTIL_NOW,
-    applies: (sentence) =>
-      isAboutPeople(sentence) &&
-      // "How busy was the office" asks for an amount of use, which only the report has.
-      !(sentence.has("how", "howMany") && sentence.has("taken") && sentence.kind !== "count") &&
-      // Reject "is the lab free on Thursday", which asks about next Thursday, not the last one.
-      (sentence.time.tense === "past"
-        ? sentence.has("was", "did") || !sentence.has("be")
-        : sentence.has("when", "howLong", "first", "last", "arrived")),
+    applies: asksAboutPastVisits,
     means: (sentence) => {
-      const { time, whereAbout: where, wanted } = sentence;
+      const { time, whereOrWholeOffice: where, wanted } = sentence;
       const isUntilNow =
         sentence.has("howLong", "last", "when") && !sentence.has("first", "arrived", "who");
       return {
@@ -302,15 +301,15 @@ const PEOPLE: readonly QuestionRule[] = [
     needs: [["free", "taken", "anyone", "nobody"]],
     takes: [...PLACE, "howMany", "not"],
     applies: (sentence) =>
-      sentence.whereAbout.scope === "rooms"
+      sentence.whereOrWholeOffice.scope === "rooms"
         ? sentence.has("free", "taken")
         : sentence.has("room") ||
           (sentence.has("free", "taken") && !sentence.has("office", "here")),
     means: (sentence) => ({
       type: "occupancy",
       where: sentence.where,
-      // "Which rooms are not free"
-      wanted: (sentence.wanted === "free") === sentence.has("not") ? "taken" : "free",
+      // "Which rooms are not free" asks for the taken ones.
+      wanted: sentence.has("not") ? OPPOSITE_STATE[sentence.wanted] : sentence.wanted,
       isYesNo: sentence.isYesNo && sentence.roomCount === 1,
     }),
   },
@@ -321,7 +320,7 @@ const PEOPLE: readonly QuestionRule[] = [
     applies: ({ kind = "count" }) => kind === "count",
     means: (sentence) => ({
       type: "who",
-      where: sentence.whereAbout,
+      where: sentence.whereOrWholeOffice,
       isAboutNames: sentence.has("who", "howMany", "kind"),
       wanted:
         sentence.isYesNo && (sentence.has("gone") || !sentence.has("everyone"))
@@ -417,8 +416,8 @@ const VALUES: readonly QuestionRule[] = [
     applies: (sentence) => sentence.limit !== undefined && hasValue(sentence),
     means: (sentence) => {
       const { kind, side } = qualityOf(sentence);
-      const isOpen = sentence.roomCount > 0 && !sentence.isYesNo;
-      const asked = isOpen ? {} : { is: side, limit: sentence.limit?.value };
+      const wantsValues = sentence.roomCount > 0 && !sentence.isYesNo;
+      const asked = wantsValues ? {} : { condition: side, limit: sentence.limit?.value };
       return { type: "reading", kind, where: sentence.where, ...asked };
     },
   },
@@ -427,7 +426,8 @@ const VALUES: readonly QuestionRule[] = [
     needs: [["degree", "most"]],
     takes: ["room", "kind"],
     applies: (sentence) =>
-      !isBooleanKind(sentence.kind ?? "motion") &&
+      sentence.kind !== undefined &&
+      !isBooleanKind(sentence.kind) &&
       sentence.side !== undefined &&
       !comparesWithPast(sentence),
     means: (sentence) => ({ type: "extreme", ...qualityOf(sentence) }),
@@ -437,17 +437,18 @@ const VALUES: readonly QuestionRule[] = [
     needs: [["kind", "quality"]],
     takes: [...PLACE, "level", "works", "nodes", "howMany", "self"],
     means: (sentence) => {
-      const isListed = sentence.roomCount === 0 && !sentence.has("how");
+      const isAboutAnyRoom = sentence.roomCount === 0 && !sentence.has("how");
       // Don't answer yes or no to a statement ("it's freezing in reception"), or to "warm enough",
       // which doesn't mean "too warm".
-      const isOpen = sentence.has("self") || (sentence.has("works") && sentence.side !== undefined);
-      const isAsked = (sentence.isYesNo || isListed) && !isOpen;
+      const wantsValues =
+        sentence.has("self") || (sentence.has("works") && sentence.side !== undefined);
+      const wantsYesOrNo = (sentence.isYesNo || isAboutAnyRoom) && !wantsValues;
       const fine = sentence.has("works") ? "fine" : undefined;
       return {
         type: "reading",
         kind: qualityOf(sentence).kind,
         where: sentence.where,
-        is: isAsked ? (sentence.side ?? fine) : undefined,
+        condition: wantsYesOrNo ? (sentence.side ?? fine) : undefined,
         isRated: sentence.has("works", "self", "why"),
       };
     },
@@ -512,6 +513,27 @@ function isNoQuestion(sentence: Sentence): boolean {
   return !sentence.has("which", "where", "why", "how", "all", "office");
 }
 
+function asksWhoIsAway(sentence: Sentence): boolean {
+  // "Who is not in" does, but "who has not left" doesn't.
+  if (sentence.has("not")) return !sentence.has("gone", "absent");
+  if (sentence.has("absent")) return true;
+
+  // "Who has left" and "is everybody in" do, but "who is in" and "has everybody left" don't.
+  return sentence.has("who") ? sentence.has("gone") : !sentence.has("gone");
+}
+
+function asksAboutPastVisits(sentence: Sentence): boolean {
+  if (!isAboutPeople(sentence)) return false;
+
+  // "How busy was the office" asks for an amount of use, which only the report has.
+  const asksHowBusy = sentence.has("how", "howMany") && sentence.has("taken");
+  if (asksHowBusy && sentence.kind !== "count") return false;
+
+  // Reject "is the lab free on Thursday", which asks about next Thursday, not the last one.
+  if (sentence.time.tense === "past") return sentence.has("was", "did") || !sentence.has("be");
+  return sentence.has("when", "howLong", "first", "last", "arrived");
+}
+
 function isAboutPeople(sentence: Sentence): boolean {
   const { kind = "motion" } = sentence;
   return kind === "motion" || kind === "count";
@@ -558,8 +580,8 @@ function toFindIntent(sentence: Sentence): Extract<Intent, { type: "find" }> {
   // Nobody wants a noisy or stuffy room.
   const wanted = kind === "sound" || kind === "co2" ? "below" : side;
   const quality = kind && wanted && { kind, side: wanted };
-  const isForSome = sentence.all("number").some((term) => !is(term, "room", "filler"));
-  return { type: "find", quality, where, isForSome };
+  const mentionsGroupSize = sentence.all("number").some((term) => !is(term, "room", "filler"));
+  return { type: "find", quality, where, mentionsGroupSize };
 }
 
 function toDevicesIntent(sentence: Sentence): Extract<Intent, { type: "devices" }> {

@@ -47,7 +47,7 @@ export function restrictToScope(view: AskView, scope: Scope): AskView {
     view.rooms.some(
       (candidate) =>
         candidate.room === room &&
-        (scope.building ?? candidate.building) === candidate.building &&
+        (scope.building === undefined || scope.building === candidate.building) &&
         places.some((place) => place === candidate.floor || place === candidate.building),
     );
   const isInScope = ({ room }: { readonly room: string }) =>
@@ -74,7 +74,7 @@ export function restrictToScope(view: AskView, scope: Scope): AskView {
         isIn: isElsewhere(person) ? false : person.isIn,
         isInNamedBuilding: places?.includes(person.building ?? "") ?? false,
       })),
-    isPart: places !== undefined,
+    isFloorOrBuilding: places !== undefined,
   };
 }
 
@@ -99,6 +99,7 @@ function findExceptions(terms: readonly Term[]) {
 
 /** Finds a floor, a building or a floor of a building, and the `words` that name it. */
 function findPlace(terms: readonly Term[], view: AskView) {
+  // If the question names a building, look for one of that building's floors in the other terms.
   const named = terms.find(
     ({ place }) => place && view.rooms.some((room) => room.building === place),
   );
@@ -117,19 +118,24 @@ function findPlace(terms: readonly Term[], view: AskView) {
 /** Finds "floor 3", "the second floor", "upstairs", or the name of a floor or building. */
 function findFloor(terms: readonly Term[], view: AskView) {
   const floors = [...new Set(view.rooms.flatMap(({ floor }) => floor ?? []))];
-  const word = terms.find((term) => is(term, "floor"));
-  const index = terms.indexOf(word as Term);
-  const beside = word === undefined ? [] : [terms[index + 1], terms[index - 1]];
+  const floorWord = terms.find((term) => is(term, "floor"));
+  const index = terms.indexOf(floorWord as Term);
+  const besideFloorWord = floorWord === undefined ? [] : [terms[index + 1], terms[index - 1]];
 
   const named = terms.find((term) => is(term, "place"));
   if (named?.place !== undefined) {
-    return { places: [named.place], words: beside.includes(named) ? [named, word] : [named] };
+    return {
+      places: [named.place],
+      words: besideFloorWord.includes(named) ? [named, floorWord] : [named],
+    };
   }
 
-  const number = beside.find((term) => is(term, "number", "ordinal") && !is(term, "filler"));
+  const number = besideFloorWord.find(
+    (term) => is(term, "number", "ordinal") && !is(term, "filler"),
+  );
   if (number !== undefined) {
     const places = floors.filter((floor) => parseLevel(floor) === number.number);
-    return { places, words: [word, number] };
+    return { places, words: [floorWord, number] };
   }
 
   // We don't know where the asker is. So "upstairs" means every floor except the lowest, and
@@ -148,6 +154,7 @@ function findFloor(terms: readonly Term[], view: AskView) {
 /** Returns 2 for a floor named "2", "2nd floor" or "second", and NaN if the name has no level. */
 function parseLevel(floor: string): number {
   const text = ` ${wordsOf(floor).join(" ")} `;
+  // An ordinal's position in its list is its level, starting with 0 for the ground floor.
   const ordinals = LANGUAGES.map(({ vocabulary }) =>
     phrasesOf(vocabulary.ordinals).findIndex((ordinal) =>
       text.includes(` ${wordsOf(ordinal).join(" ")} `),

@@ -16,17 +16,23 @@ import type { TimeWord, WordTag } from "../languages/language.ts";
 /** The roles that a part of a question can have. */
 export type Tag =
   | WordTag
+  /** A kind of reading, such as "temperature". */
   | "kind"
+  /** An adjective, such as "warm". */
   | "quality"
   /** A superlative or a comparative, such as "warmest" or "warmer". */
   | "degree"
   /** A comparative, such as "warmer". */
   | "comparative"
+  /** A superlative for any kind, such as "highest". */
   | "most"
+  /** An adjective for any kind, such as "high". */
   | "level"
+  /** A word before a number, such as "above". */
   | "limit"
   | "actuator"
   | "time"
+  /** A time of day, such as "9:30". */
   | "clock"
   | "number"
   | "ordinal"
@@ -89,15 +95,16 @@ export class Sentence {
     terms: readonly Term[],
     readonly time: AskedTime,
   ) {
-    const word = terms.find(
+    // Find a phrase such as "above 25", and move its number from the terms into `limit`.
+    const limitWord = terms.find(
       (term, index) => is(term, "limit", "comparative") && numberAfter(terms, index) !== undefined,
     );
-    const number = word && numberAfter(terms, terms.indexOf(word));
+    const number = limitWord && numberAfter(terms, terms.indexOf(limitWord));
     this.terms = terms.filter((term) => term !== number);
 
     const written = number?.number ?? 0;
     const value = this.has("fahrenheit") ? toCelsius(written, "F") : written;
-    this.limit = word?.side && { value, side: word.side };
+    this.limit = limitWord?.side && { value, side: limitWord.side };
   }
 
   /** Whether any term has one of these tags. */
@@ -131,7 +138,7 @@ export class Sentence {
   }
 
   /** Like `where`, except that "office" means all rooms even if a room has that name. */
-  get whereAbout(): Where {
+  get whereOrWholeOffice(): Where {
     return this.all("roomName").some((term) => is(term, "office")) ? whereOf([]) : this.where;
   }
 
@@ -171,7 +178,8 @@ export class Sentence {
   /** Whether a yes means that the rooms are free, or that somebody is there. */
   get wanted(): Occupied {
     if (this.has("nobody")) return "free";
-    return this.has("anyone", "taken") || !this.has("free", "gone", "lockUp") ? "taken" : "free";
+    if (this.has("anyone", "taken")) return "taken";
+    return this.has("free", "gone", "lockUp") ? "free" : "taken";
   }
 }
 

@@ -3,7 +3,7 @@
 
 import { editDistance } from "#base/text/edit-distance";
 
-/** A word needs this many letters before any kind of typo in it is corrected. */
+/** In words shorter than this, only swapped and missing letters are corrected. */
 const TYPO_LENGTH_MIN = 5;
 const TWO_TYPOS_LENGTH_MIN = 8;
 const KEYBOARD_ROWS = ["qwertyuiop", "asdfghjkl", "zxcvbnm"] as const;
@@ -12,17 +12,22 @@ const KEYBOARD_ROWS = ["qwertyuiop", "asdfghjkl", "zxcvbnm"] as const;
  * Whether a single edit is a likely typo. Missing, extra and swapped letters always are, but a
  * wrong letter must be on a neighbouring key. So "small" isn't a typo for "smell".
  */
-function isLikelyTypo(word: string, text: string): boolean {
-  if (word.length !== text.length) return true;
+function isLikelyTypo(word: string, candidate: string): boolean {
+  if (word.length !== candidate.length) return true;
 
-  const index = [...word].findIndex((letter, index) => letter !== text[index]);
-  if (word[index + 1] !== text[index + 1]) return true;
+  // Find the first difference. If the next letter differs too, the two letters were swapped.
+  const index = [...word].findIndex((letter, index) => letter !== candidate[index]);
+  if (word[index + 1] !== candidate[index + 1]) return true;
 
-  const [[row, column], [otherRow, otherColumn]] = [word, text].map((spelling) => {
-    const row = KEYBOARD_ROWS.findIndex((keys) => keys.includes(spelling[index] ?? ""));
-    return [row, KEYBOARD_ROWS[row]?.indexOf(spelling[index] ?? "") ?? -1] as const;
-  }) as [readonly [number, number], readonly [number, number]];
-  return Math.abs(row - otherRow) <= 1 && Math.abs(column - otherColumn) <= 1;
+  const typed = findKey(word[index] ?? "");
+  const meant = findKey(candidate[index] ?? "");
+  return Math.abs(typed.row - meant.row) <= 1 && Math.abs(typed.column - meant.column) <= 1;
+}
+
+/** Returns a letter's position on the keyboard. Both numbers are -1 for any other character. */
+function findKey(letter: string): { row: number; column: number } {
+  const row = KEYBOARD_ROWS.findIndex((keys) => keys.includes(letter));
+  return { row, column: KEYBOARD_ROWS[row]?.indexOf(letter) ?? -1 };
 }
 
 /** Returns the known word that was probably meant, or undefined if none is close enough. */
@@ -32,19 +37,21 @@ export function correctTypo(word: string, known: Iterable<string>): string | und
 
   let fewestEdits = word.length >= TWO_TYPOS_LENGTH_MIN ? 2 : 1;
   let best: string | undefined;
-  for (const text of known) {
-    if (Math.abs(text.length - word.length) > fewestEdits || !beginsLike(word, text)) continue;
-    const isShort = Math.min(text.length, word.length) < TYPO_LENGTH_MIN;
-    if (isShort && !isSwapped(word, text) && !isMissingLetter(word, text)) continue;
+  for (const candidate of known) {
+    if (Math.abs(candidate.length - word.length) > fewestEdits || !beginsLike(word, candidate))
+      continue;
+    const isShort = Math.min(candidate.length, word.length) < TYPO_LENGTH_MIN;
+    if (isShort && !isSwapped(word, candidate) && !isMissingLetter(word, candidate)) continue;
 
-    const edits = editDistance(word, text);
+    const edits = editDistance(word, candidate);
     // In a tie, prefer the longer word, because people omit letters more often than they add them.
-    const isWorse = edits === fewestEdits && best !== undefined && best.length >= text.length;
+    const isWorse = edits === fewestEdits && best !== undefined && best.length >= candidate.length;
     if (edits > fewestEdits || isWorse) continue;
-    if (edits === 1 && word.length < TWO_TYPOS_LENGTH_MIN && !isLikelyTypo(word, text)) continue;
+    if (edits === 1 && word.length < TWO_TYPOS_LENGTH_MIN && !isLikelyTypo(word, candidate))
+      continue;
 
     fewestEdits = edits;
-    best = text;
+    best = candidate;
   }
   return best;
 }
@@ -53,20 +60,22 @@ export function correctTypo(word: string, known: Iterable<string>): string | und
  * Whether the first letter matches, or is swapped with the second. People rarely get the first
  * letter wrong, so "reach" isn't a typo for "each".
  */
-function beginsLike(word: string, text: string): boolean {
-  return word[0] === text[0] || (word[0] === text[1] && word[1] === text[0]);
+function beginsLike(word: string, candidate: string): boolean {
+  return word[0] === candidate[0] || (word[0] === candidate[1] && word[1] === candidate[0]);
 }
 
 /**
  * Whether a four-letter word seems to lack a letter. "Ligt" has so few vowels that it is unlikely
  * to be a different word.
  */
-function isMissingLetter(word: string, text: string): boolean {
+function isMissingLetter(word: string, candidate: string): boolean {
   const vowels = word.match(/[aeiou]/g) ?? [];
-  return vowels.length < 2 && word.length === TYPO_LENGTH_MIN - 1 && text.length > word.length;
+  return vowels.length < 2 && word.length === TYPO_LENGTH_MIN - 1 && candidate.length > word.length;
 }
 
 /** Whether two words have the same letters in any order, such as "tmep" and "temp". */
-function isSwapped(word: string, text: string): boolean {
-  return word.length === text.length && [...word].sort().join("") === [...text].sort().join("");
+function isSwapped(word: string, candidate: string): boolean {
+  return (
+    word.length === candidate.length && [...word].sort().join("") === [...candidate].sort().join("")
+  );
 }

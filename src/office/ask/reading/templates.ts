@@ -3,6 +3,10 @@
 // Writes are read much more strictly than questions. The whole sentence must match one of the
 // language's command templates, and all names must be exact. A single extra word or symbol prevents
 // the match. `CommandWords` in `language.ts` describes the syntax of the templates.
+//
+// Each template is compiled into a regular expression in which every word starts with a space. For
+// example, `set [the] {room}` becomes ` (?:set)(?: (?:the))?(?<room> (?:lab|kitchen))`. A
+// placeholder such as `{room}` is called a slot.
 
 import { oncePer } from "#base/once-per";
 import { wordsOf } from "#base/text/words";
@@ -20,9 +24,15 @@ import type { Names } from "./names.ts";
 const PLAIN = /^[\p{L}\p{M}\p{N}\s.,!?:'’&_°%-]*$/u;
 /** Matches a slot, a word or any other single character in a template. */
 const TEMPLATE_PART = /\{(\w+)\}|[\p{L}\p{N}'-]+|./gu;
-const OPEN_SLOT = /\{([a-z]+)\}/g;
+/** Matches `{room}` and `{actuator}`, which are still unfilled in a compiled template. */
+const UNFILLED_SLOT = /\{([a-z]+)\}/g;
 /** Translates the syntax of templates into that of regular expressions. */
-const SIGNS: Readonly<Record<string, string>> = { "[": "(?:", "]": ")?", "(": "(?:", " ": "" };
+const REGEX_SYNTAX: Readonly<Record<string, string>> = {
+  "[": "(?:",
+  "]": ")?",
+  "(": "(?:",
+  " ": "",
+};
 const NUMBER = " \\d+(?:\\.\\d+)?";
 const MAC = " (?:[0-9a-f]{2}:){5}[0-9a-f]{2}";
 
@@ -40,10 +50,11 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
   const words = lexicon.expandWords(wordsOf(withUnitWords), names);
   const text = words.map((word) => ` ${word}`).join("");
 
+  // Build the patterns for `{room}` and `{actuator}` from the names that occur in the sentence.
   const found = names.findExact(words).flatMap((part) => ("tags" in part ? part : []));
   const rooms = found.filter((term) => term.rooms && !term.tags.includes("nodes"));
   const actuators = found.filter(({ actuatorName }) => actuatorName !== undefined);
-  const named: Slots = {
+  const namePatterns: Slots = {
     room: anyOf(rooms.map((term) => term.text)),
     actuator: anyOf([
       ...actuators.map((term) => term.text),
@@ -53,7 +64,7 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
 
   const matchTemplates = (type: Write["type"]): Slots | undefined => {
     for (const source of patternsOf(lexicon.language).get(type) ?? []) {
-      const pattern = source.replace(OPEN_SLOT, (_, slot: string) => named[slot] ?? "");
+      const pattern = source.replace(UNFILLED_SLOT, (_, slot: string) => namePatterns[slot] ?? "");
       const groups = new RegExp(pattern).exec(text)?.groups;
       if (groups === undefined) continue;
       return Object.fromEntries(
@@ -65,12 +76,13 @@ export function readWrite(question: string, lexicon: Lexicon, names: Names): Wri
   const whereIn = ({ room }: Slots) =>
     whereOf(rooms.find((term) => term.text === room)?.rooms ?? []);
 
+  // Try each type of write: registering a phone ("I am MAC"), setting a target, and switching.
   const mac = matchTemplates("iam")?.mac;
   if (mac !== undefined) return { type: "iam", mac };
 
-  const set = matchTemplates("set-target");
-  const target = set && readTarget(set, lexicon.language);
-  if (set && target) return { type: "set-target", ...target, where: whereIn(set) };
+  const targetSlots = matchTemplates("set-target");
+  const target = targetSlots && readTarget(targetSlots, lexicon.language);
+  if (targetSlots && target) return { type: "set-target", ...target, where: whereIn(targetSlots) };
 
   const slots = matchTemplates("switch");
   const state = findGroup(states, slots?.state) ?? findGroup(verbs, slots?.verb);
@@ -130,7 +142,7 @@ const patternsOf = oncePer(({ commands }: Language) => {
 
   const translate = (part: string, slot?: string) => {
     if (slot !== undefined) return `(?<${slot}>${slots[slot] ?? part})`;
-    return /[\p{L}\p{N}]/u.test(part) ? anyOf([part]) : (SIGNS[part] ?? part);
+    return /[\p{L}\p{N}]/u.test(part) ? anyOf([part]) : (REGEX_SYNTAX[part] ?? part);
   };
   const patternOf = (template: string) =>
     `^${`${commands.before} ${template} ${commands.after}`.replace(TEMPLATE_PART, translate)}$`;

@@ -41,19 +41,22 @@ export function readTime(
   now: Moment,
 ): { readonly time: AskedTime; readonly rest: readonly Term[] } {
   const nowMs = now.wallMs;
-  const clock = terms.filter((_, index) => isHourAt(terms, index));
+  // Find the terms that make up the time: times of day, the 3 in "3 days", words such as
+  // "yesterday", and their prepositions.
+  const timesOfDay = terms.filter((_, index) => isHourAt(terms, index));
   const count = terms.find(
-    (term, index) => is(term, "number") && !clock.includes(term) && isUnit(terms[index + 1]),
+    (term, index) => is(term, "number") && !timesOfDay.includes(term) && isUnit(terms[index + 1]),
   );
-  const numbers = count === undefined ? clock : [...clock, count];
-  const named = terms.filter((term, index) => {
+  const numbers = count === undefined ? timesOfDay : [...timesOfDay, count];
+  const timeWords = terms.filter((term, index) => {
     const before = terms[index - 1] as Term;
     // "Am" and "min" have other meanings too, so they only count as times after a number.
     const needsNumber = term.time === "am" || term.time === "minute";
     return term.time !== undefined && (!needsNumber || numbers.includes(before));
   });
 
-  const isPartOfTime = (term: Term | undefined) => [...numbers, ...named].includes(term as Term);
+  const isPartOfTime = (term: Term | undefined) =>
+    [...numbers, ...timeWords].includes(term as Term);
   const prepositions = terms.filter(
     (term, index) =>
       (is(term, "since", "before", "ago", "from", "to", "at") && isPartOfTime(terms[index + 1])) ||
@@ -62,12 +65,12 @@ export function readTime(
   const has = (tag: "was" | "did") => terms.some((term) => is(term, tag));
 
   // After a time of day, as in "at 14 hours", the word "hours" isn't a duration.
-  const words = named.flatMap((term) =>
-    term.time === "hour" && clock.length > 0 ? [] : (term.time ?? []),
+  const words = timeWords.flatMap((term) =>
+    term.time === "hour" && timesOfDay.length > 0 ? [] : (term.time ?? []),
   );
   const written: WrittenTime = {
     words,
-    hours: resolveHours(clock, terms, words),
+    hours: resolveHours(timesOfDay, terms, words),
     count: count?.number ?? 1,
     isAgo: prepositions.some((term) => is(term, "ago")),
   };
@@ -83,6 +86,7 @@ export function readTime(
     span = resolveSpan({ ...written, words: [...words, "yesterday"] }, now);
   }
 
+  // The question has no usable time, so all of its terms stay in `rest`.
   if (span === undefined || (preposition === "before" && !span.isMoment)) {
     const tense = has("was") ? "past" : "now";
     return { time: { tense, span: today, isNamed: false, isBeforeToday: false }, rest: terms };
@@ -94,7 +98,7 @@ export function readTime(
     span = spanUpTo(nowMs, timeOnDay(now.zone, span.fromMs, 0), span.fromMs);
 
   const isOnly = (...allowed: readonly TimeWord[]) =>
-    clock.length === 0 &&
+    timesOfDay.length === 0 &&
     !written.isAgo &&
     !looksBack &&
     words.every((word) => allowed.includes(word));
@@ -155,11 +159,11 @@ function isHourAt(terms: readonly Term[], index: number): boolean {
  * can be above 24. Returns `[NaN]` for several times that don't form a range.
  */
 function resolveHours(
-  clock: readonly Term[],
+  timesOfDay: readonly Term[],
   terms: readonly Term[],
   words: readonly TimeWord[],
 ): readonly number[] {
-  const hours = clock.map((term) => {
+  const hours = timesOfDay.map((term) => {
     const written = term.number ?? NOON;
     const half = terms[terms.indexOf(term) + 1]?.time;
     if (half === "am" || half === "pm") return (written % NOON) + (half === "pm" ? NOON : 0);
@@ -177,7 +181,7 @@ function resolveHours(
   if (to > from) return [from, to];
 
   // The end must follow the start, so it is 12 or 24 hours later than written.
-  return [from, to + NOON * (to + NOON > from ? 1 : 2)];
+  return [from, to + 12 > from ? to + 12 : to + 24];
 }
 
 /** Returns the span that the words mean, even in the future, or undefined if it is ambiguous. */
@@ -197,27 +201,33 @@ function resolveSpan(written: WrittenTime, now: Moment): TimeSpan | undefined {
     hours.length > 0 || parts[0] === undefined ? hours : (DAY_PARTS[parts[0]] ?? []);
   if (from !== undefined) {
     if (word !== undefined && daysAgo === undefined) return undefined;
-    // Last night began yesterday, but "at 2 last night" is today.
-    const isNight = parts[0] === "night";
-    const day = isNight ? (daysAgo || 1) - Number(from < NOON) : (daysAgo ?? 0);
+    const day = parts[0] === "night" ? daysAgoAtNight(daysAgo, from) : (daysAgo ?? 0);
     const fromMs = localMs(now, day, from);
     if (to === undefined) return { fromMs, toMs: fromMs + MINUTE_MS, isMoment: true };
     return spanUpTo(nowMs, fromMs, localMs(now, day, to));
   }
 
-  const daysFrom = (first: number, length: number) =>
-    spanUpTo(nowMs, localMs(now, first, 0), localMs(now, first - length, 0));
+  const daysFrom = (startDaysAgo: number, length: number) =>
+    spanUpTo(nowMs, localMs(now, startDaysAgo, 0), localMs(now, startDaysAgo - length, 0));
   if (daysAgo !== undefined) return daysFrom(daysAgo, 1);
 
   const sinceMonday = localTime(now.zone, nowMs).weekday;
   if (word === "thisWeek") return daysFrom(sinceMonday, 7);
   if (word === "lastWeek") return daysFrom(sinceMonday + 7, 7);
-  if (word === "weekend") return daysFrom((sinceMonday + 2) % 7, 2);
+  const sinceSaturday = (sinceMonday + 2) % 7;
+  if (word === "weekend") return daysFrom(sinceSaturday, 2);
 
   const lengthMs = count * ((word && UNITS_MS[word]) ?? 0);
   if (lengthMs <= 0 || lengthMs > LENGTH_MS_MAX) return undefined;
   const fromMs = nowMs - lengthMs;
   return { fromMs, toMs: isAgo ? fromMs + MINUTE_MS : nowMs, isMoment: isAgo };
+}
+
+/** Returns how many days ago an hour of a night was. `namedDaysAgo` is the day of its evening. */
+function daysAgoAtNight(namedDaysAgo: number | undefined, hour: number): number {
+  // Last night began yesterday, but "at 2 last night" is today.
+  const eveningDaysAgo = namedDaysAgo || 1;
+  return hour < NOON ? eveningDaysAgo - 1 : eveningDaysAgo;
 }
 
 /** The longest span. The history is read in hours, so more would be too slow on a Pi. */
@@ -230,7 +240,9 @@ function daysBefore(
   { zone, wallMs }: Moment,
 ): number | undefined {
   const weekday = (WEEKDAYS as readonly unknown[]).indexOf(word);
+  // On a Monday, "Monday" means seven days ago.
   if (weekday >= 0) return (localDate(zone, wallMs).getUTCDay() - weekday + 7) % 7 || 7;
+  // `DAYS` starts with today, yesterday and the day before, so the index is the number of days.
   if (word !== undefined && DAYS.includes(word)) return DAYS.indexOf(word);
   if (!isAgo || (word !== "day" && word !== "week")) return undefined;
 

@@ -23,8 +23,17 @@ const RULES_MAX = 4;
 /** How much of the start of a feed is searched for the calendar's name. */
 const HEAD_BYTES = 4_096;
 /** Only these properties are parsed, so that mistakes in other properties do no harm. */
-const NAMES = "DTSTART DTEND DURATION RRULE RDATE EXDATE RECURRENCE-ID UID SEQUENCE STATUS TRANSP";
-const USED_LINES = new RegExp(`^(?:${NAMES.replaceAll(" ", "|")}|CLASS|SUMMARY)[:;].*`, "gim");
+const USED_PROPERTIES =
+  "DTSTART DTEND DURATION RRULE RDATE EXDATE RECURRENCE-ID UID SEQUENCE STATUS TRANSP";
+const USED_LINES = new RegExp(
+  `^(?:${USED_PROPERTIES.replaceAll(" ", "|")}|CLASS|SUMMARY)[:;].*`,
+  "gim",
+);
+/** A long line is "folded": it continues on the next line, after a space or a tab. */
+const LINE_FOLD = /\r?\n[ \t]/g;
+const ELLIPSIS_BYTES = 3;
+/** The territory code that selects the default IANA zone for a Windows zone. */
+const WORLD_TERRITORY = "001";
 
 /** A time as a local clock shows it. */
 interface LocalTime {
@@ -41,13 +50,14 @@ type ZoneFinder = (tzid: string) => LocalTime["zone"];
 type CalendarEvent = ReturnType<typeof parseEvent>;
 
 /** How many steps ical.js has taken for the current event or series, including its time zones. */
-let steps = 0;
+let stepCount = 0;
 
 // Patch the library's iterator to throw when a rule takes too many steps.
 for (const name of ["next", "check_contracting_rules"] as const) {
   const step: () => unknown = ICAL.RecurIterator.prototype[name];
   Reflect.set(ICAL.RecurIterator.prototype, name, function (this: { rule: ICAL.Recur }) {
-    if (++steps > STEPS_MAX || this.rule.interval > INTERVAL_MAX) throw new Error("endless rule");
+    if (++stepCount > STEPS_MAX || this.rule.interval > INTERVAL_MAX)
+      throw new Error("endless rule");
     return step.call(this);
   });
 }
@@ -58,13 +68,14 @@ for (const name of ["next", "check_contracting_rules"] as const) {
  */
 export function bookingsIn(bytes: string, query: BookingsQuery) {
   const zoneOf = createZoneFinder(bytes, query.zone);
+  // The name is in a line such as "X-WR-CALNAME:Meeting room".
   const calendarName = /^X-WR-CALNAME[^:\n]*:(.*)/im.exec(
-    bytes.slice(0, HEAD_BYTES).replace(/\r?\n[ \t]/g, ""),
+    bytes.slice(0, HEAD_BYTES).replace(LINE_FOLD, ""),
   )?.[1];
 
   let skipped = 0;
-  const attempt = <T>(step: () => T | T[]): T | T[] => {
-    steps = 0;
+  const tryOrSkip = <T>(step: () => T | T[]): T | T[] => {
+    stepCount = 0;
     try {
       return step();
     } catch {
@@ -74,10 +85,10 @@ export function bookingsIn(bytes: string, query: BookingsQuery) {
   };
 
   const events = Array.from(componentsIn(bytes, "VEVENT"), (text) =>
-    attempt(() => parseEvent(text, zoneOf, calendarName)),
+    tryOrSkip(() => parseEvent(text, zoneOf, calendarName)),
   ).flat();
   const series = [...groupBy(events, (event) => event.uid ?? event).values()];
-  const occurrences = series.flatMap((versions) => attempt(() => expandSeries(versions, query)));
+  const occurrences = series.flatMap((versions) => tryOrSkip(() => expandSeries(versions, query)));
 
   const unique = new Map(
     occurrences.map((booking) => [`${booking.fromMs} ${booking.toMs}`, booking]),
@@ -89,7 +100,7 @@ export function bookingsIn(bytes: string, query: BookingsQuery) {
 /** Yields the text of each component with this name, unfolded and decoded as UTF-8. */
 function* componentsIn(bytes: string, name: string): Generator<string> {
   for (const [text] of bytes.matchAll(new RegExp(`^BEGIN:${name}[^]*?^END:${name}`, "gim"))) {
-    const unfolded = Buffer.from(text.replace(/\r?\n[ \t]/g, ""), "latin1").toString();
+    const unfolded = Buffer.from(text.replace(LINE_FOLD, ""), "latin1").toString();
     // These characters end a line in a regular expression, but not in iCalendar.
     yield unfolded.replace(/[\u2028\u2029]/g, " ");
   }
@@ -104,7 +115,7 @@ function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
   const definitions = [...componentsIn(bytes, "VTIMEZONE")];
   const known = new Map([["", namedZone(officeZone)]]).set("UTC", namedZone("UTC"));
   const find: ZoneFinder = (tzid) => {
-    // Some programs put a prefix before the name.
+    // Some programs add a prefix, as in "/example.org/Europe/Lisbon", so try each ending of the ID.
     const names = tzid.split("/").map((_, index, parts) => parts.slice(index).join("/"));
     const name = names.find(isZone);
     if (name !== undefined) return namedZone(name);
@@ -115,15 +126,19 @@ function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
     if (zone !== undefined)
       return (localMs) => localMs - zone.utcOffset(timeAt(localMs)) * SECOND_MS;
 
-    const [ianaName] = findIana(tzid, "001");
+    const [ianaName] = findIana(tzid, WORLD_TERRITORY);
     if (ianaName !== undefined) return namedZone(ianaName);
     // Don't guess the zone. A guess could be hours off, and make a booked room look free.
     return () => {
       throw new Error("unknown time zone");
     };
   };
-  return (tzid) =>
-    known.get(tzid) ?? known.set(tzid, find(tzid)).get(tzid) ?? namedZone(officeZone);
+
+  return (tzid) => {
+    const zone = known.get(tzid) ?? find(tzid);
+    known.set(tzid, zone);
+    return zone;
+  };
 }
 
 /**
@@ -133,6 +148,7 @@ function createZoneFinder(bytes: string, officeZone: string): ZoneFinder {
 function namedZone(name: string): LocalTime["zone"] {
   const offsetAt = (atMs: Millis) => localDate(name, atMs).getTime() - atMs;
   return (localMs) => {
+    // Try the UTC offsets of the day before and the day after, and use the first one that fits.
     const offsets = [offsetAt(localMs - DAY_MS), offsetAt(localMs + DAY_MS)] as const;
     return (
       localMs - (offsets.find((offset) => offsetAt(localMs - offset) === offset) ?? offsets[0])
@@ -157,7 +173,7 @@ function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | und
   const withoutAlarms = text.replace(/^BEGIN:VALARM[\s\S]*?^END:VALARM/gim, "");
   const lines = (withoutAlarms.match(USED_LINES) ?? [])
     .join("\n")
-    // Many programs omit `VALUE=DATE` on dates, so add it.
+    // Many programs write a date as "DTSTART:20270104", so add the missing ";VALUE=DATE".
     .replace(/^(?:DTSTART|DTEND|EXDATE|RECUR)[^:\n]*(?=:\d{8}(?:,|$))/gim, "$&;VALUE=DATE");
   const event = ICAL.Component.fromString(`BEGIN:VEVENT\n${lines}\nEND:VEVENT`);
 
@@ -176,6 +192,7 @@ function parseEvent(text: string, zoneOf: ZoneFinder, calendarName: string | und
 
   const [start] = readTimes("dtstart");
   const [end] = readTimes("dtend");
+  // An event that changes one occurrence of a series names that occurrence's original start.
   const [replaces] = readTimes("recurrence-id");
   const rules = event
     .getAllProperties("rrule")
@@ -214,6 +231,7 @@ function hasRoomDeclined(text: string, calendarName: string | undefined): boolea
     .toString()
     .trim()
     .toLowerCase();
+  // A line looks like "ATTENDEE;CUTYPE=ROOM;PARTSTAT=DECLINED;CN=Lab:mailto:lab@example.org".
   const attendees = (text.match(/^ATTENDEE[:;].*/gim) ?? []).map((line) => {
     // Remove quoted values that contain separators, because they could look like parameters.
     const plain = line
@@ -246,26 +264,30 @@ function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery):
 
   // Ignore a change if a later revision has removed its occurrence.
   const changes = events
-    .flatMap((event) => (event.replaces ? { event, at: event.replaces } : []))
-    .filter(({ event, at }) =>
-      events.every((other) => other.sequence <= event.sequence || !isAmong(other.removed, at)),
+    .flatMap((event) => (event.replaces ? { event, originalStart: event.replaces } : []))
+    .filter(({ event, originalStart }) =>
+      events.every(
+        (other) => other.sequence <= event.sequence || !isAmong(other.removed, originalStart),
+      ),
     )
-    .sort((a, b) => a.at.localMs - b.at.localMs);
+    .sort((a, b) => a.originalStart.localMs - b.originalStart.localMs);
   // A change with `RANGE=THISANDFUTURE` also moves all later occurrences.
   const moves = changes.filter(({ event }) => event.changesLater);
 
   const occurrences = changes.map(({ event }) => ({ event, start: event.start }));
   for (const series of events.filter(({ replaces }) => replaces === undefined)) {
     // Search beyond the query's span, because long or moved occurrences can reach into it.
-    const reaches = moves.map(
-      ({ event, at }) => Math.abs(event.start.localMs - at.localMs) + event.lengthMs,
+    const reachesMs = moves.map(
+      ({ event, originalStart }) =>
+        Math.abs(event.start.localMs - originalStart.localMs) + event.lengthMs,
     );
-    const marginMs = DAY_MS + Math.max(series.lengthMs, ...reaches);
-    const excluded = [...series.removed, ...changes.map(({ at }) => at)];
+    const marginMs = DAY_MS + Math.max(series.lengthMs, ...reachesMs);
+    const excluded = [...series.removed, ...changes.map(({ originalStart }) => originalStart)];
     for (const start of listStarts(series, query.fromMs - marginMs, query.toMs + marginMs)) {
       if (isAmong(excluded, start)) continue;
-      const move = moves.findLast(({ at }) => utcOf(at) < utcOf(start));
-      const localMs = start.localMs + (move ? durationBetween(move.at, move.event.start) : 0);
+      const move = moves.findLast(({ originalStart }) => utcOf(originalStart) < utcOf(start));
+      const localMs =
+        start.localMs + (move ? durationBetween(move.originalStart, move.event.start) : 0);
       occurrences.push({ event: move?.event ?? series, start: { ...start, localMs } });
     }
   }
@@ -277,7 +299,8 @@ function expandSeries(versions: readonly CalendarEvent[], query: BookingsQuery):
     const fromMs = Math.max(0, utcOf(start));
     const endMs = start.zone(start.localMs + (start.lengthMs ?? event.lengthMs));
     const toMs = Math.min(WALL_MS_MAX, endMs);
-    if (!event.isBusy || !(toMs > Math.max(fromMs, query.fromMs) && fromMs < query.toMs)) return [];
+    const overlapsQuery = toMs > Math.max(fromMs, query.fromMs) && fromMs < query.toMs;
+    if (!event.isBusy || !overlapsQuery) return [];
     return { fromMs, toMs, title: hasTitle && event.title ? shortenTitle(event.title) : undefined };
   });
 }
@@ -308,16 +331,19 @@ function listStarts({ start, rules, added }: CalendarEvent, fromMs: Millis, toMs
     Object.assign(rule, { until: null, count: null });
     const iterator = rule.iterator(timeAt(start.localMs));
     const matches = iterator.check_contracting_rules.bind(iterator);
-    let found = 0;
+    let occurrenceCount = 0;
     // Stop at the end of the span. Otherwise, ical.js would search forever for a day that doesn't
     // exist, such as 30 February.
     iterator.check_contracting_rules = () => localMsOf(iterator.last) > toMs || matches();
 
     for (let next = iterator.next(); next && localMsOf(next) <= toMs; next = iterator.next()) {
       const occurrence = { ...start, localMs: localMsOf(next) };
-      if (found++ === count) break;
+      if (occurrenceCount === count) break;
+      occurrenceCount += 1;
       if (occurrence.localMs < fromMs) continue;
-      if ((until?.zone?.tzid === "UTC" ? utcOf(occurrence) : occurrence.localMs) > untilMs) break;
+
+      const startMs = until?.zone?.tzid === "UTC" ? utcOf(occurrence) : occurrence.localMs;
+      if (startMs > untilMs) break;
       starts.push(occurrence);
     }
   }
@@ -329,6 +355,9 @@ function shortenTitle(title: string): string {
   const line = visibleText(title.replace(/\s+/g, " ").trim());
   if (Buffer.byteLength(line) <= TITLE_BYTES_MAX) return line;
 
-  const { read } = new TextEncoder().encodeInto(line, new Uint8Array(TITLE_BYTES_MAX - 3));
+  const { read } = new TextEncoder().encodeInto(
+    line,
+    new Uint8Array(TITLE_BYTES_MAX - ELLIPSIS_BYTES),
+  );
   return `${line.slice(0, read)}…`;
 }

@@ -32,7 +32,7 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
     ...loginHeader(url),
     ...(etag && { "If-None-Match": etag }),
   };
-  const dispatcher = url.protocol === "https:" ? secure : plain;
+  const dispatcher = url.protocol === "https:" ? httpsDispatcher : httpDispatcher;
   const {
     statusCode: status,
     headers: responseHeaders,
@@ -62,6 +62,7 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
     }
   }
 
+  // Ignore a UTF-8 byte order mark at the start of the file.
   if (!/^BEGIN:VCALENDAR/im.test(bytes.replace(/^\xef\xbb\xbf/, ""))) {
     return err({ code: "calendar-not-ical" });
   }
@@ -69,7 +70,9 @@ async function read(url: URL, redirects = 0): Promise<ReaderAnswer> {
 
   const { bookings, skipped } = bookingsIn(bytes, request);
   const count = bookings.length;
-  const untilMs = bookings.splice(BOOKINGS_MAX)[0]?.fromMs ?? request.toMs;
+  // Cut off the bookings that don't fit. The list is then only complete until the first of those.
+  const [firstOmitted] = bookings.splice(BOOKINGS_MAX);
+  const untilMs = firstOmitted?.fromMs ?? request.toMs;
   return ok({ bookings, untilMs, count, skipped, etag: [responseHeaders.etag].flat()[0] });
 }
 
@@ -79,14 +82,16 @@ function pinnedConnector(): buildConnector.connector {
   let ip: string | undefined;
   return (options, done) =>
     connect({ ...options, hostname: ip ?? options.hostname }, (...result) => {
-      ip ??= result[1]?.remoteAddress;
+      const [, socket] = result;
+      ip ??= socket?.remoteAddress;
       done(...result);
     });
 }
 
+// The process starts here. `read` uses these constants, because there is only ever one request.
 const signal = AbortSignal.timeout(DOWNLOAD_MS_MAX);
-const secure = createDispatcher({ signal });
-const plain = new Agent({ connect: pinnedConnector() });
+const httpsDispatcher = createDispatcher({ signal });
+const httpDispatcher = new Agent({ connect: pinnedConnector() });
 const request = (await json(process.stdin)) as FeedRequest;
 const { etag } = request;
 const address = request.address.replace(/^webcals?:/i, "https:");

@@ -18,6 +18,7 @@ export function conflictTitle(
   const names = new SettingNames(formats, degrees);
   const word = (choice: string) => settingWord(choice, formats);
 
+  // A key looks like `device/heater-x7k2`, `setting/presence.away_after` or `thermostat/lab/mode`.
   const [table = "", , part = ""] = conflict.key.split("/");
   const setting = settingOf(conflict);
   if (table === "setting") return names.fullTitle(setting);
@@ -25,8 +26,10 @@ export function conflictTitle(
     return `${conflict.name}: ${names.title(conflict.field)}`;
   }
 
+  // A thermostat has one row for each field, so its field is in the key. A nested field such as
+  // `offsets.temperature` is split into the field and its subfields.
   const path = [table === "thermostat" ? part : "", ...conflict.field.split(".")];
-  const [field, ...inner] = path.filter(Boolean);
+  const [field, ...subfields] = path.filter(Boolean);
   if (field === undefined) {
     return [conflict.name, optionalText(t, "items", table)].filter(Boolean).join(": ");
   }
@@ -35,7 +38,7 @@ export function conflictTitle(
     optionalText(t, "fields", field) ??
     optionalText(tAddDevice, `fields.${field}`, "title") ??
     names.title(setting);
-  return `${conflict.name}: ${[label, ...inner.map(word)].join(", ")}`;
+  return `${conflict.name}: ${[label, ...subfields.map(word)].join(", ")}`;
 }
 
 /** Returns the setting whose label and unit fit the conflict's values, such as `thermostat.eco`. */
@@ -43,6 +46,8 @@ export function settingOf({ key, field }: ConflictDocument): string {
   const [table, id, part] = key.split("/");
   if (table === "target" && part === "temperature") return "thermostat.comfort";
 
+  // A setting's key contains its name. For other tables, leave out the ID of the room or device, so
+  // that `thermostat/lab/comfort` becomes `thermostat.comfort`.
   const start = table === "setting" ? [id] : [table, part];
   return [...start, field].filter(Boolean).join(".");
 }

@@ -3,6 +3,10 @@
 // also read them.
 //
 // A flag is an optional field that is 1 when it is set.
+//
+// The "serving" Pi is the one that currently controls the actuator. A "trip" is a built-in
+// protection switching the device off. The first argument of each field is its number in the
+// encoded record, and the second is its limit or its allowed values.
 
 import { bytes, nested, oneOf, optional, type RecordOf, record, text, uint } from "#base/bytes/tlv";
 import type { NodeId } from "#base/id";
@@ -38,6 +42,7 @@ const WHO_BYTES_MAX = 160;
 const STATES: readonly Switched[] = ["off", "on"];
 
 const switchEventFields = {
+  /** The inputs of the decision as JSON: the actuator's rules and limits, and the room's state. */
   policy: text(1, JSON_BYTES_MAX),
   facts: text(2, JSON_BYTES_MAX),
   state: oneOf(3, STATES),
@@ -75,7 +80,7 @@ const actuatorFields = {
   isOver: optional(uint(2, 1)),
   /** Set when the Pi has handed the actuator over, and hasn't restarted since. */
   isHandover: optional(uint(15, 1)),
-  /** The current state, if a Pi switched the device to it while another Pi was unreachable. */
+  /** The current state, if the device was switched to it during a network partition. */
   switchedApart: optional(oneOf(16, STATES)),
   /** The state to which the safety limits apply. */
   state: oneOf(3, STATES),
@@ -161,6 +166,7 @@ export const actuatorTable = singleWriterTable({
   key: nameKey,
   record: record(actuatorFields),
   afterRestart: (actuator) => ({ ...actuator, isOver: 1, isHandover: undefined }),
+  // Brings the durations up to date when the row is rewritten `moreMs` later.
   aged: ({ request, ...actuator }, moreMs) => ({
     ...actuator,
     ageMs: actuator.ageMs + moreMs,
@@ -182,7 +188,8 @@ export function rowsOf(replica: Replica, device: ActuatorDevice): readonly Actua
     .sort(
       (left, right) =>
         right.value.version - left.value.version ||
-        // Two Pis can write the same version during a network partition.
+        // Two Pis can write the same version during a network partition. Prefer the one that is
+        // still serving the actuator, and then the later write.
         (left.value.isOver ?? 0) - (right.value.isOver ?? 0) ||
         compareStamps(right.entry.stamp, left.entry.stamp),
     );
@@ -198,6 +205,7 @@ function keepLastRows(replica: Replica, self: NodeId, removed: readonly Entry[])
     const device = last && officeDevices(replica).get(last.key);
     if (last === undefined || device?.role !== "actuator" || !isInNetwork(device)) return [];
 
+    // No copy is needed if a remaining row is at least as new, or this Pi is serving the device.
     const isContinued = rowsOf(replica, device).some(
       ({ origin, value }) =>
         value.version >= last.value.version || (origin === self && value.isOver !== 1),
