@@ -1,6 +1,9 @@
 // Publishes the state of an actuator that this Pi serves, by writing it to replicated tables. The
 // other Pis use the actuator's row to display it, and to continue from the same state after a
 // failover. `served-actuators.ts` calls the publisher after each check.
+//
+// A "trip" means that the device's own protection has switched it off. A "switch event" records one
+// change of the desired state, with its reason. The flags in a row are either 1 or undefined.
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Fault } from "#base/problems/fault";
@@ -53,6 +56,7 @@ export function lastTripRow(rows: readonly ActuatorRow[]): ActuatorRow | undefin
 
 /** Returns the state that someone chose on the device itself, while that override is in effect. */
 export function pressIn(row: ActuatorRecord | undefined): Switched | undefined {
+  // An override without an author (`who`) was made on the device.
   return row?.request?.who === undefined ? row?.request?.state : undefined;
 }
 
@@ -62,11 +66,11 @@ export function restoreMemory({ value, heardMs }: ActuatorRow, clock: Clock): Ac
   // A row can arrive long after it was written. Only the wall clocks reveal the delay, and they may
   // be wrong, so we cap it and only use it to make a run count as longer.
   const lateMs = clock.wallMs() - wallMs - ageMs - (clock.monotonicMs() - heardMs);
-  const moreMs = state === "on" ? Math.min(Math.max(0, lateMs), REFRESH_MS) : 0;
+  const extraRunMs = state === "on" ? Math.min(Math.max(0, lateMs), REFRESH_MS) : 0;
   return {
     state,
     // No safety limit is longer than this, so a greater age would make no difference.
-    sinceMs: heardMs - Math.min(ageMs + moreMs, OVERRIDE_MS_MAX),
+    sinceMs: heardMs - Math.min(ageMs + extraRunMs, OVERRIDE_MS_MAX),
     knownMs: heardMs,
     request: request && {
       state: request.state,
@@ -88,6 +92,7 @@ export interface Checked extends Verdict {
   /** Creates the switch event. This is lazy, because the hashes are only needed for a write. */
   readonly switchEvent: () => SwitchEvent;
   readonly room: string;
+  /** Identifies the last manual request that this Pi has received. */
   readonly heard: ActuatorRecord["heard"];
   readonly limit: LimitMemory;
 }
@@ -98,11 +103,13 @@ export class ActuatorPublisher {
   failure: Fault | undefined;
   /** The last desired state and setpoint. A change in either is recorded as a switch event. */
   private lastDecided: string | undefined;
+  /** The number of the newest switch event. */
   private changes = 0;
   private plug: ActuatorRecord["plug"];
   private trip: Pick<ActuatorRecord, "tripped" | "tripVersion"> = {};
-  /** The last row and sample that were written, without the values that change constantly. */
-  private written = { essence: "", atMs: 0 };
+  /** The fingerprint of the last row that was written, and the time of that write. */
+  private written = { fingerprint: "", atMs: 0 };
+  /** The last sample that was written for the history. `aim` is the target, as text. */
   private sampled: { state?: Switched; aim?: string; powerW: number; atMs: Millis } = {
     powerW: 0,
     atMs: 0,
@@ -130,11 +137,16 @@ export class ActuatorPublisher {
     this.changes = former.value.decision.number % CHANGES_MAX;
     if (former.origin === context.self) return;
 
-    const kept = switchEventsMax();
+    // Copy the other Pi's newest events. They form a ring buffer, in which `place` is the slot.
+    const eventsMax = switchEventsMax();
     for (const { key, value } of switchEventTable.rowsIn(context.replica.state(former.origin))) {
-      const behind = this.changes - value.number;
-      if (key.actuator !== device.id || behind < 0 || behind >= kept) continue;
-      switchEventTable.set(context, { actuator: device.id, place: value.number % kept }, value);
+      const changesAgo = this.changes - value.number;
+      if (key.actuator !== device.id || changesAgo < 0 || changesAgo >= eventsMax) continue;
+      switchEventTable.set(
+        context,
+        { actuator: device.id, place: value.number % eventsMax },
+        value,
+      );
     }
   }
 
@@ -144,7 +156,7 @@ export class ActuatorPublisher {
   }
 
   /** Writes whatever has changed. Pass "last" when this Pi has stopped serving the actuator. */
-  write(control: ActuatorControl, checked: Checked, which: "next" | "last"): void {
+  write(control: ActuatorControl, checked: Checked, occasion: "next" | "last"): void {
     const { context, device } = this;
     this.shareTrip(control);
 
@@ -159,8 +171,10 @@ export class ActuatorPublisher {
     if (status?.mac && typeof address === "string" && address.length <= ADDRESS_BYTES_MAX)
       this.plug = { address, mac: status.mac };
 
+    // The row stores a setpoint in hundredths of a degree.
     const setpoint = status?.setpoint && Math.round(status.setpoint * 100);
-    // A device with coarse steps can round a small shift away.
+    // A "shift" corrects the setpoint for the room's thermometer. A device with coarse steps can
+    // round a small shift away, and then doesn't count as shifted.
     const isAtTarget = status?.setpoint === decision.setpoint;
     const isShifted =
       control instanceof OwnValve && control.shift !== 0 && !isAtTarget ? (1 as const) : undefined;
@@ -171,8 +185,8 @@ export class ActuatorPublisher {
 
     const nextChange = this.nextChange(control, checked, nowMs);
     // The row is only written when one of these values changes, or when it is due for a refresh.
-    const essence = JSON.stringify([
-      [which, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
+    const fingerprint = JSON.stringify([
+      [occasion, checked.room, state, sent, status?.state, request, tripped, this.trip.tripVersion],
       [
         heard?.wallMs,
         heard?.isLost,
@@ -192,19 +206,20 @@ export class ActuatorPublisher {
       // A forecast's figures can drift, so a change in them alone doesn't trigger a write.
       [nextChange.type, nextChange.to, nextChange.latest_at === undefined],
     ]);
-    if (essence === this.written.essence && nowMs - this.written.atMs < REFRESH_MS) return;
+    if (fingerprint === this.written.fingerprint && nowMs - this.written.atMs < REFRESH_MS) return;
 
+    // Record a switch event if the decision has changed.
     const wallMs = Math.max(0, Math.round(context.clock.wallMs()));
     const decided = `${decision.state} ${decision.setpoint}`;
     const isChange = this.lastDecided !== undefined && decided !== this.lastDecided;
     this.lastDecided = decided;
     if (isChange) this.changes += 1;
     const switchEvent = { ...checked.switchEvent(), wallMs, number: this.changes };
-    const kept = this.switchEventsMax();
-    if (isChange && kept > 0) {
+    const eventsMax = this.switchEventsMax();
+    if (isChange && eventsMax > 0) {
       switchEventTable.set(
         context,
-        { actuator: device.id, place: this.changes % kept },
+        { actuator: device.id, place: this.changes % eventsMax },
         switchEvent,
       );
     }
@@ -215,8 +230,8 @@ export class ActuatorPublisher {
     const stays = state !== safe && !control.hasTimer && failSafeOf(platform)?.type !== "wiring";
     const row: ActuatorRecord = {
       version: increment(rowsOf(context.replica, device)[0]?.value.version ?? 0),
-      isOver: which === "last" ? 1 : undefined,
-      isHandover: which === "last" ? 1 : undefined,
+      isOver: occasion === "last" ? 1 : undefined,
+      isHandover: occasion === "last" ? 1 : undefined,
       switchedApart,
       state,
       isConfirmed: status === undefined ? undefined : 1,
@@ -245,18 +260,19 @@ export class ActuatorPublisher {
     // Some changes must survive a power cut, so they are flushed to disk: a trip, a run limit, a
     // button press, a switch during a partition (which can look like a press), and a run's start.
     const before = actuatorTable.get(context.replica, context.self, device.id);
-    const isVital =
+    const mustFlush =
       tripped !== before?.tripped ||
       (limit.limitedUntil === undefined) !== (before?.limitedUntil === undefined) ||
       pressIn(row) !== pressIn(before) ||
       switchedApart !== before?.switchedApart ||
       (state === "on" && before?.state !== "on");
-    const stored = actuatorTable.set(context, device.id, row, isVital ? "durable" : "batched");
-    const result = stored.ok || !isVital ? stored : actuatorTable.set(context, device.id, row);
+    const stored = actuatorTable.set(context, device.id, row, mustFlush ? "durable" : "batched");
+    // If the flush fails, fall back to an ordinary write.
+    const result = stored.ok || !mustFlush ? stored : actuatorTable.set(context, device.id, row);
     this.failure = result.ok
       ? undefined
       : deviceFault(diagnose("state-not-stored", { error: result.error.detail }));
-    if (result.ok) this.written = { essence, atMs: nowMs };
+    if (result.ok) this.written = { fingerprint, atMs: nowMs };
   }
 
   private nextChange(control: ActuatorControl, checked: Checked, nowMs: Millis): NextChange {
@@ -312,21 +328,23 @@ export class ActuatorPublisher {
     };
     const power = status.powerW === undefined ? [] : [readingOf("power", powerW)];
     const energy = status.energyKwh === undefined ? [] : [readingOf("energy", status.energyKwh)];
-    const relay = readingOf("relay", Number(state === "on"));
+    const relay = readingOf("relay", state === "on" ? 1 : 0);
 
-    // The job is recorded with each state, so that reports don't need the list of devices.
+    // The job (heating or cooling) is recorded with each state, so that reports don't need the list
+    // of devices. An air conditioner records 0 for the job that it isn't doing.
     const unit = control instanceof OwnValve ? control.unit : undefined;
     const jobs = jobsOf(this.context.replica, this.device).map(({ room, kind }) => {
-      return { ...readingOf(kind, (unit?.job ?? kind) === kind ? relay.value : 0), room };
+      const isCurrentJob = (unit?.job ?? kind) === kind;
+      return { ...readingOf(kind, isCurrentJob ? relay.value : 0), room };
     });
 
     const setpointIn = (served: string) => {
       const degC = this.context.use(thermostatsFeature).of(served)?.setpoint ?? null;
       return degC === null ? [] : [{ ...readingOf("setpoint", degC), room: served }];
     };
-    const here = jobs.filter((job) => job.room === room);
-    if (here.length > 0) here.push(...setpointIn(room));
-    writeReadings(this.context, sensor, [relay, ...power, ...energy, ...here]);
+    const ownRoomReadings = jobs.filter((job) => job.room === room);
+    if (ownRoomReadings.length > 0) ownRoomReadings.push(...setpointIn(room));
+    writeReadings(this.context, sensor, [relay, ...power, ...energy, ...ownRoomReadings]);
 
     // A sample holds one value of each kind, so every additional room needs its own sample.
     for (const [index, job] of jobs.filter((other) => other.room !== room).entries()) {

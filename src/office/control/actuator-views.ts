@@ -45,13 +45,13 @@ type SwitchEventCheck = (switchEvent: SwitchEventRecord) => Decision | undefined
  * Explanations are cached, because the whole list is rebuilt whenever one actuator changes, while
  * most actuators keep their reason.
  */
-const EXPLAIN_ONCE = {
+const CACHED_EXPLAINERS = {
   on: oncePer((reason: Reason) => explainInEnglish(reason, "on")),
   off: oncePer((reason: Reason) => explainInEnglish(reason, "off")),
 };
 
 /** The forecast for an actuator whose Pi is offline or hasn't responded yet. */
-const PI_ANSWERS = { type: "pi-answers" } as const;
+const WAITING_FOR_PI = { type: "pi-answers" } as const;
 
 /** Converts a view into its API document, by removing the internal fields. */
 export function actuatorDocument(view: ActuatorView): ActuatorDocument {
@@ -95,8 +95,12 @@ export function actuatorProblems(
   return actuators.flatMap(({ actuator: id, name, room, node: pi, requestFault, is_limited }) => {
     const cause = offline.get(pi);
     const last = actuatorTable.get(replica, pi, id);
+    // `stays` marks a device that doesn't return to its safe state when its Pi fails.
     const isLeftOn = cause !== undefined && last?.stays === 1 && last.state !== "off";
-    const faults = [isLeftOn ? fault("device-left-on") : [], requestFault ?? []].flat();
+
+    const faults: Fault[] = [];
+    if (isLeftOn) faults.push(fault("device-left-on"));
+    if (requestFault !== undefined) faults.push(requestFault);
     if (is_limited) faults.push(fault("heating-limited"));
     const subject = deviceSubject({ id, name });
     return faults.map((found) => problemOf(found, { subject, room, cause }));
@@ -116,27 +120,30 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
     const node = servingPi(device, working, replica) ?? pi;
     const isOnline = working.has(node) && !offline.has(node);
     const row = actuatorTable.row(replica, node, id);
+    // A row only describes the present while its Pi is online and still serves the actuator.
     const liveRow = isOnline && row?.value.isOver !== 1 ? row?.value : undefined;
 
+    // The reason is recomputed from the stored inputs. If that fails, "rule" is a placeholder.
     const piName = nodeName(replica, node);
     const verifiedReason = liveRow && check(liveRow.decision)?.reason;
     const noRowReason: Reason = { type: isOnline ? "asked" : "offline", node_name: piName };
     const reason: Reason =
       liveRow === undefined ? noRowReason : (verifiedReason ?? { type: "rule" });
 
+    // Work out what has become of the last manual request, and when its override ends.
     const request = liveRow?.request;
-    const lost = liveRow?.heard?.isLost === 1 ? fault("request-lost") : undefined;
+    const lostFault = liveRow?.heard?.isLost === 1 ? fault("request-lost") : undefined;
     const isUnheard = isWaiting(replica, { room, actuator: id }, row?.value.heard?.wallMs);
-    const waiting = isUnheard ? fault("request-waiting") : undefined;
+    const waitingFault = isUnheard ? fault("request-waiting") : undefined;
     const rowAgeMs = Math.max(0, nowMs - (row?.heardMs ?? nowMs));
     const endMs = clock.wallMs() + Math.max(0, (request?.leftMs ?? 0) - rowAgeMs);
 
-    const requestFault = isOnline ? lost : waiting;
-    const limit = row?.value.limitedUntil === undefined ? undefined : fault("heating-limited");
-    const ownFault = isOnline ? deviceFault(id, [node], replica) : undefined;
-    const problem = ownFault ?? requestFault ?? limit;
-    const isConfirmed = liveRow?.isConfirmed === 1 && ownFault?.type !== "relay-stuck";
-    const next = liveRow === undefined ? PI_ANSWERS : nextChangeIn(liveRow);
+    const requestFault = isOnline ? lostFault : waitingFault;
+    const limitFault = row?.value.limitedUntil === undefined ? undefined : fault("heating-limited");
+    const reportedFault = isOnline ? deviceFault(id, [node], replica) : undefined;
+    const problem = reportedFault ?? requestFault ?? limitFault;
+    const isConfirmed = liveRow?.isConfirmed === 1 && reportedFault?.type !== "relay-stuck";
+    const next = liveRow === undefined ? WAITING_FOR_PI : nextChangeIn(liveRow);
 
     return {
       room,
@@ -149,6 +156,7 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
       sent: liveRow?.sent ?? null,
       state: (isConfirmed && (liveRow.valve ?? liveRow).state) || null,
       ...(liveRow?.valve && {
+        // The row stores hundredths of a degree.
         setpoint: liveRow.valve.setpoint ? liveRow.valve.setpoint / 100 : null,
       }),
       ...(liveRow?.valve?.isShifted && { is_shifted: true }),
@@ -161,10 +169,10 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
       because:
         liveRow && !verifiedReason
           ? UNVERIFIED_REASON
-          : EXPLAIN_ONCE[liveRow?.decision.state ?? "off"](reason),
+          : CACHED_EXPLAINERS[liveRow?.decision.state ?? "off"](reason),
       reason,
       ...(next && { next: nextChangeDocument(next, moment, config.kind) }),
-      ...(limit && { is_limited: true }),
+      ...(limitFault && { is_limited: true }),
       ...(problem && { problem: problemSentence(problem, "en") }),
       maxRunTimeMs: config.maxRunTimeMs,
       heardRequestMs: liveRow?.heard?.wallMs,
@@ -173,7 +181,8 @@ export function actuatorViews(devices: Devices, check: SwitchEventCheck): readon
   };
 
   return [...officeDevices(replica).values()]
-    .flatMap((device) => (device.role === "actuator" ? buildView(device) : []))
+    .filter((device) => device.role === "actuator")
+    .map(buildView)
     .sort(
       (left, right) =>
         compareTexts(left.room, right.room) || compareTexts(left.actuator, right.actuator),
@@ -197,7 +206,8 @@ export function switchEventViews(
 ): readonly SwitchEventDocument[] {
   return switchEventTable
     .rowsIn(replica.state(pi))
-    .flatMap(({ key, value }) => (key.actuator === actuator ? [value] : []))
+    .filter(({ key }) => key.actuator === actuator)
+    .map(({ value }) => value)
     .sort((left, right) => right.number - left.number)
     .map((switchEvent) => {
       const reason = check(switchEvent)?.reason;

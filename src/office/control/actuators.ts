@@ -56,6 +56,7 @@ export class Actuators {
    */
   find(room: string, actuator: string): Result<ActuatorView, WriteRefusal> {
     const inRoom = this.all().filter((view) => view.room === room);
+    // Try the ID, then the name, then the kind, and use the first field that has any matches.
     const [first, second] =
       (["actuator", "name", "kind"] as const)
         .map((field) => inRoom.filter((view) => isCalled(view[field], actuator)))
@@ -99,6 +100,7 @@ export class Actuators {
     const found = this.findSwitchable(room, actuator, request);
     if (!found.ok) return found;
 
+    // The generation tells the device apart from deleted devices that had the same ID.
     const generation = generationTable.get(this.context.replica, found.value.actuator);
     const value = { ...request, ticket: this.ticketOf(found.value), generation };
     return switchTable.set(this.context, found.value, value, BY_MQTT);

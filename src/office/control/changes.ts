@@ -21,6 +21,7 @@ export function releaseDevices(changes: readonly Change[], replica: Replica): Ch
   const ended = endedDevices(changes, replica);
   if (ended.length === 0) return [];
 
+  // A change without a value deletes the row.
   const overrides = switchTable
     .rows(replica)
     .filter(({ key }) => ended.includes(key.actuator))
@@ -30,6 +31,7 @@ export function releaseDevices(changes: readonly Change[], replica: Replica): Ch
     const id = switchedDevice(value.value);
     if (id === undefined || !ended.includes(id)) return [];
 
+    // Remove the rule's `switch` action. If it has no alert text (`say`), remove the whole rule.
     const { switch: _, ...alerting } = mappingOf(value.value);
     if (alerting.say === undefined) return settingRemoval(key);
     return settingsTable.change(key, { value: alerting });

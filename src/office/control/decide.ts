@@ -1,6 +1,11 @@
 // Decides the desired state of an actuator. This is the core of the control feature, and a good
 // place to start reading. It is pure, so the same code switches devices, verifies switch events,
 // and previews rules against the history. `docs/internals/control.md` describes the design.
+//
+// The "policy" is the actuator's configuration, and the "facts" are its current situation. A rule's
+// "standing" says how long a reading has been beyond its limits. A desired state's `haste` says
+// whether a stop waits for the minimum run time ("soft") or not ("at-once"). A "limited" heater
+// must take long pauses, because it didn't seem to warm its room (see `effect-watch.ts`).
 
 import type { Switched } from "#base/readings/actuator";
 import type { Rule } from "#config/shared/rule";
@@ -57,8 +62,10 @@ export function conditionOf(rule: Rule): Condition {
  */
 export function decide(policy: ActuatorPolicy, facts: ControlFacts): Decision {
   const override = overrideIn(facts);
+  // Only heaters and coolers have a `kind`.
   if (policy.kind !== undefined && facts.tripped === undefined) {
     const claimed = thermostatDesiredState(policy, facts, override);
+    // An air conditioner keeps its own settings until someone uses its thermostat.
     if (claimed.reason.type === "left-alone") {
       return { state: claimed.state, reason: claimed.reason, standings: [], claim: claimed.claim };
     }
@@ -95,6 +102,7 @@ function decideSetpoint(policy: ActuatorPolicy, facts: ControlFacts, { state, re
   if (reason.type === "valve" || reason.type === "unit") return reason.target;
   if (state === "off") return frostSetpoint(policy);
 
+  // `today` is a number if someone has set a target temperature for the rest of the day.
   const today = facts.thermostat?.today;
   if (policy.kind === "cooling") {
     return typeof today === "number" ? today : policy.thermostat?.comfortCooling;
@@ -125,19 +133,20 @@ export function overrideIn({ request, tripped }: ControlFacts): DesiredState | u
   return { state, reason, haste: "at-once" };
 }
 
+/** Combines the outcomes of all rules into one desired state. */
 function ruleDesiredState({ safe }: ActuatorPolicy, checked: readonly CheckedRule[]): DesiredState {
-  const first = (outcome: CheckedRule["outcome"]) =>
+  const firstRuleWith = (outcome: CheckedRule["outcome"]) =>
     checked.find((rule) => rule.outcome === outcome);
-  const applying = first("applies");
+  const applying = firstRuleWith("applies");
   if (applying !== undefined) return { state: "on", reason: applying.reason, haste: "soft" };
 
-  const unknown = first("unknown");
+  const unknown = firstRuleWith("unknown");
   if (unknown !== undefined) return { state: safe, reason: unknown.reason, haste: "at-once" };
 
-  const resting = first("rests");
-  if (resting !== undefined) return { state: "off", reason: resting.reason, haste: "soft" };
+  const unmet = firstRuleWith("rests");
+  if (unmet !== undefined) return { state: "off", reason: unmet.reason, haste: "soft" };
 
-  const reason = first("no-target")?.reason ?? { type: "no-rule" };
+  const reason = firstRuleWith("no-target")?.reason ?? { type: "no-rule" };
   return { state: safe, reason, haste: "at-once" };
 }
 
@@ -207,6 +216,7 @@ function checkRule(
   return { outcome: "rests", reason: { type: found }, standing };
 }
 
+/** Compares the room's reading with a rule's limits, ignoring its hours and the occupancy. */
 function checkLimits(
   rule: Condition,
   facts: ControlFacts,
@@ -215,7 +225,7 @@ function checkLimits(
   const { kind } = rule;
   if (kind === undefined) return { outcome: "applies", reason: { type: "rule" } };
 
-  const { above, below, hangsOn } = boundsOf(rule, facts);
+  const { above, below, dependsOn } = boundsOf(rule, facts);
   if (above === Infinity && below === -Infinity) {
     return { outcome: "no-target", reason: { type: "no-target", kind } };
   }
@@ -233,10 +243,11 @@ function checkLimits(
   }
 
   const target = facts.targets.find((candidate) => candidate.kind === kind);
+  // The reason names whichever limit is nearer to the value.
   const limit = Math.abs(value - above) < Math.abs(value - below) ? above : below;
   const type = standing === undefined ? "within" : "beyond";
   const reason: Reason =
-    hangsOn === "target"
+    dependsOn === "target"
       ? { type, kind, value, limit, target: Number(target?.value) }
       : { type, kind, value, limit };
   return { outcome: standing === undefined ? "rests" : "applies", reason, standing };

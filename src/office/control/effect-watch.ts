@@ -12,8 +12,8 @@ import type { ActuatorControl } from "./machine/control.ts";
 import { trustedTemperature } from "./thermostat-desired-state.ts";
 
 /**
- * A run must gain `GAIN_MIN` °C within `RUN_MS_MAX`. A room with heavy walls gains 0.4 °C in an
- * hour.
+ * A run must bring the room `GAIN_MIN` °C closer to its setpoint within `RUN_MS_MAX`. Even a room
+ * with heavy walls gains 0.4 °C in an hour.
  */
 const GAIN_MIN = 0.3;
 const RUN_MS_MAX = 2 * HOUR_MS;
@@ -25,6 +25,7 @@ const REST_MS_MAX = 3 * DAY_MS;
 const REACHED_WITHIN_DEGC = 0.5;
 /** A room is far too cold if it is more than this many °C below its setpoint. */
 const FAR_BELOW_DEGC = 2;
+/** 0 °C in kelvin. */
 const ZERO_DEGC_K = 273.15;
 /** The smallest change that sensors report, in °C. */
 const STEP_MIN = 0.1;
@@ -51,9 +52,9 @@ export interface RoomNeed {
 export class EffectWatch {
   fault: Fault | undefined;
   /** The worst temperature (negated for cooling) and the total run time since the last gain. */
-  private trial: { readonly room: string; worst: number; ranMs: Millis } | undefined;
-  private notedMs: Millis = 0;
-  private neededMs: Millis = 0;
+  private observation: { readonly room: string; worst: number; ranMs: Millis } | undefined;
+  private lastCheckMs: Millis = 0;
+  private lastNeededMs: Millis = 0;
 
   /**
    * Records the result of a check. Pass "paused" while the safety limits are interrupting a run. A
@@ -61,35 +62,37 @@ export class EffectWatch {
    * normally remains until a run has an effect.
    */
   note(need: RoomNeed | "paused" | undefined, state: Switched, nowMs: Millis): void {
-    const ranMs = state === "on" ? nowMs - this.notedMs : 0;
-    this.notedMs = nowMs;
+    const ranMs = state === "on" ? nowMs - this.lastCheckMs : 0;
+    this.lastCheckMs = nowMs;
     if (need === "paused") return;
     if (need === undefined) {
-      this.trial = undefined;
-      if (nowMs - this.neededMs > REST_MS_MAX) this.fault = undefined;
+      this.observation = undefined;
+      if (nowMs - this.lastNeededMs > REST_MS_MAX) this.fault = undefined;
       return;
     }
 
-    this.neededMs = nowMs;
+    this.lastNeededMs = nowMs;
     const { room, kind } = need;
+    // Negate the temperature for cooling, so that a higher level is always better.
     const sign = kind === "cooling" ? -1 : 1;
     const level = sign * need.temperature;
-    const hasGained = this.trial?.room === room && level >= this.trial.worst + GAIN_MIN;
+    const hasGained = this.observation?.room === room && level >= this.observation.worst + GAIN_MIN;
     if (hasGained) this.fault = undefined;
 
     const isReached = sign * (need.setpoint - need.temperature) <= REACHED_WITHIN_DEGC;
     if (isReached && this.fault === undefined) {
-      this.trial = undefined;
+      this.observation = undefined;
       return;
     }
-    if (this.trial?.room !== room || hasGained) {
-      this.trial = { room, worst: level, ranMs: 0 };
+    // Start measuring again after each gain, and when another room needs the device.
+    if (this.observation?.room !== room || hasGained) {
+      this.observation = { room, worst: level, ranMs: 0 };
       return;
     }
 
-    this.trial.worst = Math.min(this.trial.worst, level);
-    this.trial.ranMs += ranMs;
-    if (this.trial.ranMs < RUN_MS_MAX) return;
+    this.observation.worst = Math.min(this.observation.worst, level);
+    this.observation.ranMs += ranMs;
+    if (this.observation.ranMs < RUN_MS_MAX) return;
 
     const type = kind === "heating" ? "heating-without-effect" : "cooling-without-effect";
     this.fault = fault(type, { room, run_s: RUN_MS_MAX / SECOND_MS });
@@ -98,7 +101,7 @@ export class EffectWatch {
   /** Clears the problem and starts measuring again. */
   reset(): void {
     this.fault = undefined;
-    this.trial = undefined;
+    this.observation = undefined;
   }
 }
 
@@ -157,6 +160,7 @@ export class RunLimit {
 
     const { state, sinceMs, mayRun } = actuator;
     const { maxRunTimeMs, minRunTimeMs } = policy;
+    // Measure the current run, or the run that has ended since the last check.
     const ranMs = nowMs - (state === "on" ? sinceMs : (this.runBeganMs ?? nowMs));
     const isFullRun = ranMs > 0 && ranMs >= maxRunTimeMs - TIMER_ERROR_MS;
     this.runBeganMs = state === "on" ? sinceMs : undefined;

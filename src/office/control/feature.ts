@@ -44,6 +44,7 @@ export const controlFeature: Feature<Control> = {
       schema: schemas.actuatorSchema,
       read: ({ actuators }: Control) => actuators.all().map(actuatorDocument),
       keyOf: ({ actuator }) => actuator,
+      // An actuator isn't sent to clients again if only this field has changed.
       restless: ["since"],
     }),
   ],
@@ -78,12 +79,12 @@ function ruleFaults(rules: readonly Rule[], { replica }: FeatureContext): readon
     (device) => device.role === "actuator",
   );
   const faults = rules.flatMap(({ switch: wanted, room }) => {
-    const isMeant = (actuator: (typeof actuators)[number]) =>
+    const matchesRule = (actuator: (typeof actuators)[number]) =>
       (wanted === actuator.id || wanted === actuator.config.kind) &&
       (room === undefined || room === (actuator.room ?? nodeRoom(replica, actuator.pi)));
     if (wanted === undefined) return [];
     if (hasThermostat(replica, wanted)) return fault("rule-ignored", { device: wanted });
-    return actuators.some(isMeant) ? [] : fault("rule-without-device", { device: wanted });
+    return actuators.some(matchesRule) ? [] : fault("rule-without-device", { device: wanted });
   });
   return faults.slice(0, 1);
 }
@@ -110,6 +111,7 @@ function checkRules(changes: readonly Change[], { replica }: FeatureContext): vo
       throw refuse("rule-device-has-thermostat");
     }
 
+    // A rule that already named the deleted device can still be edited.
     const written = changes.find((change) => deviceTable.keyOf(change.key) === id);
     const isDeleted = written ? written.value === undefined : isDeletedDevice(replica, id);
     const isNewChoice = switchedDevice(settingsTable.get(replica, key)?.value) !== id;

@@ -3,6 +3,9 @@
 // Replicated data can arrive hours late, and a Pi's clock may be wrong. Switching a heater on
 // because of an old request would be unsafe, so each request carries a ticket from which the
 // serving Pi can determine its age without a wall clock.
+//
+// A "press" is an override that someone made on the device itself, so it has no author (`who`). A
+// "foreign run" is a run that another Pi may have started during a network partition.
 
 import { type NodeId, shortId } from "#base/id";
 import { CLOCK_SET_S, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -90,31 +93,36 @@ export class LastRequest {
     if (isChanged || Math.abs(endMs - this.untilMs) > JITTER_MS) this.untilMs = endMs;
     const { untilMs } = this;
 
+    // An expired request has no state.
     const state = nowMs < untilMs ? request?.value.state : undefined;
     const who = request?.author?.name ?? BY_MQTT.name;
     const isNew = isChanged && this.arrival === "new";
     // "Auto" ends an override even if it arrives late, because a Pi that never received it may have
     // handed over the very button press that it was meant to end.
-    const isEnded = isNew || (isChanged && request?.value.state === "auto");
-    if (isEnded) control.handle({ type: "foreign-run-overruled" });
+    const endsOverride = isNew || (isChanged && request?.value.state === "auto");
+    if (endsOverride) control.handle({ type: "foreign-run-overruled" });
 
     // Keep a button press until it expires. A press is an override without an author.
-    const before = isEnded ? undefined : control.request;
+    const before = endsOverride ? undefined : control.request;
     const pressed =
       before?.who === undefined && nowMs < (before?.untilMs ?? 0) ? before : undefined;
     this.setOverride(pressed);
 
     if (state === "off") {
+      // "Off" applies, unless someone has certainly pressed the button since the request arrived.
       const isPressedOn = pressed?.state === "on" && !pressed.isDoubtful && !isChanged;
       if (!isPressedOn) this.setOverride({ state, who, untilMs });
     } else if (state === "on" && !isChanged && before?.state === state && before.who === who) {
+      // The same "on" is still in effect. It can be shortened, but never extended.
       this.setOverride({ state, who, untilMs: Math.min(untilMs, before.untilMs) });
     } else if (state === "on" && (isNew || this.wasObeyedElsewhere(device))) {
+      // An "on" only starts if this Pi or another Pi has received it in time.
       this.setOverride({ state, who, untilMs });
       if (!isNew) this.arrival = "earlier";
     }
 
     const isOverruled = this.followMode(device);
+    // A request is lost if it should still apply, but neither an override nor a trip is in effect.
     const isLost =
       nowMs < untilMs && !isOverruled && (control.request ?? control.tripped) === undefined;
     return {
@@ -145,8 +153,10 @@ export class LastRequest {
     }
 
     const isOverruled = request?.value.state === "on" && modeOfTicket(request.value.ticket) !== id;
-    const isOlder = control.request?.who === undefined ? this.modeId !== id : isOverruled;
-    if (isOff && isOlder && control.request?.state === "on") this.setOverride(undefined);
+    const overridePredatesMode =
+      control.request?.who === undefined ? this.modeId !== id : isOverruled;
+    if (isOff && overridePredatesMode && control.request?.state === "on")
+      this.setOverride(undefined);
     if (isOff && this.modeId !== id) control.handle({ type: "foreign-run-overruled" });
 
     if (control.status !== undefined) this.modeId = id;
@@ -156,16 +166,18 @@ export class LastRequest {
   /** Reads the last request, and returns whether it differs from the previous one. */
   private receiveRequest({ id: actuator }: ActuatorDevice, room: string, nowMs: Millis): boolean {
     const { request: before, requests } = this;
-    const [here, there] = [room, this.room ?? room].map((roomKey) =>
+    const [inCurrentRoom, inPreviousRoom] = [room, this.room ?? room].map((roomKey) =>
       findRequest(this.context.replica, { room: roomKey, actuator }),
     );
 
     // If the device has moved, timestamps decide between the requests for its two rooms. A request
     // that has just arrived for the current room always wins.
-    const hasArrived = this.seen?.room === room && this.seen.wallMs !== here?.wallMs;
-    this.seen = { room, wallMs: here?.wallMs };
-    const isHere = here !== undefined && (hasArrived || here.wallMs >= (there?.wallMs ?? 0));
-    const known = isHere ? here : there;
+    const hasArrived = this.seen?.room === room && this.seen.wallMs !== inCurrentRoom?.wallMs;
+    this.seen = { room, wallMs: inCurrentRoom?.wallMs };
+    const isForCurrentRoom =
+      inCurrentRoom !== undefined &&
+      (hasArrived || inCurrentRoom.wallMs >= (inPreviousRoom?.wallMs ?? 0));
+    const known = isForCurrentRoom ? inCurrentRoom : inPreviousRoom;
     const request = findMissedOff(this.context.replica, actuator, known) ?? known;
 
     this.request = request;
@@ -176,7 +188,10 @@ export class LastRequest {
 
     this.heardMs = nowMs;
     // A token that is restricted to the previous room must not be able to switch the device on.
-    this.arrival = isHere && request === here && requests.isNew(here.value.ticket) ? "new" : "late";
+    this.arrival =
+      isForCurrentRoom && request === inCurrentRoom && requests.isNew(inCurrentRoom.value.ticket)
+        ? "new"
+        : "late";
     // An MQTT request may come from a program that keeps repeating it, so it never resets a trip.
     const mayReset = this.arrival === "new" && isAuthenticated(request?.author);
     if (mayReset && request?.value.state !== "off") this.onConfirmed();
@@ -229,8 +244,9 @@ function findMissedOff(replica: Replica, actuator: string, known: Request | unde
 const AGE_MS_MAX = 5 * MINUTE_MS;
 
 /**
- * Returns the ticket for a request to `node`. It contains the position of that node's newest entry,
- * the office's time in Unix milliseconds, and the id from `lastModeChoice`.
+ * Returns the ticket for a request to `node`, in the form `NODE:INCARNATION:SEQ:TIME:MODE_ID`. The
+ * incarnation and the sequence number identify that node's newest entry. The time is the office's,
+ * in Unix milliseconds, and the mode ID comes from `lastModeChoice`.
  */
 export function ticketFor(replica: Replica, node: NodeId, wallMs: Millis, modeId: string): string {
   const { incarnation, seq } = newestOf(replica, node);
@@ -284,6 +300,7 @@ export class NewRequests {
   }
 }
 
+/** Returns the incarnation and sequence number (the "dot") of a node's newest entry. */
 function newestOf(replica: Replica, node: NodeId): Dot {
   return replica.state(node)?.newest() ?? NO_DOT;
 }

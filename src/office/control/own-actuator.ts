@@ -42,6 +42,7 @@ export class OwnActuator
     super(initialMachine(device, former), transition);
   }
 
+  /** The current state, if a Pi switched the device to it during a network partition. */
   get switchedApart(): Switched | undefined {
     return this.machine.switchedApart;
   }

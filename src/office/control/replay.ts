@@ -45,7 +45,7 @@ export async function replay(
   context: FeatureContext,
   room: string,
   query: PeriodQuery,
-  tried: Pick<ActuatorPolicy, "rules" | "kind" | "thermostat">,
+  proposal: Pick<ActuatorPolicy, "rules" | "kind" | "thermostat">,
 ): Promise<RulePreviewDocument> {
   const { use, clock } = context;
   const requested = parseSpan(query, context, DEFAULT_SPAN_MS);
@@ -55,14 +55,15 @@ export async function replay(
     throw new Refused(400, "Choose a past period that lasts between 1 hour and 365 days.");
   }
 
-  const policy: ActuatorPolicy = { ...UNBOUNDED, ...tried };
-  const kind = tried.thermostat ? "temperature" : tried.rules[0]?.kind;
+  const policy: ActuatorPolicy = { ...UNBOUNDED, ...proposal };
+  const kind = proposal.thermostat ? "temperature" : proposal.rules[0]?.kind;
   const rooms = use(roomsFeature);
   const targets = rooms.get(room)?.targets ?? [];
   const { halfLifeMs } = use(settingsFeature).now.occupancy;
   const week = use(thermostatsFeature).weekOf(room);
-  const needsHour = tried.rules.some(needsTime);
+  const needsHour = proposal.rules.some(needsTime);
 
+  // Choose the length of a chart point, in whole minutes or, for a long period, in whole hours.
   const unitMs = forMs > 30 * DAY_MS ? HOUR_MS : MINUTE_MS;
   const pointMs = Math.ceil(forMs / POINTS_MAX / unitMs) * unitMs;
   const toMs = Math.floor(endMs / MINUTE_MS) * MINUTE_MS;
@@ -75,7 +76,7 @@ export async function replay(
   // Each step's points have the order of these subjects: motion, the value, and then the windows.
   const subjects: Subject[] = [{ room, kind: "motion" }, ...(kind ? [{ room, kind }] : [])];
   for (const { sensorKey: key, kind, room: place, mountedOn, isRuledOut } of rooms.readings()) {
-    if (!tried.thermostat || place !== room || mountedOn !== "window" || isRuledOut) continue;
+    if (!proposal.thermostat || place !== room || mountedOn !== "window" || isRuledOut) continue;
     subjects.push({ device: deviceOfSensor(key), channel: channelOf(key, kind), kind });
   }
 
@@ -83,13 +84,13 @@ export async function replay(
   let period = periodAt(fromMs);
   let state: Switched = "off";
   let standings: readonly (Standing | null)[] = [];
-  const peopleAt = pastOccupancy(halfLifeMs);
+  const occupancyAt = pastOccupancy(halfLifeMs);
 
   for await (const steps of use(historyFeature).finest(subjects, [fromMs, toMs])) {
     for (const { atMs, stepMs, points } of steps) {
       const motion = points[0]?.max;
       const value = points[1]?.mean;
-      const people = peopleAt(atMs, motion);
+      const occupancyState = occupancyAt(atMs, motion);
       const isKnown = kind !== undefined && value !== undefined;
       if (atMs >= (period.untilMs ?? toMs)) period = periodAt(atMs);
 
@@ -104,33 +105,37 @@ export async function replay(
         time: needsHour
           ? { ...localTime(week.zone, atMs), isWorking: period.isWorking }
           : undefined,
-        occupancy: people && { state: people },
+        occupancy: occupancyState && { state: occupancyState },
         thermostat: {
           workInMs: period.isWorking ? 0 : (period.untilMs ?? Infinity) - atMs,
           isEarly: period.isEarly,
-          isOccupied: people === "taken",
-          unusedForMs: people === "empty" ? Infinity : undefined,
-          isWindowOpen: points.slice(2).some((closed) => closed && closed.mean < 0.5),
+          isOccupied: occupancyState === "taken",
+          unusedForMs: occupancyState === "empty" ? Infinity : undefined,
+          // A contact reports 1 while closed, so a mean below 0.5 means that it was mostly open.
+          isWindowOpen: points.slice(2).some((contact) => contact && contact.mean < 0.5),
         },
       });
+      // Once an early start has begun, it lasts until working hours begin.
       period.isEarly ||= decision.reason.type === "thermostat" && decision.reason.aim === "early";
 
       if (decision.state === "on") {
         totals.onMs += stepMs;
         point.onMs += stepMs;
         if (state === "off") totals.starts += 1;
-        if (people === "empty") totals.emptyMs += stepMs;
+        if (occupancyState === "empty") totals.emptyMs += stepMs;
       }
       if (MISSING_DATA_REASONS.includes(decision.reason.type)) totals.unknownMs += stepMs;
-      totals.hasMotion ||= people !== undefined;
+      totals.hasMotion ||= occupancyState !== undefined;
       ({ state, standings } = decision);
 
       point.sum += value ?? 0;
-      point.count += Number(isKnown);
+      if (isKnown) point.count += 1;
+
       // Several steps of the history are combined into one point of the chart.
       if (atMs + stepMs < Math.min(point.atMs + pointMs, toMs)) continue;
       const mean = point.count === 0 ? null : +(point.sum / point.count).toFixed(2);
       const share = +(point.onMs / pointMs).toFixed(2);
+      // If the preview depends on a reading, its chart begins at the first value.
       if (chart.length > 0 || mean !== null || !kind)
         chart.push([instant(point.atMs), mean, share]);
       point = { atMs: atMs + stepMs, onMs: 0, sum: 0, count: 0 };

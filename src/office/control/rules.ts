@@ -40,7 +40,7 @@ export function updateStanding(
   if (!isBeyond(bounds, reading, slack)) return undefined;
 
   // A target may be newer than the reading, so for a target we start counting now.
-  const lastedMs = before?.lastedMs ?? (bounds.hangsOn === "target" ? 0 : reading.ageMs);
+  const lastedMs = before?.lastedMs ?? (bounds.dependsOn === "target" ? 0 : reading.ageMs);
   return { lastedMs, state: lastedMs >= rule.forMs ? "active" : "waiting" };
 }
 
@@ -63,7 +63,7 @@ interface Bounds {
   readonly above: number;
   readonly below: number;
   /** Whether the limits are fixed by the rule, or depend on the room's target. */
-  readonly hangsOn: "rule" | "target";
+  readonly dependsOn: "rule" | "target";
 }
 
 /** Returns a rule's upper and lower limits in a room, which can depend on the room's target. */
@@ -71,12 +71,12 @@ export function boundsOf(rule: Rule, { targets }: RoomFacts): Bounds {
   const { above = Infinity, below = -Infinity, aboveTarget, belowTarget } = rule;
   const target = Number(targets.find(({ kind }) => kind === rule.kind)?.value ?? Number.NaN);
   if (Number.isNaN(target) || (aboveTarget === undefined && belowTarget === undefined)) {
-    return { above, below, hangsOn: "rule" };
+    return { above, below, dependsOn: "rule" };
   }
   return {
     above: Math.min(above, target + (aboveTarget ?? Infinity)),
     below: Math.max(below, target - (belowTarget ?? Infinity)),
-    hangsOn: "target",
+    dependsOn: "target",
   };
 }
 
@@ -103,9 +103,11 @@ export function needsTime({ hours, days, quiet }: Rule): boolean {
 export function isInTime({ hours, days, quiet }: Rule, time: RuleTime): boolean {
   const { weekday, minute, isWorking } = time;
   if (quiet !== undefined && isWithin(quiet, minute)) return false;
-  if (typeof hours === "string" && isWorking !== (hours === "working")) return false;
+  if (hours === "working" && !isWorking) return false;
+  if (hours === "closed" && isWorking) return false;
   if (typeof hours === "object" && !isWithin(hours, minute)) return false;
 
+  // Hours such as 22:00-06:00 belong to the day on which they begin. Index -1 is Sunday.
   const beganYesterday = typeof hours === "object" && minute < hours.fromMinute;
   const day = RULE_DAYS.at(beganYesterday ? weekday - 1 : weekday);
   return days === undefined || days.some((allowed) => allowed === day);
@@ -120,5 +122,7 @@ function isWithin({ fromMinute, toMinute }: DayPart, minute: number): boolean {
 export function isWanted(rule: Rule, { occupancy }: RoomFacts): boolean | undefined {
   if (rule.while === undefined) return true;
   if (occupancy?.state === undefined) return undefined;
-  return (rule.while === "occupied") === (occupancy.state === "taken");
+
+  const isOccupied = occupancy.state === "taken";
+  return rule.while === "occupied" ? isOccupied : !isOccupied;
 }

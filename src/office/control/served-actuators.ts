@@ -1,6 +1,9 @@
 // The control loop. It opens a driver and a controller for each actuator that this Pi serves. Every
 // few seconds, and whenever something urgent changes, it collects the facts, runs each controller's
 // check, and publishes the result. It also handles failover between Pis.
+//
+// A Pi "serves" an actuator while it is responsible for switching it. A "clone" is a Pi that has
+// the same identity as another Pi, for example because its SD card was copied.
 
 import { diagnose } from "#base/problems/diagnoses";
 import { DiagnosisError } from "#base/problems/diagnosis";
@@ -120,7 +123,7 @@ export class ServedActuators implements Service {
       OVERRIDE_TABLES.some((table) => table.isChangedBy(key));
     // Every Pi saves overrides and trips to disk right away, because it may be the only Pi that
     // starts again after a power cut.
-    const isVital = (entry: Entry) => {
+    const mustBeSaved = (entry: Entry) => {
       const row = actuatorTable.read(entry)?.value;
       const isOverride = OVERRIDE_TABLES.some((table) => table.has(entry.key));
       return (
@@ -134,7 +137,7 @@ export class ServedActuators implements Service {
       isUnsaved = false;
     });
     mesh.onEntries((entries) => {
-      isUnsaved ||= entries.some(isVital);
+      isUnsaved ||= entries.some(mustBeSaved);
       if (entries.some(changesOverride)) this.pollIn(0);
       else if (this.drivers.opened.size > 0) this.checkRoomsOf(entries);
     });
@@ -213,16 +216,17 @@ export class ServedActuators implements Service {
   /** Updates the served actuators, delaying any that another Pi may still be controlling. */
   private findServed(nowMs: Millis): void {
     const { replica, self, mesh } = this.context;
-    const others = [...replica.origins()].length - 1;
+    const otherPiCount = [...replica.origins()].length - 1;
+    // A Pi is searching if it has just started, and hasn't reached any other Pi yet.
     const isSearching =
-      nowMs < this.searchEndsMs && unreachedNodes(replica, self, nowMs).length >= others;
+      nowMs < this.searchEndsMs && unreachedNodes(replica, self, nowMs).length >= otherPiCount;
     if (!isSearching) this.searchEndsMs = 0;
 
     const before = this.served;
     this.served = new Map();
     for (const device of this.devices.served()) {
       if (device.role !== "actuator") continue;
-      const isShared = isInNetwork(device) && others > 0;
+      const isShared = isInNetwork(device) && otherPiCount > 0;
       if (isShared && mesh.isClone) continue;
 
       let fromMs = before.get(device.id)?.fromMs;
@@ -256,6 +260,7 @@ export class ServedActuators implements Service {
 
     const [former] = rowsOf(replica, device);
     const publisher = new ActuatorPublisher(context, device, () => this.switchEventsMax(), former);
+    // Pin the driver to the MAC address that was recorded for the plug, if there is one.
     const pinned =
       publisher.firstMac === undefined ? config : { mac: publisher.firstMac, ...config };
     const addressOf = (mac: string) => context.use(sensorsFeature).addressOf(mac, config);
@@ -310,9 +315,9 @@ export class ServedActuators implements Service {
     // The office keeps controlling the network devices of a removed Pi, and would mistake a last
     // command for a manual override. Wired devices have no other Pi, so they always become safe.
     const isLeftToOthers = (mayKeepRunning && !isBlocked) || this.context.mesh.isForgotten;
-    const leftState = isInNetwork(device) && isLeftToOthers ? "as-it-is" : "safe";
+    const parting = isInNetwork(device) && isLeftToOthers ? "as-it-is" : "safe";
 
-    await control.close(isRemoved ? "removed" : leftState);
+    await control.close(isRemoved ? "removed" : parting);
     if (checked !== undefined && !isRemoved) publisher.write(control, checked, "last");
   }
 
@@ -325,12 +330,14 @@ export class ServedActuators implements Service {
     const device = this.served.get(actuator.device.id)?.device;
     if (device === undefined || this.isStopped || mesh.isForgotten) return;
 
+    // After this process was frozen, wait until we know whether our connections still work.
     const competitors = this.missing.poll();
     if (this.missing.uncertainForMs > 0) {
       actuator.cancelCheck = timers.set(this.missing.uncertainForMs, () => this.check(actuator));
       return;
     }
 
+    // Collect the actuator's rules and safety limits.
     const { kind, safe, maxRunTimeMs, minRunTimeMs, minOffTimeMs } = actuator.device.config;
     const { id, pi } = device;
     const room = this.roomOf(device);
@@ -349,40 +356,49 @@ export class ServedActuators implements Service {
       isValve: control instanceof OwnValve || undefined,
     };
 
+    // Update the manual override, and apply what other Pis saw during a network partition.
     const heard = actuator.request.apply(device, room);
     comparePresses(this.context, device, control, heard?.wallMs);
     continuePause(this.context, device, control, competitors);
     const isClone = mesh.isClone;
     if (isClone) control.handle({ type: "override-changed", request: undefined });
 
+    // Collect the facts. A clone gets no readings, and the time 0, which means an unset clock.
     const needsRooms = !isClone && (safetyLimits.kind !== undefined || rules.length > 0);
     const rooms = needsRooms ? use(roomsFeature).only([room, ...roomsOf(replica, device)]) : [];
     const isSimulated = this.devices.isSimulated(actuator.device);
     const thermostats = use(thermostatsFeature);
     const time = () => ruleTime(thermostats.weekOf(room), isClone ? 0 : thermostats.nowMs());
     const view = rooms.find((candidate) => candidate.room === room);
-    const asking = { device, isSimulated, safetyLimits, state: control.state, rooms };
-    const inputs = () => {
+    const servedDevice = { device, isSimulated, safetyLimits, state: control.state, rooms };
+    const collectInputs = () => {
       if (safetyLimits.kind === undefined || isClone) {
         const measured = measuredFacts(view, safetyLimits, { isSimulated, time });
         return { policy: safetyLimits, measured };
       }
       if (control instanceof OwnValve && control.unit) {
-        return unitInputs(this.context, asking, control);
+        return unitInputs(this.context, servedDevice, control);
       }
-      return thermostatInputs(this.context, asking);
+      return thermostatInputs(this.context, servedDevice);
     };
 
-    const { policy: unlimited, measured } = inputs();
+    // Decide, and let the controller switch the device.
+    const { policy: unlimited, measured } = collectInputs();
     const policy = actuator.limit.apply(unlimited, measured, control, this.nowMs());
     const { facts, decision } = control.check(policy, this.markStaleAfterFreeze(measured));
 
-    const need = findRoomNeed(this.context, { ...asking, safetyLimits: policy }, room, decision);
+    // Watch whether heating or cooling has any effect on the room.
+    const need = findRoomNeed(
+      this.context,
+      { ...servedDevice, safetyLimits: policy },
+      room,
+      decision,
+    );
     actuator.effect.note(need, control.state, this.nowMs());
     // A limited heater is already reported as a problem, and no effect is expected while the
     // thermostat is off.
-    const isGivenUp = need === undefined && lastModeChoice(replica, actuator.device).isOff;
-    if (policy.isLimited || isGivenUp) actuator.effect.reset();
+    const isThermostatOff = need === undefined && lastModeChoice(replica, actuator.device).isOff;
+    if (policy.isLimited || isThermostatOff) actuator.effect.reset();
 
     const switchEvent = () => createSwitchEvent(policy, facts, decision, hash);
     const limit = actuator.limit.memory(control.state);
@@ -399,9 +415,10 @@ export class ServedActuators implements Service {
 
     // If this Pi took the device over but can't reach it, record that, so that the next Pi tries.
     if (control.status !== undefined) unreachedTable.delete(this.context, id);
-    const isUnnoted = control.isUnreached && !unreachedTable.get(replica, self, id);
-    if (isUnnoted && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });
+    const isNewlyUnreached = control.isUnreached && !unreachedTable.get(replica, self, id);
+    if (isNewlyUnreached && pi !== self) unreachedTable.set(this.context, id, { isUnreached: 1 });
 
+    // Schedule an extra check if something is due before the next poll.
     const writeMs = (actuator.unwritten?.untilMs ?? Number.POSITIVE_INFINITY) - this.nowMs();
     const dueMs = Math.min(control.dueMs(policy), Math.max(0, Math.ceil(writeMs)));
     if (dueMs < CHECK_MS) actuator.cancelCheck = timers.set(dueMs, () => this.check(actuator));
@@ -443,6 +460,8 @@ export class ServedActuators implements Service {
       if (this.served.has(id)) continue;
       const device = officeDevices(replica).get(id);
       const rows = device?.role === "actuator" ? rowsOf(replica, device) : [];
+      // Keep our row while it is recent, is the newest of all rows, or holds the latest trip or
+      // reset.
       const isNeeded =
         device?.role === "actuator" &&
         (nowMs - heardMs < REFRESH_MS ||
@@ -452,8 +471,8 @@ export class ServedActuators implements Service {
 
     for (const { key: id } of unreachedTable.rowsIn(state)) {
       const device = officeDevices(replica).get(id);
-      const isHome = device === undefined || this.devices.pisOf(device).includes(device.pi);
-      if (isHome) unreachedTable.delete(context, id);
+      const isFailoverOver = device === undefined || this.devices.pisOf(device).includes(device.pi);
+      if (isFailoverOver) unreachedTable.delete(context, id);
     }
 
     const kept = this.switchEventsMax();

@@ -1,5 +1,8 @@
 // Decides the desired state of heaters and coolers, and keeps them from running at the same time.
 // `decide.ts` calls this module and then applies the safety limits. Both modules are pure.
+//
+// A "claim" is the priority of a device's request to run, which decides between a room's heating
+// and its cooling. A "unit" is an air conditioner. `doubt` says why a reading can't be trusted.
 
 import type { Switched } from "#base/readings/actuator";
 import { SECOND_MS } from "#base/time/time";
@@ -87,8 +90,10 @@ export function thermostatDesiredState(
     isHeating: isOn && kind === "heating",
   });
 
-  const isFrostWork = state === "frost" && (unit?.mayHeat || isOn);
-  if (unit?.isLeftAlone && override?.reason.type !== "manual" && !isFrostWork) {
+  // A new air conditioner keeps its own settings, unless a manual override or frost requires a
+  // change.
+  const mustHandleFrost = state === "frost" && (unit?.mayHeat || isOn);
+  if (unit?.isLeftAlone && override?.reason.type !== "manual" && !mustHandleFrost) {
     const reason: Reason = { type: "left-alone" };
     return withClaim({ state: facts.state, reason, haste: "soft" }, CLAIMS.person);
   }
@@ -125,6 +130,7 @@ function followDemand(
 ): Claimed {
   const { demand } = facts;
   if (override && demand?.claim !== CLAIMS.frost) {
+    // The temperature limit for an override only applies while no room needs the device.
     const stop = demand?.claim ? undefined : stopIfTooWarm(policy, facts, override);
     return stop ?? withClaim(override, CLAIMS.person);
   }

@@ -1,5 +1,9 @@
 // Collects the inputs of `decide` for a heater or cooler: its room's thermostat, the demand of the
 // rooms that share it, and the state of any devices that would work against it.
+//
+// A "shared" device, such as a boiler, serves the rooms in its `for_rooms` setting. A "claim" is
+// the priority of a request to run, and `CLAIMS.frost` is the highest. A "job" is heating or
+// cooling.
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
@@ -53,6 +57,7 @@ export function thermostatInputs(context: FeatureContext, served: ServedDevice):
     return { policy, measured: { ...measured, opposite } };
   }
 
+  // A shared device follows the room with the highest claim.
   const [demand] = rooms
     .flatMap((room) => {
       const claim = claimOfRoom(context, served, room);
@@ -75,11 +80,12 @@ export function unitInputs(
   const inputs = roomInputs(context, served, room);
   const { thermostat, minOffTimeMs } = inputs.policy;
 
+  // Heating must be enabled in the settings, and the unit must not report that it can't heat.
   const mayHeat =
     device.config.may_heat === true && control.report?.unit?.jobs.includes("heating") !== false;
-  const next = mayHeat ? chooseJob(inputs, control.report?.temperature) : "cooling";
-  const kind = control.state === "on" ? control.job : next;
-  const isNew = control.sent === undefined;
+  const nextJob = mayHeat ? chooseJob(inputs, control.report?.temperature) : "cooling";
+  const kind = control.state === "on" ? control.job : nextJob;
+  const hasHadNoCommand = control.sent === undefined;
   const policy = {
     ...inputs.policy,
     kind,
@@ -88,8 +94,8 @@ export function unitInputs(
       ...thermostat,
       comfortCooling: thermostats.policyOf(room, "cool")?.comfort,
     },
-    minOffTimeMs: isNew ? 0 : minOffTimeMs,
-    unit: { mayHeat, isLeftAlone: isNew && !thermostats.choices.hasMode(room) },
+    minOffTimeMs: hasHadNoCommand ? 0 : minOffTimeMs,
+    unit: { mayHeat, isLeftAlone: hasHadNoCommand && !thermostats.choices.hasMode(room) },
   };
   return {
     policy,
@@ -138,6 +144,7 @@ export function findRoomNeed(
   const key = reason.type === "needed" ? reason.room : ownRoom;
   const room = labelOf(rooms.find((view) => view.room === key) ?? { room: key });
   if (reason.type === "thermostat" || reason.type === "frost") {
+    // Frost protection has no target, so its room never counts as warm enough.
     const setpoint = "target" in reason ? reason.target : Infinity;
     return { kind, room, temperature: reason.value, setpoint };
   }
@@ -146,14 +153,15 @@ export function findRoomNeed(
     const temperature = trustedTemperature(
       rooms.find((view) => view.room === key) ?? { readings: [] },
     );
-    // The unit regulates itself, and may settle slightly short of the target.
+    // The unit regulates itself, so we allow it to settle 1 °C short of the target.
     const setpoint = reason.target + (kind === "cooling" ? 1 : -1);
     return temperature === undefined ? undefined : { kind, room, temperature, setpoint };
   }
 
-  const shown = reason.type === "needed" ? use(thermostatsFeature).of(key) : undefined;
-  if (typeof shown?.temperature !== "number" || shown.setpoint === null) return undefined;
-  return { kind, room, temperature: shown.temperature, setpoint: shown.setpoint };
+  const roomThermostat = reason.type === "needed" ? use(thermostatsFeature).of(key) : undefined;
+  if (typeof roomThermostat?.temperature !== "number" || roomThermostat.setpoint === null)
+    return undefined;
+  return { kind, room, temperature: roomThermostat.temperature, setpoint: roomThermostat.setpoint };
 }
 
 /** Returns a fault if a device's `for_rooms` setting is invalid. */
@@ -169,6 +177,7 @@ export function sharingFault(
   return unknown === undefined ? undefined : fault("shared-room-unknown", { room: unknown });
 }
 
+/** Returns the policy and facts of one room's thermostat, and records a new early start. */
 function roomInputs({ use }: FeatureContext, served: ServedDevice, room: string): Inputs {
   const thermostats = use(thermostatsFeature);
   const view = served.rooms.find((candidate) => candidate.room === room);
@@ -230,9 +239,11 @@ function combineOpposites(
   rooms: readonly string[],
 ): ControlFacts["opposite"] {
   const { replica, self, clock } = context;
+  // In the rooms that count this device as their own, find the devices that do the other job.
   const others = rooms
     .map((room) => allOwnDevices(equipmentByRoom(replica).get(room)))
-    .flatMap((devices) => (devices.includes(device) ? devices : []))
+    .filter((devices) => devices.includes(device))
+    .flat()
     .filter(
       (other) => other !== device && jobIn(currentActuatorRow(context, other), other) !== kind,
     );
@@ -256,6 +267,7 @@ function combineOpposites(
 
     const rows = rowsOf(replica, other);
     const last = rows[0]?.value;
+    // A device that no Pi serves either stays in its last state, or falls back to its safe state.
     const staysOn = pi === undefined && (last?.stays ? last.state : other.config.safe) === "on";
     // During a partition, another Pi may have left a plug on that its current Pi can't reach.
     const isLeftOn =

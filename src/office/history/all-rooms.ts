@@ -32,6 +32,7 @@ export async function allRoomsJson(
     rooms.push(JSON.stringify({ room, name, comfort, points: points.map(pointDocument) }));
   });
 
+  // Strip the outer braces, so that these fields can be joined with the encoded rooms.
   const fields = JSON.stringify({ ...axisDocument(query), complete }).slice(1, -1);
   return encodedJson(`{${fields},"rooms":[${rooms.join()}]}`);
 }
@@ -79,6 +80,7 @@ export async function allRoomsCsv(
  * shows its highest count, and shows motion or an open contact if there was any.
  */
 function recordedValue(kind: Kind, { mean, min, max }: ChartPoint, format: CsvFormat): number {
+  // A contact reports 0 while it is open.
   if (kind === "contact") return min;
   return isBooleanKind(kind) || kind === "count" ? max : +csvValue(kind, mean, format).toFixed(2);
 }

@@ -98,21 +98,23 @@ export class ChartSteps {
 
   private combineLines(figure: StepFigure): Float64Array {
     const { kind } = this.axis;
-    const stepsPerUnit = toSteps(kind, 1);
+    // Values are stored as whole numbers, such as hundredths. Dividing by this restores the unit.
+    const storageScale = toSteps(kind, 1);
     // Most rooms have only one sensor, so there is nothing to combine.
     const [only, second] = this.lines;
     if (only?.isRemoved === false && second === undefined) {
       const values = only.figures[figure].slice();
       for (let index = 0; index < values.length; index++)
-        values[index] = (values[index] ?? 0) / stepsPerUnit;
+        values[index] = (values[index] ?? 0) / storageScale;
       return values;
     }
 
     const values = new Float64Array(stepCount(this.axis)).fill(Number.NaN);
     let counting: readonly SteppedLine[] = [];
-    let groups: readonly (readonly { readonly all: Float64Array }[])[] = [];
+    let groups: readonly (readonly { readonly valuesByStep: Float64Array }[])[] = [];
     let step = 0;
-    const valueAt = ({ all }: { readonly all: Float64Array }) => all[step] ?? Number.NaN;
+    const valueAt = ({ valuesByStep }: { readonly valuesByStep: Float64Array }) =>
+      valuesByStep[step] ?? Number.NaN;
 
     for (; step < values.length; step++) {
       const current = this.countingAt(step);
@@ -120,10 +122,14 @@ export class ChartSteps {
       // The groups depend only on which sensors count, and that seldom changes.
       if (current !== counting && !areSame(current, counting)) {
         counting = current;
-        const sensors = current.map((line) => ({ ...line, value: 0, all: line.figures[figure] }));
+        const sensors = current.map((line) => ({
+          ...line,
+          value: 0,
+          valuesByStep: line.figures[figure],
+        }));
         groups = countingGroups(kind, sensors, this.rule);
       }
-      values[step] = combinedValue(kind, groups, valueAt) / stepsPerUnit;
+      values[step] = combinedValue(kind, groups, valueAt) / storageScale;
     }
     return values;
   }
@@ -135,7 +141,7 @@ export class ChartSteps {
     return this.lines.some(({ figures }) => (figures.counts[step] ?? 0) > 0);
   }
 
-  /** Returns the sensors that count for a step. */
+  /** Returns the sensors whose values are combined for a step. */
   private countingAt(step: number): readonly SteppedLine[] {
     const { lines } = this;
     const hasValue = ({ figures }: SteppedLine) => !Number.isNaN(figures.mean[step]);
@@ -143,8 +149,8 @@ export class ChartSteps {
 
     // The last value of a removed node must not hide the values of its replacement.
     const measured = lines.filter(hasValue);
-    const ofMembers = measured.filter(({ isRemoved }) => !isRemoved);
-    if (ofMembers.length > 0 || measured.length === 0) return ofMembers;
+    const notRemoved = measured.filter(({ isRemoved }) => !isRemoved);
+    if (notRemoved.length > 0 || measured.length === 0) return notRemoved;
 
     // If the replacement was removed too, ignore the sensors that had already stopped reporting.
     const atMs = this.axis.fromMs + step * this.axis.stepMs;
@@ -176,7 +182,7 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
   const max = new Float64Array(slotCount).fill(-Infinity);
   // For the last bucket in each step: its time, its mean, and when its value stops being valid.
   const lastMs = new Float64Array(slotCount).fill(-Infinity);
-  const last = new Float64Array(slotCount);
+  const lastValues = new Float64Array(slotCount);
   const untilMs = new Float64Array(slotCount);
 
   for (const run of runs) {
@@ -201,7 +207,7 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
       lastMs[slot] = atMs;
       // The order within a bucket is lost, so the state after both "on" and "off" is unknown.
       const isUnknown = isEquipment && bucket.min !== bucket.max && run.lengthMs <= stepMs;
-      last[slot] = isUnknown ? Number.NaN : bucket.sum / bucket.count;
+      lastValues[slot] = isUnknown ? Number.NaN : bucket.sum / bucket.count;
       untilMs[slot] = Math.min(failureMs, excludedMs + shiftMs, atMs + validMs);
     }
   }
@@ -216,7 +222,7 @@ function computeFigures(axis: Axis, runs: readonly SensorRun[]): Figures {
 
     const isValid =
       counts[lastFilled] !== 0 && fromMs + (slot - 1) * stepMs < (untilMs[lastFilled] ?? 0);
-    const value = isValid ? (last[lastFilled] ?? 0) : Number.NaN;
+    const value = isValid ? (lastValues[lastFilled] ?? 0) : Number.NaN;
     mean[slot] = value;
     min[slot] = value;
     max[slot] = value;

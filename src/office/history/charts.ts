@@ -54,7 +54,7 @@ const LOOK_BACK_MS_MAX = freshMs(HOLD_MS_MAX);
 /** How many steps `finest` computes at a time. Other work can run between these parts. */
 const PART_STEPS = 1_440;
 /** By default, minutes are stored for this long. */
-const MINUTES_MS = 30 * DAY_MS;
+const MINUTE_RETENTION_MS = 30 * DAY_MS;
 
 /** A step of the past, with a point for each subject that has readings then. */
 export interface PastStep {
@@ -127,9 +127,12 @@ export class Charts {
       if (device === undefined && rule.counts?.(sensor) === false) continue;
 
       const isRemoved = this.isRemoved(origin, sensor);
-      // A device has one line, whichever Pi has reported each reading.
-      const key = `${device !== undefined || rule.homeOf?.(sensor) ? isRemoved : origin} ${sensor}`;
+      // The readings of a requested device, or of a wireless or push sensor, form one line
+      // whichever Pi has reported them. Other sensors get a line for each Pi.
+      const mergesPis = device !== undefined || Boolean(rule.homeOf?.(sensor));
+      const key = `${mergesPis ? isRemoved : origin} ${sensor}`;
       const line = lines.get(key) ?? { node: origin, sensor, isRemoved, runs: [] };
+      // A window is the chart's period on the reporting Pi's clock, which is off by `shiftMs`.
       for (const window of this.clocks.windows(origin, query.fromMs, query.toMs)) {
         const { shiftMs } = window;
         const excluded = this.excluded(state.name).map(
@@ -157,9 +160,10 @@ export class Charts {
   async *finest(subjects: readonly Subject[], [startMs, endMs]: Span): AsyncGenerator<PastStep[]> {
     const series = subjects.flatMap((subject) => this.seriesOf(subject));
     const oldestMs = Math.min(
-      endMs - MINUTES_MS,
+      endMs - MINUTE_RETENTION_MS,
       ...series.map((state) => this.segments.fineMs(state)),
     );
+    // Round down to a full hour, which is the length of a raw span.
     const minutesFromMs = spanStart("raw", oldestMs);
 
     for (let fromMs = startMs, toMs = startMs; fromMs < endMs; fromMs = toMs) {
@@ -230,9 +234,11 @@ export class Charts {
       const tiers = TIERS.filter((tier) => PLANS[tier].bucketMs < run.lengthMs).reverse();
       const kept: Bucket[] = [];
       for (const bucket of run.buckets.unpacked()) {
+        // A raw reading has no length, so we treat it as lasting 1 ms.
         const span: Span = [bucket.atMs, bucket.atMs + Math.max(1, run.lengthMs)];
         if (!overlaps(excluded, span)) kept.push(bucket);
         else if (excluded.reduce(subtractSpan, [span]).length > 0) {
+          // Some of the bucket remains after subtracting all excluded periods.
           const [fromMs, toMs] = span;
           const finer = await this.read(state, { fromMs, toMs, stepMs: run.lengthMs, tiers });
           valid.push(...(await this.withoutExcluded(state, finer, excluded)));
@@ -295,8 +301,8 @@ export class Charts {
  */
 function findBucketStartRanges(spans: readonly Span[], bucketMs: Millis): readonly Span[] {
   return spans.map(([fromMs, toMs], index) => {
-    const takenMs = spans[index - 1]?.[1] ?? -Infinity;
-    return [Math.max(fromMs - bucketMs, Math.ceil(takenMs) - 1), toMs];
+    const previousEndMs = spans[index - 1]?.[1] ?? -Infinity;
+    return [Math.max(fromMs - bucketMs, Math.ceil(previousEndMs) - 1), toMs];
   });
 }
 

@@ -17,6 +17,7 @@ export interface CsvFormat {
 
 /** Whether a request asks for CSV instead of JSON. */
 export function wantsCsv({ accepts }: Caller): boolean {
+  // Matches an Accept header such as "text/csv" or "application/json, text/csv".
   return /(^|,)\s*text\/csv\b/.test(accepts);
 }
 
@@ -32,11 +33,12 @@ export function csvFormat({ replica, use }: FeatureContext, requestedDegrees?: D
  */
 export function csvTime(wallMs: Millis, { zone }: CsvFormat): string {
   const localMs = localDate(zone, wallMs).getTime();
-  const minutes = Math.round((localMs - wallMs) / MINUTE_MS);
-  if (minutes === 0) return instant(wallMs);
+  const offsetMinutes = Math.round((localMs - wallMs) / MINUTE_MS);
+  if (offsetMinutes === 0) return instant(wallMs);
 
-  const hoursAndMinutes = instant(Math.abs(minutes) * MINUTE_MS).slice(11, 16);
-  return instant(localMs).replace("Z", `${minutes < 0 ? "-" : "+"}${hoursAndMinutes}`);
+  // Format the offset as a time, and take "05:30" from "1970-01-01T05:30:00Z".
+  const hoursAndMinutes = instant(Math.abs(offsetMinutes) * MINUTE_MS).slice(11, 16);
+  return instant(localMs).replace("Z", `${offsetMinutes < 0 ? "-" : "+"}${hoursAndMinutes}`);
 }
 
 export function csvUnit(kind: Kind, { degrees }: CsvFormat): string {

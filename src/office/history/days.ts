@@ -1,6 +1,8 @@
 // Gives reports access to the history in whole UTC days. It fetches a day's readings from other
 // Pis, and stores the summary that a report computes for the day. A day is identified by its start
 // time.
+//
+// A "tier" is a resolution in which readings are stored: raw, by the minute, or by the hour.
 
 import { equalBytes, fromUtf8, utf8 } from "#base/bytes/bytes";
 import type { NodeId } from "#base/id";
@@ -43,9 +45,9 @@ export class HistoryDays {
   /** Returns the names of all stored series that belong to a room. */
   series(): readonly SeriesName[] {
     this.recorder.load();
-    return [...this.recorder.index.all()].flatMap(({ name }) =>
-      name.room === NO_ROOM ? [] : name,
-    );
+    return [...this.recorder.index.all()]
+      .map(({ name }) => name)
+      .filter(({ room }) => room !== NO_ROOM);
   }
 
   /** Returns the quality in which each Pi has published a day, including removed Pis. */
@@ -53,8 +55,8 @@ export class HistoryDays {
     const { replica } = this.context;
     const pis = [...[...replica.origins()].map(({ origin }) => origin), ...replica.retiredNodes()];
     const qualityOf = (pi: NodeId) =>
-      QUALITIES.findLastIndex((tier) => this.hasPublishedTier(pi, tier, dayMs));
-    return new Map(pis.map((pi) => [pi, qualityOf(pi) + 1]));
+      QUALITIES.findLastIndex((tier) => this.hasPublishedTier(pi, tier, dayMs)) + 1;
+    return new Map(pis.map((pi) => [pi, qualityOf(pi)]));
   }
 
   /** Whether a day and its summary were deleted for lack of space. */
@@ -76,9 +78,10 @@ export class HistoryDays {
     this.recorder.inUse = { fromMs: dayMs - DAY_MS, toMs: dayMs + DAY_MS };
     this.recorder.space.spareFor(READ_MS);
 
-    for (const tier of QUALITIES.toReversed().filter((candidate) =>
-      this.hasPublishedTier(pi, candidate, dayMs),
-    )) {
+    const bestTiersFirst = QUALITIES.toReversed().filter((tier) =>
+      this.hasPublishedTier(pi, tier, dayMs),
+    );
+    for (const tier of bestTiersFirst) {
       if (!(await this.catchUp.fetchRange(pi, tier, dayMs, dayMs + DAY_MS))) continue;
       await this.catchUp.fetchRange(pi, tier, dayMs - DAY_MS, dayMs);
       return QUALITIES.indexOf(tier) + 1;

@@ -49,6 +49,8 @@ import { exclusionTable, importTable } from "./tables.ts";
 export const HISTORY_BYTES_MAX = 512 * 1024 * 1024;
 /** How long a chart waits for missing readings from peers. */
 const FETCH_MS_MAX = 3 * SECOND_MS;
+/** How long fetched readings are protected from deletion, to cover fetching and drawing. */
+const KEEP_FETCHED_MS = 3 * FETCH_MS_MAX;
 
 /** The type of fault that is reported when each limit is reached. */
 const FAULT_BY_LIMIT = {
@@ -107,6 +109,8 @@ export class History implements Service {
       isAwaited: (span) => this.catchUp.isAwaited(span),
       onSealed: (tier, startMs) => this.publisher.add(tier, startMs),
       onReopened: (tier, startMs) => this.catchUp.noteReopened(tier, startMs),
+      // A series has ended if its Pi may no longer report the sensor, or has no current reading in
+      // it.
       hasEnded: ({ origin, sensor, kind, room }) => {
         if (!mayReport(replica, origin, sensor)) return true;
         if (kind === "failure") return false;
@@ -130,7 +134,7 @@ export class History implements Service {
     const isRemoved = (node: NodeId, sensor: string) =>
       replica.isRetired(node) || !mayReport(replica, node, sensor);
     const rules: RoomRules = (room, kind) => use(roomsFeature).ruleOf(room, kind);
-    const giveWay = () => pause(timers, 0);
+    const yieldToEventLoop = () => pause(timers, 0);
     const excluded = (series: SeriesName) => excludedSpans(replica, series);
     const { index } = recorder;
     this.charts = new Charts(
@@ -139,7 +143,7 @@ export class History implements Service {
       recorder.clocks,
       rules,
       isRemoved,
-      giveWay,
+      yieldToEventLoop,
       excluded,
       this.imports.charts,
     );
@@ -147,14 +151,15 @@ export class History implements Service {
     // The summaries of days are stored permanently, so they must not depend on the current clock
     // corrections, room rules or removed devices.
     const noRules = () => ({ nodes: [] });
+    const isNeverRemoved = () => false;
     const clocks = new OriginClocks();
     const unadjustedCharts = new Charts(
       index,
       segments,
       clocks,
       noRules,
-      () => false,
-      giveWay,
+      isNeverRemoved,
+      yieldToEventLoop,
       excluded,
     );
     this.days = new HistoryDays(
@@ -279,6 +284,7 @@ export class History implements Service {
     const imported = importTable
       .rows(this.context.replica)
       .map(({ value }) => instant(value.fromMs));
+    // These timestamps sort by time, so the first is the oldest.
     const [since = null] = imported.concat(document.since ?? []).sort();
     return { ...document, since };
   }
@@ -328,13 +334,13 @@ export class History implements Service {
     this.keepFetched();
 
     let isDone = false;
-    let isLate = false;
+    let hasStoppedWaiting = false;
     const origins = new Set(this.charts.seriesOf(query).map(({ name }) => name.origin));
     const work = async () => {
       // If no series is known, this Pi may have missed all of its readings, so try every origin
       // whose readings have gaps.
       for (const origin of origins.size > 0 ? origins : [...this.catchUp.openHours.origins()]) {
-        if (isLate) return;
+        if (hasStoppedWaiting) return;
         for (const window of this.recorder.clocks.windows(origin, fromMs, toMs)) {
           await this.catchUp.fetchOpen(origin, window.toMs);
           await this.fetchBestTiers(origin, [window.fromMs, window.toMs], stepMs);
@@ -346,7 +352,7 @@ export class History implements Service {
     };
 
     await atMost(timers, FETCH_MS_MAX, work());
-    isLate = true;
+    hasStoppedWaiting = true;
     return isDone;
   }
 
@@ -384,7 +390,7 @@ export class History implements Service {
 
   /** Postpones deletions, so that a chart can read fetched data that this Pi doesn't keep. */
   private keepFetched(): void {
-    this.recorder.keepUntilMs = this.context.clock.monotonicMs() + 3 * FETCH_MS_MAX;
-    this.recorder.space.spareFor(3 * FETCH_MS_MAX);
+    this.recorder.keepUntilMs = this.context.clock.monotonicMs() + KEEP_FETCHED_MS;
+    this.recorder.space.spareFor(KEEP_FETCHED_MS);
   }
 }

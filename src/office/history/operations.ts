@@ -56,6 +56,7 @@ const STEPS_MS: readonly Millis[] = [
   ...[1, 2, 3, 6, 12].map((count) => count * HOUR_MS),
   ...[1, 2, 7].map((count) => count * DAY_MS),
 ];
+/** Matches a duration such as "300", "30s" or "5min". */
 const SPAN_PATTERN = "\\d{1,9}(s|m|min|h|d)?";
 
 const seriesQuery = v.strictObject({
@@ -107,6 +108,7 @@ export const historyOperations: readonly Operation<History>[] = [
       // Only report an unknown room or device if it has no history either.
       if (view.points.length === 0) {
         const { device = "" } = query;
+        // `knownRoom` throws if the room doesn't exist.
         if (room !== undefined) knownRoom(room, rooms);
         else if (!officeDevices(context.replica).has(device)) {
           throw new Refused(
@@ -181,7 +183,9 @@ function parseChartQuery(
   roomCount = 1,
 ): HistoryQuery {
   const { room, device, channel, kind, step } = query;
-  if (device === undefined ? channel !== undefined : room !== undefined) {
+  const hasRoomAndDevice = device !== undefined && room !== undefined;
+  const hasChannelWithoutDevice = device === undefined && channel !== undefined;
+  if (hasRoomAndDevice || hasChannelWithoutDevice) {
     throw new Refused(
       400,
       'Send either "room" or "device", but not both. You can only use "channel" together ' +

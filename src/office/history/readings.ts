@@ -41,7 +41,8 @@ export function newReadings(entry: Entry): readonly NewReading[] {
   if (device !== undefined && stamp.wallMs < AT_MS_MAX) {
     const name = { origin, sensor: device, kind: "failure", room: NO_ROOM } as const;
     const problem = deviceProblemTable.read(entry)?.value;
-    const steps = Number(problem !== undefined && spoilsValues(problem));
+    const isFailing = problem !== undefined && spoilsValues(problem);
+    const steps = isFailing ? 1 : 0;
     return [{ name, atMs: stamp.wallMs, steps, holdMs: 0 }];
   }
 
@@ -49,7 +50,9 @@ export function newReadings(entry: Entry): readonly NewReading[] {
   for (const reading of readingsIn(entry)) {
     const { sensor, kind, room, value, ageMs, restored, lateMs = 0 } = reading;
     const atMs = reading.wallMs ?? Math.max(0, stamp.wallMs - ageMs);
-    if (restored === 1 || ageMs > lateMs || reading.everyMs === 0 || atMs >= AT_MS_MAX) continue;
+    const repeatsEarlierEntry = ageMs > lateMs;
+    if (restored === 1 || repeatsEarlierEntry || reading.everyMs === 0 || atMs >= AT_MS_MAX)
+      continue;
 
     const name = { origin, sensor, kind, room };
     const holdMs = Math.min(reading.everyMs, HOLD_MS_MAX);

@@ -6,6 +6,9 @@
 //
 // Clocks can differ, so the times in another node's readings decide when its hour is over. Long
 // jobs are generators, which `Slices` can pause at each `yield`.
+//
+// A segment is "sealed" once it is known to be complete. A "holder" is a node that keeps a series'
+// roll-ups for a long time.
 
 import type { NodeId } from "#base/id";
 import { type Clock, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -103,6 +106,7 @@ export class Recorder {
   /** The start of the UTC day of the last check. */
   private dayMs: Millis = 0;
   private isWorking = false;
+  /** Where the last damaged file was moved. A new path reveals that the file was replaced. */
   private movedAside: string | undefined;
 
   constructor(private readonly parts: RecorderParts) {
@@ -117,7 +121,8 @@ export class Recorder {
     const { failure, movedAside } = this.parts.file.state();
     // If the file can't be read yet, new series could get numbers that are already in use there.
     const isUnread = failure === "read-only" || failure === "full";
-    if (isUnread && this.index.all().next().done) return;
+    const hasNoSeries = this.index.all().next().done;
+    if (isUnread && hasNoSeries) return;
 
     this.isLoaded = true;
     this.space.load();
@@ -386,6 +391,7 @@ export class Recorder {
         if (isIncomplete) continue;
         if (this.parts.isAwaited({ origin: state.name.origin, tier, startMs })) continue;
 
+        // Run the roll-up to its end, and pause whenever it does.
         const steps = segments.rollUpSpan(state, tier, startMs);
         let step = steps.next();
         for (; !step.done; step = steps.next()) yield undefined;
@@ -408,9 +414,13 @@ export class Recorder {
     const { keepMax, role } = this.parts.retention(state.name);
     const { number: series } = state;
     const isKept = role === "other" && this.parts.clock.monotonicMs() < this.keepUntilMs;
-    if (isKept) this.dueSeries.add(series);
+    if (isKept) {
+      // A chart may still need what was fetched for it, so try again at a later check.
+      this.dueSeries.add(series);
+      return [];
+    }
 
-    return (isKept ? [] : TIERS).flatMap((tier) => {
+    return TIERS.flatMap((tier) => {
       // A segment is kept until it is rolled up, unless this node doesn't keep the coarser tier.
       const exempt = tier === "raw" || role === "holder" ? "unrolled" : "none";
       const starts = this.parts.file.surplus(series, tier, keepMax[tier], exempt);
@@ -477,7 +487,7 @@ export class Recorder {
   private hasFinishedHour(): boolean {
     for (const [origin, startMs] of this.index.oldestOpenMs) {
       if ((this.latestMs(origin) ?? 0) < startMs + PLANS.raw.spanMs) continue;
-      if (this.index.ofOrigin(origin).some((state) => this.finishedHours(state).length))
+      if (this.index.ofOrigin(origin).some((state) => this.finishedHours(state).length > 0))
         return true;
     }
     return false;

@@ -139,6 +139,7 @@ export const HISTORY_TABLES = [
  */
 function copyRemovedHashes(replica: Replica, self: NodeId, removed: readonly Entry[]): ToWrite[] {
   return removed.flatMap(({ origin, key: from, value }) => {
+    // The Pi's own hashes move to `removedHistoryTable`. Its copies of other hashes keep their key.
     const tier = historyTable.keyOf(from);
     const key = tier === undefined ? from : removedHistoryTable.entryKey({ tier, node: origin });
     const copies = [...replica.origins()].flatMap(({ held }) => held.get(key)?.entry.value ?? []);

@@ -1,6 +1,10 @@
 // Computes the background of a room's chart: its target and comfort range as they were at the time,
 // and when it was heated, cooled and in use. It classifies each minute with the same code as the
 // report (see `room-day.ts`), so the two always agree.
+//
+// Each minute has bit flags for what was measured (`KNOWN`) and what was the case (`WAS`). A "run"
+// is a series of minutes with the same flags, and `terms` are the settings as they were in the
+// past.
 
 import type { Kind } from "#base/readings/kind";
 import { DAY_MS, MINUTE_MS, type Millis } from "#base/time/time";
@@ -48,6 +52,7 @@ export async function activityOf(
   const isShort = toMs - fromMs <= ACTIVITY_DAYS_MAX * DAY_MS;
   const { flags, targets } = isShort ? await readMinutes(sources, room, span) : NO_ACTIVITY;
 
+  // Lists when something was measured, and when it was on. Returns null if it was never measured.
   const findPeriods = (knownFlag: number, activeFlag: number) => {
     const withFlag = (flag: number) => {
       const found: Stretch<true>[] = [];
@@ -102,6 +107,7 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
     const day = { room, series, span, zone, terms: termsOfDay(terms, room, span) };
     const { runs, setpoints } = await roomActivity({ ...day, charts });
 
+    // The minutes of an old day may have been deleted, so prefer its saved summary.
     const isSaved =
       dayMs < context.clock.wallMs() - MINUTES_KEPT_MS && days.saved(dayMs) !== undefined;
     const saved = isSaved ? (await cache.read([dayMs, dayMs + DAY_MS])).get(room) : undefined;
@@ -121,6 +127,7 @@ async function readMinutes({ context, terms, cache }: Sources, room: string, [fr
 function stretchesOf(runs: RoomDay["runs"], startMs: Millis, [fromMs, toMs]: Span) {
   return runs
     .map(([end, flags], index): Stretch<number> => {
+      // A run begins where the previous run ends.
       const beginMs = startMs + (runs[index - 1]?.[0] ?? 0) * MINUTE_MS;
       return [Math.max(fromMs, beginMs), Math.min(toMs, startMs + end * MINUTE_MS), flags];
     })
@@ -130,7 +137,9 @@ function stretchesOf(runs: RoomDay["runs"], startMs: Millis, [fromMs, toMs]: Spa
 /** Appends a stretch, or extends the previous one if they touch and have the same value. */
 function append<T>(stretches: Stretch<T>[], next: Stretch<T>): void {
   const last = stretches.at(-1);
-  if (last?.[1] === next[0] && last[2] === next[2]) last[1] = next[1];
+  const [fromMs, toMs, value] = next;
+  const continuesLast = last?.[1] === fromMs && last[2] === value;
+  if (continuesLast) last[1] = toMs;
   else stretches.push(next);
 }
 

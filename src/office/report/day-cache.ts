@@ -8,6 +8,9 @@
 // - A Pi that lacks the minutes copies the summary from a Pi that has it.
 // - A changed exclusion is applied on each read (see `excluded-day.ts`). The saved summary stays as
 //   it is, so that the exclusion can still be undone.
+//
+// The "quality" of a Pi's day says how detailed its history is, from 0 (none) and 1 (only hourly
+// means) to 3 (all minutes). `terms` are the settings that applied on the day.
 
 import * as v from "valibot";
 import { toHex, utf8 } from "#base/bytes/bytes";
@@ -36,10 +39,13 @@ import { temperaturePartSchema } from "./temperatures.ts";
 
 const count = (max: number) => v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(max));
 const DAY_MINUTES = 1_440;
+const QUALITY_MAX = 3;
 const FLAGS_MAX = 0xffff;
 const savedRoom = v.object({
   runs: v.custom<RoomDay["runs"]>(areRuns),
+  /** The watt-hours in each quarter of an hour. */
   wh: v.array(v.pipe(v.number(), v.minValue(0), v.maxValue(1e9))),
+  /** One part before local midnight, and one after it. */
   temperatures: v.pipe(v.array(temperaturePartSchema), v.maxLength(2)),
   /** A hash of the past settings that the summary was computed with. */
   terms: v.string(),
@@ -49,6 +55,7 @@ const savedRoom = v.object({
 /** A room's day with its gaps filled from imports. Here, `terms` is a hash of all its inputs. */
 const filledRoom = v.object({
   ...v.pick(savedRoom, ["runs", "wh", "terms"]).entries,
+  /** Up to two measured parts, and two imported parts. */
   temperatures: v.pipe(v.array(temperaturePartSchema), v.maxLength(4)),
 });
 const savedDay = v.pipe(
@@ -57,7 +64,7 @@ const savedDay = v.pipe(
   v.object({
     untilMs: v.number(),
     /** How complete each Pi's history was when the rooms were computed. See `HistoryDays`. */
-    qualities: v.array(v.tuple([v.string(), count(3)])),
+    qualities: v.array(v.tuple([v.string(), count(QUALITY_MAX)])),
     rooms: v.array(v.tuple([v.pipe(v.string(), v.check(isName)), savedRoom])),
     filled: v.optional(v.array(v.tuple([v.string(), filledRoom])), []),
     /** False while the day is based on hourly means, and another Pi may still have a better one. */
@@ -88,6 +95,7 @@ export class DayCache {
     return day;
   }
 
+  /** Brings the saved summary of a day up to date, and returns its rooms. */
   private async update(
     span: Span,
     onProgress: (share: number) => void,
@@ -153,6 +161,7 @@ export class DayCache {
         if (!hasOtherSettings && changed.length === 0 && !pis.some((pi) => improved.has(pi)))
           continue;
 
+        // If the minutes are gone, keep the saved summary, and only apply the changed exclusions.
         if (!(await this.fetchAgain(pis, dayMs, qualities))) {
           if (known === undefined || changed.length === 0) continue;
           await this.giveWay();
@@ -167,6 +176,7 @@ export class DayCache {
       onProgress(index / series.length);
     }
 
+    // Fill the gaps from imported readings, and save the day if anything has changed.
     const measured = new Map([...rooms, ...corrected]);
     const filledBefore = new Map(saved?.filled);
     const filled = await this.addImports(measured, filledBefore, span, zone);
@@ -247,6 +257,7 @@ function areRuns(runs: unknown): boolean {
   let minute = 0;
   for (const run of runs) {
     if (!Array.isArray(run) || run.length !== 2) return false;
+    // Each run is `[end, flags]`, and must end later than the previous run.
     if (!isWithin(run[0], minute + 1, DAY_MINUTES) || !isWithin(run[1], 0, FLAGS_MAX)) return false;
     minute = run[0];
   }

@@ -67,6 +67,7 @@ export function correctDay(
   // For each minute, build a mask of the flags that are taken from `coarse`.
   const replaced = new Uint16Array(DAY_MINUTES);
   for (const [, kind, fromMs, toMs] of changed) {
+    // Extend the exclusion to whole hours, and express it in minutes since midnight.
     const first = (Math.floor((fromMs - dayMs) / HOUR_MS) * HOUR_MS) / MINUTE_MS;
     const end = (Math.ceil((toMs - dayMs) / HOUR_MS) * HOUR_MS) / MINUTE_MS;
     for (let minute = Math.max(0, first); minute < Math.min(end, DAY_MINUTES); minute++) {
@@ -80,6 +81,7 @@ export function correctDay(
     return (savedFlags & ~mask) | ((coarseFlags[minute] ?? 0) & mask);
   });
 
+  // Energy is stored in watt-hours for each quarter of an hour.
   const wh = (saved.wh.length > 0 ? saved.wh : coarse.wh).map((_, quarter) => {
     const isReplaced = ((replaced[quarter * QUARTER_MINUTES] ?? 0) & KNOWN.energy) !== 0;
     return (isReplaced ? coarse : saved).wh[quarter] ?? 0;

@@ -22,6 +22,7 @@ const FINDINGS_MAX = 3;
 const ROOMS_MAX = 3;
 /** A room with a smaller share of data is reported for its gaps, and never as little used. */
 const DATA_MIN = 0.8;
+/** A room is little used if it is in use for less than this share of its working hours. */
 const LITTLE_USE = 0.1;
 /** Standby isn't suggested for busier rooms, which would hardly cool down between two uses. */
 const STANDBY_USE_MAX = 0.5;
@@ -41,6 +42,7 @@ const wasteRule = (flags: number, weight: number, useMax = 1): FindingRule => ({
   weight: (_, hours) => weight * hours,
 });
 
+/** The number after a rule's field or flags is the weight of each hour. */
 const RULES: Readonly<Record<FindingType, FindingRule>> = {
   gaps: {
     unit: "share",

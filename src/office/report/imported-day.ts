@@ -5,6 +5,7 @@ import { FLAGS_BY_KIND, flagsOf } from "./excluded-day.ts";
 import { type DaySources, KNOWN, type RoomDay, roomDay, runsOf } from "./room-day.ts";
 
 const NOTHING_MEASURED: RoomDay = { runs: [], wh: [], temperatures: [] };
+/** A bit mask for each topic, such as temperature. Each topic's gaps are filled separately. */
 const FLAG_GROUPS = [...new Set(FLAGS_BY_KIND.values())];
 
 /** Fills the unknown minutes of a day from `sources`, which must only have imported readings. */

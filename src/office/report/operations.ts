@@ -109,8 +109,10 @@ function formatCsv({ period, office, floors, rooms }: ReportDocument, degrees: D
       levelRows.map((row): Record<string, unknown> => ({ ...row, period, level })),
   );
 
-  const number = (value: number, { column }: { readonly column?: number | string }) =>
+  // Temperature columns are converted to the requested unit.
+  const formatNumber = (value: number, { column }: { readonly column?: number | string }) =>
     String(`${column}`.endsWith("_degc") ? +fromCelsius(value, degrees).toFixed(2) : value);
+  // Turns a key such as "energy_kwh" into "energy (kWh)".
   const headingOf = (key: string) =>
     key
       .replace(/_degc$/, ` (deg${degrees})`)
@@ -122,7 +124,7 @@ function formatCsv({ period, office, floors, rooms }: ReportDocument, degrees: D
     header: true,
     record_delimiter: "windows",
     cast: {
-      number,
+      number: formatNumber,
       boolean: String,
       string: (value, { header }) => (header ? value : textCell(value)),
     },

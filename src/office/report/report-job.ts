@@ -1,6 +1,8 @@
 // Computes one report in the background. It reads the summary of each UTC day from `DayCache`,
 // splits it at the office's local midnight, and adds up the minutes in a `Tally` for each room and
 // each date. Every day is judged by the settings that applied at the time.
+//
+// `terms` looks up those past settings. The `KNOWN` flags of a minute say what was measured in it.
 
 import { groupBy } from "#base/group-by";
 import { refusal } from "#base/problems/refusals";
@@ -94,9 +96,10 @@ export class ReportJob {
     const selected = selectRooms(place, context);
     const { name, previous, next } = period;
     const [fromMs, toMs] = span ?? [period.fromMs, period.toMs];
+    // Round the present down to a step, so that today's summary can be reused until the next one.
     const stepMs = Math.max(1, Math.ceil(knownRooms.length / ROOMS_PER_MINUTE)) * MINUTE_MS;
-    const knownMs = nowMs - ((nowMs % DAY_MS) % stepMs);
-    const untilMs = Math.max(fromMs, Math.min(toMs, knownMs));
+    const summarisedUntilMs = nowMs - ((nowMs % DAY_MS) % stepMs);
+    const untilMs = Math.max(fromMs, Math.min(toMs, summarisedUntilMs));
 
     this.document = {
       period: name,
@@ -115,9 +118,11 @@ export class ReportJob {
       rooms: [],
     };
 
-    this.done = this.compute(knownRooms, selected, { fromMs, untilMs, knownMs }).finally(() => {
-      this.endedMs = context.clock.monotonicMs();
-    });
+    this.done = this.compute(knownRooms, selected, { fromMs, untilMs, summarisedUntilMs }).finally(
+      () => {
+        this.endedMs = context.clock.monotonicMs();
+      },
+    );
   }
 
   /** Keeps the job from being cancelled until `waiting` has settled. */
@@ -134,16 +139,23 @@ export class ReportJob {
     return this.isCancelled;
   }
 
-  /** Adds up all days of the report. `knownMs` is the time up to which today is summarised. */
+  /**
+   * Adds up all days of the report. `summarisedUntilMs` is the time up to which today is
+   * summarised.
+   */
   private async compute(
     present: readonly KnownRoom[],
     selected: ReadonlySet<string> | undefined,
-    { fromMs, untilMs, knownMs }: Record<"fromMs" | "untilMs" | "knownMs", Millis>,
+    {
+      fromMs,
+      untilMs,
+      summarisedUntilMs,
+    }: Record<"fromMs" | "untilMs" | "summarisedUntilMs", Millis>,
   ): Promise<void> {
-    const views = new Map(present.map((view) => [view.room, view]));
+    const currentRooms = new Map(present.map((view) => [view.room, view]));
     const known = new Map<string, Room>();
     const rooms = new Map<Room, Tally>();
-    const listed = new Set<Room>();
+    const existingRooms = new Set<Room>();
     const dates = new Map<string, Tally>();
 
     const firstMs = Math.floor(fromMs / DAY_MS) * DAY_MS;
@@ -156,15 +168,19 @@ export class ReportJob {
         this.document.progress = Math.floor((100 * (dayIndex + share)) / dayCount) / 100;
       };
       onProgress(0);
-      const day = await this.cache.read([dayMs, Math.min(dayMs + DAY_MS, knownMs)], onProgress);
+      const day = await this.cache.read(
+        [dayMs, Math.min(dayMs + DAY_MS, summarisedUntilMs)],
+        onProgress,
+      );
       const span = [Math.max(dayMs, fromMs), Math.min(dayMs + DAY_MS, untilMs)] as const;
+      // Rooms with the same working hours share the way in which the day is cut into slices.
       const slices = new Map<string, readonly DaySlice[]>();
 
-      const names = new Set([...views.keys(), ...this.terms.rooms(), ...day.keys()]);
+      const names = new Set([...currentRooms.keys(), ...this.terms.rooms(), ...day.keys()]);
       for (const [index, room] of [...names].sort().entries()) {
         if (index % ROOMS_AT_ONCE === 0) await this.cache.giveWay();
         const summary = day.get(room) ?? EMPTY_DAY;
-        const place = views.get(room) ?? roomTable.get(this.context.replica, room);
+        const place = currentRooms.get(room) ?? roomTable.get(this.context.replica, room);
         if (selected !== undefined && !selected.has(room)) continue;
         const view = known.get(room) ?? { ...place, room, expected: 0 };
         known.set(room, view);
@@ -173,7 +189,7 @@ export class ReportJob {
           const kinds = this.kindsOf(room, part);
           const existsThatDay = kinds !== undefined || hasData(summary, dayMs, part.span);
           // Days before a room's first readings count as a gap, but days after its removal don't.
-          if (existsThatDay) listed.add(view);
+          if (existsThatDay) existingRooms.add(view);
           else if (this.hasExisted(room, part.endMs)) continue;
           for (const kind of kinds ?? []) view.expected |= EXPECTED[kind] ?? 0;
 
@@ -192,7 +208,7 @@ export class ReportJob {
       }
     }
 
-    await this.finish(new Map([...rooms].filter(([view]) => listed.has(view))), dates);
+    await this.finish(new Map([...rooms].filter(([view]) => existingRooms.has(view))), dates);
   }
 
   private hasExisted(room: string, beforeMs: Millis): boolean {
@@ -238,6 +254,7 @@ export class ReportJob {
     }
 
     await this.cache.giveWay();
+    const hasFloors = rows.some(({ floor }) => floor !== null);
     const floors = groupBy(rooms, ([{ building = "", floor = "" }]) => `${building}\n${floor}`);
     this.document = {
       ...this.document,
@@ -247,13 +264,15 @@ export class ReportJob {
       days: [...dates]
         .sort(([left], [right]) => compareTexts(left, right))
         .map(([date, tally]) => {
+          // A date mixes all rooms, so it expects their average number of kinds of sensor.
           tally.sensors = expected / minutes;
           const { data, use } = Tally.figures([tally]);
           return { date, data, use };
         }),
-      floors: [...(rows.some(({ floor }) => floor !== null) ? floors : [])]
+      floors: (hasFloors ? [...floors] : [])
         .sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }))
         .map(([, floorRooms]) => {
+          // All rooms in the group have the same floor, so take it from the first.
           const { floor = null, building = null } = floorRooms[0]?.[0] ?? {};
           return { floor, building, ...Tally.figures(floorRooms.map(([, tally]) => tally)) };
         }),
@@ -262,6 +281,7 @@ export class ReportJob {
   }
 }
 
+/** Whether anything was measured in a span. Each run begins where the previous run ends. */
 function hasData({ runs }: RoomDay, dayMs: Millis, [fromMs, toMs]: Span): boolean {
   const timeOf = (minute = 0) => dayMs + minute * MINUTE_MS;
   return runs.some(

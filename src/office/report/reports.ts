@@ -27,7 +27,7 @@ const KEPT_MS = MINUTE_MS;
 /** Beyond this many jobs, those that nobody is waiting for are cancelled. */
 const JOBS_MAX = 8;
 /** How often changes of settings are recorded. An office with many rooms waits longer. */
-const NOTE_MS = 5 * SECOND_MS;
+const RECORD_SETTINGS_MS = 5 * SECOND_MS;
 /** Days are summarised this long after each hour, when the Pis have published their history. */
 const PREPARE_AFTER_MS = 20 * MINUTE_MS;
 /** By default, minutes are kept for this many days. */
@@ -47,7 +47,7 @@ export class Reports implements Service {
 
   start(): void {
     const { mesh, clock, counters } = this.context;
-    mesh.every(NOTE_MS, () => this.terms.recordChanges());
+    mesh.every(RECORD_SETTINGS_MS, () => this.terms.recordChanges());
     mesh.every(MINUTE_MS, () => {
       const hour = Math.floor((clock.wallMs() - PREPARE_AFTER_MS) / HOUR_MS);
       if (hour === this.preparedHour || this.isPreparing) return;
@@ -86,6 +86,7 @@ export class Reports implements Service {
   async soFar(query: ReportQuery): Promise<schemas.ReportDocument> {
     const job = this.findOrStartJob(query);
     await job.keepDuring(atMost(this.context.timers, WAIT_MS, job.done));
+    // A finished report has no progress.
     if (job.document.progress === null) this.jobs.delete(this.keyOf(query));
     return job.document;
   }
@@ -96,6 +97,7 @@ export class Reports implements Service {
 
     const span = [fromMs - (fromMs % MINUTE_MS), toMs - (toMs % MINUTE_MS)] as const;
     try {
+      // The span replaces the dates of the period.
       return (await this.soFar({ period: "this-week", span })).rooms;
     } catch (error) {
       if (error instanceof Refused) return [];
@@ -173,13 +175,13 @@ export class Reports implements Service {
     if (known !== undefined) return known;
 
     const job = new ReportJob(this.context, this.cache, this.terms, query);
-    this.makeRoom();
+    this.cancelExcessJobs();
     this.jobs.set(key, job);
     return job;
   }
 
   /** Cancels jobs over the limit. Little work is lost, because their finished days are saved. */
-  private makeRoom(): void {
+  private cancelExcessJobs(): void {
     for (const [key, job] of this.jobs) {
       if (this.jobs.size < JOBS_MAX) return;
       if (job.cancelUnlessAwaited()) this.jobs.delete(key);

@@ -198,10 +198,13 @@ class DayMinutes {
    */
   excludedEdges(sensor: string, kind: Kind): readonly number[] {
     const { charts, series } = this.sources;
-    return series
-      .filter((name) => name.sensor === sensor && name.kind === kind)
-      .flatMap((name) => charts.excluded(name))
-      .flatMap(([fromMs, toMs]) => [this.minuteFrom(fromMs + 1) - 1, this.minuteFrom(toMs)]);
+    return (
+      series
+        .filter((name) => name.sensor === sensor && name.kind === kind)
+        .flatMap((name) => charts.excluded(name))
+        // The start is rounded down to a minute, and the end is rounded up.
+        .flatMap(([fromMs, toMs]) => [this.minuteFrom(fromMs + 1) - 1, this.minuteFrom(toMs)])
+    );
   }
 
   sensorsOf(...kinds: readonly Kind[]): ReadonlySet<string> {
@@ -229,12 +232,16 @@ function integerAt(values: Minutes, minute: number): number | undefined {
   return Number.isNaN(value) ? undefined : Math.floor(value);
 }
 
+/**
+ * Marks when the room was in use and when it was booked. The half-life says how quickly motion
+ * stops counting as evidence that someone is there.
+ */
 async function markUse(day: DayMinutes): Promise<void> {
   const motion = await day.readRoom("motion", "max");
   const count = await day.readRoom("count", "max");
 
   for (const { span, value: halfLifeMs } of day.sources.terms.halfLife) {
-    const peopleAt = pastOccupancy(halfLifeMs);
+    const occupancyAt = pastOccupancy(halfLifeMs);
     const first = day.minuteFrom(span[0]);
     const end = day.minuteFrom(span[1]);
     // Replay from the start, because motion before a change of the half-life still counts after.
@@ -242,9 +249,9 @@ async function markUse(day: DayMinutes): Promise<void> {
       const atMs = day.timeOf(minute);
       const counted = integerAt(count, minute);
       const recountedAtMs = counted !== undefined && day.wasRecounted(minute) ? atMs : undefined;
-      const people = peopleAt(atMs, integerAt(motion, minute), counted, recountedAtMs);
-      if (people === undefined || minute < first) continue;
-      day.mark(minute, KNOWN.use | (people === "taken" ? WAS.used : WAS.empty));
+      const occupancy = occupancyAt(atMs, integerAt(motion, minute), counted, recountedAtMs);
+      if (occupancy === undefined || minute < first) continue;
+      day.mark(minute, KNOWN.use | (occupancy === "taken" ? WAS.used : WAS.empty));
     }
   }
 
@@ -270,6 +277,7 @@ async function markClimate(day: DayMinutes): Promise<void> {
   }
 }
 
+/** Marks a minute as heated or cooled if a device ran for at least half of it. */
 async function markEquipment(day: DayMinutes): Promise<void> {
   for (const job of ["heating", "cooling"] as const) {
     for (const sensor of day.sensorsOf(job)) {
@@ -308,7 +316,10 @@ async function countEnergy(day: DayMinutes): Promise<readonly number[]> {
     for (let minute = MIDNIGHT; minute < values.length; minute++) {
       const value = values[minute] ?? Number.NaN;
       if (Number.isNaN(value)) continue;
-      consume(minute, watts ? (value * MINUTE_MS) / HOUR_MS : 1_000 * value);
+
+      // The value is either the minute's mean power in W, or its energy in kWh.
+      const wattHours = watts ? (value * MINUTE_MS) / HOUR_MS : 1_000 * value;
+      consume(minute, wattHours);
     }
   }
   return hasMeter ? wh.map((quarterWh) => +quarterWh.toFixed(1)) : [];
@@ -341,6 +352,7 @@ function computeRises(totals: Minutes): Minutes {
     // A falling total means a reset, so count on from there. If the total returns to its peak, only
     // count what exceeds the peak.
     const kwh = total - (total >= peak ? peak : last);
+    // The time over which this rise may have built up decides whether it is plausible.
     const minutes = minute - Math.max(changedMinute, knownMinute - LAG_MINUTES_MAX);
 
     if (total !== last) changedMinute = minute;

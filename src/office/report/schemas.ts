@@ -66,8 +66,8 @@ const period = { from: time, to: time };
 const times = (description: string) =>
   described(
     v.nullable(v.object({ on: list(v.object(period)), measured: list(v.object(period)) })),
-    `${description} Nothing is known about the times outside \`measured\`. This is null if there is ` +
-      "no data at all for the period.",
+    `${description} Nothing is known about the times outside \`measured\`. This is null if there ` +
+      "is no data at all for the period.",
   );
 
 /** The background of a room's chart. All periods are in order, and their ends are exclusive. */

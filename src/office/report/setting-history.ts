@@ -44,6 +44,7 @@ const SENSED = ["motion", "count", "co2", "temperature"] as const satisfies read
 
 const SCHEMAS = {
   week: v.object({ zone: v.pipe(v.string(), v.regex(/^[\w+/-]+$/)), hours, holidays: texts }),
+  /** How quickly motion stops counting as evidence of occupancy, in milliseconds. */
   "half-life": v.pipe(v.number(), v.minValue(1)),
   /** The maximum early start, in milliseconds. */
   "early-start": v.pipe(v.number(), v.minValue(0)),
@@ -110,6 +111,7 @@ export class Terms {
     if (pis.some((pi) => pi < self && !silent.includes(pi))) return;
 
     const fromMs = Math.floor(use(nodesFeature).time.nowMs());
+    // Record nothing until the clock has been set.
     if (fromMs < CLOCK_SET_S * SECOND_MS) return;
 
     const known = this.knownRooms();
@@ -142,7 +144,7 @@ export class Terms {
   rooms(): readonly string[] {
     const prefix = "kinds/";
     const keys = [...termChanges(this.context.replica).keys()];
-    return keys.flatMap((key) => (key.startsWith(prefix) ? key.slice(prefix.length) : []));
+    return keys.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
   }
 
   /**
@@ -253,7 +255,7 @@ export function ruleFrom(term: TermValue<"sensors">, kind: Kind): RoomRule {
   return {
     nodes: nodes as NodeId[],
     counts: (sensor) =>
-      (chosenSensor ?? sensor) === sensor &&
+      (chosenSensor === undefined || chosenSensor === sensor) &&
       countsForRoom(counting?.[deviceOfSensor(sensor)], sensor, kind),
     homeOf: (sensor) => homes.get(deviceOfSensor(sensor)),
   };

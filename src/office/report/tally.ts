@@ -15,6 +15,8 @@ import { type TemperaturePart, temperatureFigures } from "./temperatures.ts";
 const HOUR_MINUTES = 60;
 const WEEK_DAYS = 7;
 const DAY_HOURS = 24;
+/** As a filter, this matches every minute. */
+const NO_FLAGS = 0;
 
 /**
  * A range of minutes in a UTC day. It lies within one local hour, and is either entirely inside or
@@ -87,9 +89,11 @@ export class Tally {
     const { from, to, hour, working } = slice;
     let run = runs.findIndex(([end]) => end > from);
     for (let minute = from; minute < to; run++) {
+      // Nothing is known about the minutes after the last run.
       const [end, flags] = runs[run] ?? [to, 0];
       const minutes = Math.min(end, to) - minute;
       if (flags & WAS.empty && !working) {
+        // Split the minutes where an early start for work or for a booking could have begun.
         const earlyFrom = Math.min(slice.turn, findBooking(runs, run)) - terms.earlyMinutes;
         const closed = Math.max(0, Math.min(minutes, earlyFrom - minute));
         this.count(flags | EMPTY.closed, closed);
@@ -136,25 +140,26 @@ export class Tally {
     const sum = (read: (tally: Tally) => number) =>
       tallies.reduce((total, tally) => total + read(tally), 0);
     const minutes = (flags: number) => sum((tally) => tally.minutes(flags));
+    // Returns the hours that have `flags`, or null if no minute has the `known` flags.
     const hours = (flags: number, known: number) =>
       minutes(known) > 0 ? +(minutes(flags) / HOUR_MINUTES).toFixed(2) : null;
 
     // Each room counts the same, however long its working hours are.
     const workingShare = (flag: number) =>
       sum((tally) => tally.minutes(flag | WAS.working) / (tally.minutes(WAS.working) || 1));
-    const working = (flags: number, known: number) =>
+    const workingHours = (flags: number, known: number) =>
       hours(flags | WAS.working, known | WAS.working);
 
     // The comfort range applies while a room is in use, and during working hours unless the room is
-    // on standby. Only then is discomfort considered to be felt.
-    const feltMinutes = (flag: number) =>
+    // on standby. Minutes that are both working and in use must only be counted once.
+    const relevantMinutes = (flag: number) =>
       minutes(flag | WAS.working) +
       minutes(flag | WAS.used) -
       minutes(flag | WAS.working | WAS.used) -
       minutes(flag | EMPTY.standby);
-    const felt = (flag: number, known: number) =>
-      feltMinutes(known) + minutes(known | EMPTY.standby) > 0
-        ? +(feltMinutes(flag) / HOUR_MINUTES).toFixed(2)
+    const discomfortHours = (flag: number, known: number) =>
+      relevantMinutes(known) + minutes(known | EMPTY.standby) > 0
+        ? +(relevantMinutes(flag) / HOUR_MINUTES).toFixed(2)
         : null;
 
     const whileEmpty = (job: "heating" | "cooling") => {
@@ -171,12 +176,12 @@ export class Tally {
 
     return {
       data: shareOf(measured, expected),
-      working_h: working(0, 0) ?? 0,
+      working_h: workingHours(NO_FLAGS, NO_FLAGS) ?? 0,
       use: shareOf(workingShare(WAS.used), workingShare(KNOWN.use)),
-      used_h: working(WAS.used, KNOWN.use),
-      bad_air_h: felt(WAS.badAir, KNOWN.air),
-      too_warm_h: felt(WAS.warm, KNOWN.temperature),
-      too_cold_h: felt(WAS.cold, KNOWN.temperature),
+      used_h: workingHours(WAS.used, KNOWN.use),
+      bad_air_h: discomfortHours(WAS.badAir, KNOWN.air),
+      too_warm_h: discomfortHours(WAS.warm, KNOWN.temperature),
+      too_cold_h: discomfortHours(WAS.cold, KNOWN.temperature),
       heating_h: hours(WAS.heating, KNOWN.heating),
       heating_empty_h: whileEmpty("heating"),
       cooling_h: hours(WAS.cooling, KNOWN.cooling),

@@ -15,9 +15,13 @@ export function currentActuatorRow(
 ): ActuatorRecord | undefined {
   const { replica, use } = context;
   const pi = servingPi(device, use(devicesFeature).workingPis(), replica);
-  const row = pi && actuatorTable.get(replica, pi, device.id);
-  // During a failover, the row of the former Pi still counts.
-  return pi && (row && row.isOver !== 1 ? row : rowsOf(replica, device)[0]?.value);
+  if (!pi) return undefined;
+
+  const row = actuatorTable.get(replica, pi, device.id);
+  if (row && row.isOver !== 1) return row;
+
+  // During a failover, the new Pi has no current row yet, so the newest row of any Pi counts.
+  return rowsOf(replica, device)[0]?.value;
 }
 
 /**
@@ -47,6 +51,7 @@ export function overrideIn(row: ActuatorRecord | undefined): ThermostatOverride 
   if (row?.tripped !== undefined) return "tripped";
   if (row?.request?.state === "off") return "manual-off";
 
+  // An air conditioner that was started with its remote control runs with a person's priority.
   const isByRemote = row?.valve?.unit !== undefined && row.claim === CLAIMS.person;
   if ((isByRemote || row?.request?.state === "on") && isRunning(row)) return "manual-on";
   return row?.limitedUntil === undefined ? undefined : "limited";

@@ -126,6 +126,7 @@ export function nearerSetpoint({ heatTo, coolTo }: Aim, temperature = Number.NaN
 export function chooseEcoTemperature(policy: ThermostatPolicy, temperature = Number.NaN): number {
   const { heatTo, coolTo } = aimAt(policy, "eco", "eco");
   const { coolTo: warm = Infinity } = aimAt(policy, "working", "comfort");
+  // A room without a frost temperature has no heating.
   const isCooled = policy.frost === undefined || (policy.mode === "auto" && temperature > warm);
   return (isCooled ? coolTo : heatTo) ?? coolTo ?? policy.eco;
 }
@@ -150,15 +151,17 @@ function aimAt(
     frost + FROST_MARGIN,
   );
   const standbyCoolTo = Math.min(comfortCoolTo + standbyOffset, ecoCooling);
+  // Each pair is the temperature to heat to, followed by the temperature to cool to.
   const presets = {
     comfort: [comfort, comfortCoolTo],
     standby: [Math.min(standbyHeatTo, comfort), Math.max(standbyCoolTo, comfortCoolTo)],
     eco: [Math.min(eco, comfort), Math.max(ecoCooling, comfortCoolTo)],
   } as const;
-  const [heatTo, wanted] = typeof target === "number" ? [target, target + gap] : presets[target];
+  const [heatTo, wantedCoolTo] =
+    typeof target === "number" ? [target, target + gap] : presets[target];
 
   // Cooling must not undo frost protection either.
-  const coolTo = Math.max(wanted, frost + FROST_MARGIN + AUTO_GAP);
+  const coolTo = Math.max(wantedCoolTo, frost + FROST_MARGIN + AUTO_GAP);
   return {
     state,
     heatTo: mode === "cool" ? undefined : heatTo,

@@ -26,6 +26,7 @@ const PAIRS = [
 export function checkComfortChanges(changes: readonly Change[], context: FeatureContext): void {
   const before = context.use(settingsFeature).now.comfort_range;
   const written = settingsTable.writtenBy(changes);
+  // Work out the office's range after the changes. A deleted setting returns to its default.
   const office = mapComfortFields((field) => {
     const change = written.findLast(({ key }) => key === `comfort_range.${field}`);
     return change ? Number(change.value?.value ?? DEFAULT_COMFORT[field]) : before[field];
@@ -44,14 +45,22 @@ export function checkComfortChanges(changes: readonly Change[], context: Feature
   }
 }
 
-function checkOrder(row: readonly string[], before: ComfortSettings, after: ComfortSettings): void {
+function checkOrder(
+  rowPath: readonly string[],
+  before: ComfortSettings,
+  after: ComfortSettings,
+): void {
   for (const [low, high] of PAIRS) {
     const edited = [low, high].find((field) => before[field] !== after[field]);
     if (edited === undefined || after[low] < after[high]) continue;
 
     const place = ["comfort_range", edited];
     const why = refusal("limits-crossed", { low: String(after[low]), high: String(after[high]) });
-    const mistake = { place: [...row, ...place], detail: why.text, ...reason("crossed-limits") };
+    const mistake = {
+      place: [...rowPath, ...place],
+      detail: why.text,
+      ...reason("crossed-limits"),
+    };
     throw new Refused(422, { ...why, text: mistakeLine({ place, detail: why.text }) }, [mistake]);
   }
 }

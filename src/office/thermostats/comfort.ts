@@ -154,5 +154,5 @@ function setpointsIn(thermostats: Thermostats, room: string): readonly number[] 
   const today = thermostats.choices.todayOf(room);
   const facts = { today, workInMs: 0, isEarly: false, isOccupied: true, isWindowOpen: false };
   const { heatTo, coolTo } = decideAim(policy, facts, { temperature: undefined, isHeating: false });
-  return [heatTo ?? [], coolTo ?? []].flat();
+  return [heatTo, coolTo].filter((degC) => degC !== undefined);
 }

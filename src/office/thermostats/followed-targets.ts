@@ -34,10 +34,11 @@ export function followedTargets(
 ): readonly Kind[] {
   const actuators = actuatorsByRoom(replica).get(room) ?? [];
   const switching = actuators.flatMap((actuator) => rulesFor(actuator, rules));
-  const advising = rules.filter((rule) => rule.say !== undefined && (rule.room ?? room) === room);
+  // `say` is the text of a rule's alert. A rule without a room applies in every room.
+  const alerting = rules.filter((rule) => rule.say !== undefined && (rule.room ?? room) === room);
 
   const kinds = new Set<Kind>(equipmentByRoom(replica).has(room) ? ["temperature"] : []);
-  for (const rule of [...switching, ...advising]) {
+  for (const rule of [...switching, ...alerting]) {
     if ((rule.aboveTarget ?? rule.belowTarget) === undefined) continue;
     const measured = readings.find(({ kind }) => kind === rule.kind);
     if (measured) kinds.add(measured.kind);

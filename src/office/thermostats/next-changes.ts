@@ -82,6 +82,7 @@ const cachedDocuments = oncePer(
 
 function timelessDocument(next: NextChange, actuator: ActuatorKind): NextChangeDocument {
   const cached = cachedDocuments(next);
+  // The sentence mentions no time, so `clock` is only a placeholder.
   const format = { quantity: quantityInEnglish, clock: String };
   cached[actuator] ??= { ...next, text: explainNextChange(next, "en", format, actuator) };
   return cached[actuator];
@@ -103,7 +104,8 @@ export function nextChangeOfRoom(
     return { next, isRunning: isRunning(row), distance };
   });
 
-  // A running device comes first, then one that is held back, then the nearest threshold.
+  // Running devices come first, and then the smallest distance wins. A device that is waiting for
+  // an event has the distance 0, so it comes before those that are waiting for a temperature.
   candidates.sort(
     (left, right) =>
       Number(right.isRunning) - Number(left.isRunning) || left.distance - right.distance,

@@ -58,7 +58,9 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       orRefuse(thermostats.check(room, mode));
 
       const next = { ...current, mode: mode ?? current.mode };
-      const before = context.use(roomsFeature).targets.valueForUndo(room, "temperature", undefined);
+      const todaysTarget = context
+        .use(roomsFeature)
+        .targets.valueForUndo(room, "temperature", undefined);
 
       const changes: Change[] = [];
       // Visitors can't change the mode. However, the action in an answer to a question sends the
@@ -66,14 +68,15 @@ export const thermostatOperations: readonly Operation<Thermostats>[] = [
       const isRepeated = caller.kind === "visitor" && preset !== undefined && mode === current.mode;
       if (mode !== undefined && !isRepeated)
         changes.push(thermostatTable.change({ room, field: "mode" }, mode));
+      // A new comfort temperature ends today's target, unless the preset below replaces it anyway.
       if (comfort !== undefined)
-        changes.push(...shownComfortChanges(next, comfort, preset ? null : before));
+        changes.push(...shownComfortChanges(next, comfort, preset ? null : todaysTarget));
       if (comfort_cooling !== undefined)
         changes.push(thermostatTable.change({ room, field: "comfort_cooling" }, comfort_cooling));
       if (standby_offset !== undefined)
         changes.push(thermostatTable.change({ room, field: "standby_offset" }, standby_offset));
       if (preset)
-        changes.push(presetChange(room, preset === "schedule" ? undefined : preset, before));
+        changes.push(presetChange(room, preset === "schedule" ? undefined : preset, todaysTarget));
       if (hours === null) changes.push(thermostatTable.change({ room, field: "hours" }, undefined));
       if (hours)
         changes.push(
@@ -123,15 +126,18 @@ export function checkThermostatChanges(
   thermostats: Thermostats,
   { role }: Requester,
 ): void {
-  const isLimited = role !== "admin";
+  const isNotAdmin = role !== "admin";
   for (const { key, value } of thermostatTable.writtenBy(changes)) {
     const hasThermostat = thermostats.policyOf(key.room) !== undefined;
+    // The mode is the only field whose value is a string.
     const mode = typeof value === "string" ? value : undefined;
-    if (isLimited || (hasThermostat && changes.length === 1))
+    // An administrator's change is only checked if it comes alone, and so can't add any devices.
+    if (isNotAdmin || (hasThermostat && changes.length === 1))
       orRefuse(thermostats.check(key.room, mode));
   }
 
   for (const { key, value } of targetTable.writtenBy(changes)) {
+    // Targets and presets last until midnight, so the office must know the date.
     if ((value?.value ?? value?.preset) !== undefined) orRefuse(thermostats.choices.checkDate(key));
   }
 }

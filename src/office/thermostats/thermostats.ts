@@ -1,5 +1,8 @@
 // The service behind the `thermostats` feature. It gathers each room's policy and facts for
 // `aim.ts`, builds the thermostat documents, and applies the changes that arrive over MQTT.
+//
+// The "policy" is a thermostat's settings, the "facts" are its room's current circumstances, and
+// the "aim" is the resulting pair of setpoints for heating and cooling.
 
 import { Formats } from "#base/language/formats";
 import { refusal, refusedWrite } from "#base/problems/refusals";
@@ -59,6 +62,7 @@ const FAR_MS = 365 * DAY_MS;
 /** The expected early start is rounded to this step, because it shifts with each reading. */
 const START_STEP_MS = 10 * MINUTE_MS;
 
+/** These fields replace the computed ones while none of a room's devices can be reached. */
 const UNKNOWN = { state: "unknown", action: "unknown", until: null } as const;
 
 export class Thermostats {
@@ -147,14 +151,15 @@ export class Thermostats {
     const workInMs = isWorking ? 0 : Math.ceil(untilMs - nowMs);
 
     const { replica, use } = this.context;
-    const isNear = !isWorking && workInMs <= use(settingsFeature).now.thermostat.earlyStartMsMax;
+    const mayStartEarly =
+      !isWorking && workInMs <= use(settingsFeature).now.thermostat.earlyStartMsMax;
     const hasBegun = ({ origin }: { origin: FeatureContext["self"] }) =>
       earlyStartTable.get(replica, origin, room)?.untilMs === untilMs;
 
     return {
       today: this.choices.todayOf(room),
       workInMs: nowMs < CLOCK_SET_S * SECOND_MS ? undefined : workInMs,
-      isEarly: isNear && [...replica.origins()].some(hasBegun),
+      isEarly: mayStartEarly && [...replica.origins()].some(hasBegun),
       isOccupied: view?.occupancy?.state === "taken",
       unusedForMs: isWorking ? this.unusedForMs(view, nowMs) : undefined,
       isWindowOpen: view?.isWindowOpen === true,
@@ -243,17 +248,18 @@ export class Thermostats {
     };
   }
 
+  /** Builds the API document that says what a thermostat is doing, why, and until when. */
   private documentOf(view: RoomView, equipment: Equipment): ThermostatDocument {
     const { room, readings } = view;
     const policy = this.policyWith(room, equipment);
     const facts = this.factsOf(room, view);
     const fresh = readings.find(({ kind, stale }) => kind === "temperature" && !stale);
     const temperature = fresh && Number(fresh.value);
-    const running = JOBS.find((job) =>
+    const runningJob = JOBS.find((job) =>
       allOwnDevices(equipment).some((device) => isDoing(this.context, device, job)),
     );
 
-    const isHeating = running === "heating";
+    const isHeating = runningJob === "heating";
     const aim = decideAim(policy, facts, { temperature, isHeating });
     const { state, heatTo, coolTo } = aim;
     const override = this.overrideIn(equipment, aim, temperature);
@@ -264,6 +270,7 @@ export class Thermostats {
       temperature,
       isHeating,
     }).state;
+    // `today` is a person's choice until midnight, which is a temperature or the name of a preset.
     const { today } = facts;
     const hasTwoSetpoints =
       state === "standby" || (policy.comfortCooling !== undefined && typeof today !== "number");
@@ -292,7 +299,7 @@ export class Thermostats {
       state,
       preset: baseState === "today" && typeof today === "string" ? today : PRESET_OF[baseState],
       until: untilMs === undefined ? null : instant(untilMs),
-      action: running ?? (policy.mode === "off" ? ("off" as const) : ("idle" as const)),
+      action: runningJob ?? (policy.mode === "off" ? ("off" as const) : ("idle" as const)),
       ...(override && { override }),
       ...(this.isOutOfReach(equipment) && UNKNOWN),
       hours: hours ?? officeHours,
@@ -392,6 +399,7 @@ export class Thermostats {
 
     const { untilMs } = this.periodOf(room, nowMs);
     if (untilMs === undefined || state !== "eco") return untilMs;
+    // Eco ends when the early start begins.
     return untilMs - Math.floor(earlyMs / START_STEP_MS) * START_STEP_MS;
   }
 }

@@ -17,7 +17,8 @@ export function modeAfter(
   job: ThermostatJob,
   state: Switched,
 ): ThermostatMode {
-  const other = job === "heating" ? "cool" : "heat";
-  if (mode === other || mode === "auto") return state === "on" ? "auto" : other;
+  const otherJobMode = job === "heating" ? "cool" : "heat";
+  const isOtherJobOn = mode === otherJobMode || mode === "auto";
+  if (isOtherJobOn) return state === "on" ? "auto" : otherJobMode;
   return state === "on" ? MODE_FOR[job] : "off";
 }

@@ -1,6 +1,11 @@
 // The part of the switch state machine that deals with commands. It decides when a command has to
 // be sent, repeated or held back, and records the commands that are sent. `transition.ts` calls
 // these pure functions.
+//
+// A "blind" device reports no state, so we have to assume that it obeys. Some devices have their
+// own timer, which returns them to their safe state unless we renew it. "Competitors" are Pis on
+// the other side of a network partition that may control the same device. A run that one of them
+// may have started is a "foreign run".
 
 import { type Fault, fault } from "#base/problems/fault";
 import type { Switched } from "#base/readings/actuator";
@@ -78,17 +83,18 @@ export function startCommand(
     to,
     askedMs: nowMs,
     isChange,
-    wasIgnored: isChange && last?.isOpen === true && last.state === to,
+    wasIgnored: isChange && last?.awaitsConfirmation === true && last.state === to,
     timerEndsMs: device.hasTimer && to !== device.safe ? nowMs + forMs : NEVER,
   };
   const changed = isChange ? withChangeUnderWay(before, phase, competitors) : before;
 
-  const isOpen = isChange && !isBlind(before);
+  const awaitsConfirmation = isChange && !isBlind(before);
   const commands = {
     ...changed.commands,
-    last: { state: to, atMs: nowMs, isOpen, overrideUntilMs: request?.untilMs },
+    last: { state: to, atMs: nowMs, awaitsConfirmation, overrideUntilMs: request?.untilMs },
     unconfirmedSinceMs: device.isReadable ? Math.min(unconfirmedSinceMs, nowMs) : NEVER,
   };
+  // After a person has reset a trip, switching the device on completes the reset.
   const endsReset = to === "on" && trip.name === "reset";
   return { machine: { ...changed, phase, commands, trip: endsReset ? NO_TRIP : trip }, forMs };
 }
@@ -133,11 +139,13 @@ function runStartMs(machine: SwitchMachine, nowMs: Millis): Millis {
   return isBlind(machine) ? nowMs : machine.reads.knownMs;
 }
 
+/** Records what we have to assume as soon as a command that changes the state is on its way. */
 function withChangeUnderWay(
   before: SwitchMachine,
   { to, askedMs, timerEndsMs }: PendingCommand,
   competitors: Competitors,
 ): SwitchMachine {
+  // Record a change during a partition, so that other Pis can later tell it from a button press.
   const switchedApart = competitors.maySwitchSince(askedMs) ? to : undefined;
   const machine = { ...before, switchedApart };
   if (isBlind(machine)) return withAssumedState(machine, to, askedMs);
@@ -154,7 +162,7 @@ function isUncommanded(machine: SwitchMachine, { nowMs, competitors }: Occasion)
   const { commands, state, trip } = machine;
   if (commands.sent === state || trip.name === "tripped") return false;
   if (isTimerEnding(machine, nowMs)) return false;
-  if (isBlind(machine) || commands.last?.isOpen) return true;
+  if (isBlind(machine) || commands.last?.awaitsConfirmation) return true;
 
   // During a partition, our command could cross with that of a competing controller, or hide a
   // button press from it.
@@ -167,8 +175,9 @@ function isLeftToCompetitors(
   { nowMs, policy, competitors }: Occasion,
 ): boolean {
   const { device, state, foreignRun } = machine;
-  if (machine.commands.last?.isOpen || !competitors.maySwitchSince(nowMs)) return false;
+  if (machine.commands.last?.awaitsConfirmation || !competitors.maySwitchSince(nowMs)) return false;
 
+  // The stance says what this Pi wants, and how well informed it is. See `partition/stance.ts`.
   const stance = stanceIn(machine);
   if (stance?.desired !== device.safe || stance.basis === "binding") return false;
 
@@ -178,10 +187,12 @@ function isLeftToCompetitors(
   // The timer will end the run, unless another Pi renews it.
   if (machine.timerEndsMs !== NEVER) return lacksReadings || foreignRun !== undefined;
 
+  // If a stale reading is our only objection, a possible button press gets its usual duration.
   if (stance.basis !== "stale" || !foreignRun?.mayBePress) return false;
   return nowMs < foreignRun.seenMs + overrideMs(state, policy.maxRunTimeMs);
 }
 
+/** Returns when to renew the device's timer, which is normally when half of it is left. */
 function timerRenewalAtMs(machine: SwitchMachine, { nowMs, policy }: Moment): Millis {
   const { state, sinceMs, timerEndsMs, trip } = machine;
   if (timerEndsMs === NEVER) return trip.name === "tripped" ? NEVER : nowMs;
@@ -209,6 +220,7 @@ function blindRepeatAtMs(machine: SwitchMachine, { nowMs, policy, hasOtherState 
   }
 
   if (isEndUnconfirmed && state === "off") return last.atMs + REPEAT_MS.min;
+  // Wait as long as we have already been repeating, which doubles the interval each time.
   return last.atMs + Math.min(Math.max(repeatedForMs, REPEAT_MS.min), REPEAT_MS.max);
 }
 

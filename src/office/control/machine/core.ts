@@ -109,6 +109,7 @@ export function afterDecision<Core extends ControlCore>(
     tripped: trippedProtection(core),
     state: core.state,
     lastedMs: Math.floor(nowMs - core.sinceMs),
+    // A standing says how long a rule's condition has held. Add the time since the last check.
     standings: standings.map(
       (standing) =>
         standing && {

@@ -92,7 +92,7 @@ function predictChange(situation: Situation): NextChange {
       return endOfOverride(situation);
 
     case "window":
-      return changeBehindWindow(situation) ?? { type: "window-closed", to };
+      return predictWithWindowClosed(situation) ?? { type: "window-closed", to };
     case "thermostat-off":
       return { type: "thermostat-turned-on", to };
     case "left-alone":
@@ -143,7 +143,7 @@ function predictChange(situation: Situation): NextChange {
  * Returns the forecast for a device that the thermostat's mode doesn't use. Closing the window
  * would not start such a device, so that would be the wrong event to predict.
  */
-function changeBehindWindow(situation: Situation): NextChange | undefined {
+function predictWithWindowClosed(situation: Situation): NextChange | undefined {
   const { thermostat } = situation.facts;
   if (thermostat === undefined) return undefined;
 
@@ -217,7 +217,9 @@ function temperatureThreshold(situation: Situation, to: Switched): NextChange | 
   if (temperature === undefined) return undefined;
 
   const facts = withLastingEarlyStart(situation, temperature);
-  const isRising = (policy.kind === "heating") === (to === "off");
+  // A rising temperature stops a heater, and starts a cooler.
+  const stateWhenWarmer = policy.kind === "heating" ? "off" : "on";
+  const isRising = to === stateWhenWarmer;
   const sign = isRising ? 1 : -1;
   const changesBeyond = (step: number) => {
     // We test half a step further, so that rounding errors can't affect the comparison.
@@ -226,17 +228,21 @@ function temperatureThreshold(situation: Situation, to: Switched): NextChange | 
     return thermostatDesiredState(policy, { ...facts, readings }, overrideIn(facts)).state === to;
   };
 
-  let near = Math.round(temperature * STEPS_PER_DEGREE) - sign;
-  let far = near + sign * STEPS_MAX;
-  if (!changesBeyond(far)) return undefined;
+  // Narrow the range until the two temperatures are only one step apart.
+  let unchangedStep = Math.round(temperature * STEPS_PER_DEGREE) - sign;
+  let changedStep = unchangedStep + sign * STEPS_MAX;
+  if (!changesBeyond(changedStep)) return undefined;
 
-  while (Math.abs(far - near) > 1) {
-    const middle = Math.round((near + far) / 2);
-    if (changesBeyond(middle)) far = middle;
-    else near = middle;
+  while (Math.abs(changedStep - unchangedStep) > 1) {
+    const middle = Math.round((unchangedStep + changedStep) / 2);
+    if (changesBeyond(middle)) changedStep = middle;
+    else unchangedStep = middle;
   }
 
-  return { ...threshold("temperature", isRising ? "above" : "below", far / STEPS_PER_DEGREE), to };
+  return {
+    ...threshold("temperature", isRising ? "above" : "below", changedStep / STEPS_PER_DEGREE),
+    to,
+  };
 }
 
 /**
@@ -260,6 +266,7 @@ function withLastingEarlyStart({ policy, facts }: Situation, temperature: number
  */
 function startOfRule(situation: Situation, kind: Kind, value: number): NextChange {
   const { policy, facts, decision } = situation;
+  // If a reading is already beyond a rule's limits, the rule starts when its delay is over.
   const delays = policy.rules.flatMap((rule, index) => {
     const standing = decision.standings[index];
     const isDelayed = standing?.state === "waiting" && isAllowedNow(rule, facts);
@@ -274,6 +281,7 @@ function startOfRule(situation: Situation, kind: Kind, value: number): NextChang
   const above = Math.min(...limits.map((bounds) => bounds.above));
   const below = Math.max(...limits.map((bounds) => bounds.below));
 
+  // Predict the nearer limit. A limit that no rule sets is infinite.
   if (above - value < value - below) return { ...threshold(kind, "above", above), to: "on" };
   if (Number.isFinite(below)) return { ...threshold(kind, "below", below), to: "on" };
 

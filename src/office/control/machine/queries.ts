@@ -29,7 +29,7 @@ export function mayRun(machine: SwitchMachine, nowMs: Millis): boolean {
   const { last, isEndUnconfirmed } = machine.commands;
   if (isEndUnconfirmed) return true;
 
-  const isStarting = last?.state === "on" && last.isOpen;
+  const isStarting = last?.state === "on" && last.awaitsConfirmation;
   if (state === "off" && !isStarting) return false;
   if (!device.hasTimer || device.safe === "on") return true;
 

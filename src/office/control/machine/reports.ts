@@ -4,6 +4,11 @@
 //
 // When in doubt, we assume that a run began as early as possible and a pause as late as possible.
 // That way, the safety limits hold whatever really happened.
+//
+// A "run" is a period in which the device is on, and a "pause" one in which it is off. A "trip"
+// means that its own protection has switched it off. A "foreign" change is one that a Pi on the
+// other side of a network partition may have made. `reads.knownMs` is the time of the previous
+// report.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { ActuatorStatus } from "#firmware-bridge/actuators/driver";
@@ -72,6 +77,7 @@ function examine(machine: SwitchMachine, report: Report): Findings {
   const isAfterGap = unreadMs > GAP_MS || competitors.wasFrozenSince(reads.knownMs);
   const protection = status.state === "off" ? status.tripped?.slice(0, TRIP_LENGTH_MAX) : undefined;
   const isNewTrip = protection !== undefined && trip.name === "none";
+  // The device has restarted if its uptime is shorter than the time since its previous report.
   const hasRestarted = (status.uptimeMs ?? NEVER) < unreadMs + SLACK_MS;
 
   return {
@@ -82,7 +88,7 @@ function examine(machine: SwitchMachine, report: Report): Findings {
     isNewTrip,
     hasRestarted,
     mayHaveSwitchedItself: isNewTrip || hasRestarted || nowMs >= timerEndsMs - SLACK_MS,
-    isConfirmation: last?.isOpen === true && last.state === status.state,
+    isConfirmation: last?.awaitsConfirmation === true && last.state === status.state,
     isExpected: listUnreported(machine, nowMs)[0]?.state === status.state,
   };
 }
@@ -136,6 +142,7 @@ function withForeignChange(
   run: NonNullable<SwitchMachine["foreignRun"]>,
 ): SwitchMachine {
   const { request, state, device } = machine;
+  // The change ends a doubtful press. If it may be a press itself, it ends any earlier press.
   const endsOverride = request?.isDoubtful || (run.mayBePress && request?.who === undefined);
 
   return {
@@ -166,11 +173,13 @@ function noteSameState(machine: SwitchMachine, findings: Findings): SwitchMachin
   const { nowMs, policy, competitors } = findings.report;
   if (machine.state === "on") return machine;
 
+  // At the first report, only a newly added device counts as having completed its pause.
   if (!reads.hasReported) {
     return { ...machine, sinceMs: device.isJustAdded ? nowMs - policy.minOffTimeMs : nowMs };
   }
 
-  const mayHaveObeyed = commands.last?.isOpen === true && findings.mayHaveSwitchedItself;
+  const mayHaveObeyed =
+    commands.last?.awaitsConfirmation === true && findings.mayHaveSwitchedItself;
   const mayHaveRunForCompetitor = findings.isAfterGap && competitors.maySwitchSince(reads.knownMs);
   return mayHaveObeyed || mayHaveRunForCompetitor ? { ...machine, sinceMs: nowMs } : machine;
 }
@@ -216,7 +225,7 @@ function noteConfirmation(machine: SwitchMachine, findings: Findings): SwitchMac
   const { status, askedMs, nowMs } = findings.report;
   const { last } = machine.commands;
   const isSettled =
-    last?.isOpen && (findings.isConfirmation || nowMs > last.atMs + COMMAND_LOST_MS);
+    last?.awaitsConfirmation && (findings.isConfirmation || nowMs > last.atMs + COMMAND_LOST_MS);
 
   return {
     ...machine,
@@ -229,7 +238,8 @@ function noteConfirmation(machine: SwitchMachine, findings: Findings): SwitchMac
     },
     commands: {
       ...machine.commands,
-      last: isSettled ? { ...last, isOpen: false } : last,
+      last: isSettled ? { ...last, awaitsConfirmation: false } : last,
+      // An expected report accounts for the oldest unreported command.
       unreported: listUnreported(machine, nowMs).slice(findings.isExpected ? 1 : 0),
       unconfirmedSinceMs: NEVER,
       isEndUnconfirmed: false,

@@ -57,14 +57,17 @@ type Contact =
 
 /** The properties of a device that stay the same while it is open. */
 export interface DeviceTraits {
+  /** The state that the device should fall back to when it can't be controlled. */
   readonly safe: Switched;
   readonly isReadable: boolean;
   readonly hasTimer: boolean;
   /** A newly added device that is found to be off doesn't have to wait for its minimum off time. */
   readonly isJustAdded: boolean;
+  /** When this process opened the device's driver. */
   readonly openedMs: Millis;
 }
 
+/** What we have learned from reading the device. */
 interface Reads {
   /** Whether the device has reported a state to this process. */
   readonly hasReported: boolean;
@@ -80,11 +83,12 @@ interface Command {
   readonly state: Switched;
   readonly atMs: Millis;
   /** Whether the command changes the state and is still waiting for confirmation. */
-  readonly isOpen: boolean;
+  readonly awaitsConfirmation: boolean;
   /** The expiry of the manual override at the time. A different expiry reveals a new override. */
   readonly overrideUntilMs: Millis | undefined;
 }
 
+/** What we have sent to the device, and what has become of it. */
 interface Commands {
   /** The last command, even if it failed. */
   readonly last: Command | undefined;
@@ -117,6 +121,10 @@ export interface SwitchMachine extends ControlCore {
   readonly nextReadMs: Millis;
   /** When the device's own timer returns it to its safe state. `NEVER` if no timer is running. */
   readonly timerEndsMs: Millis;
+  /**
+   * The current state, if a Pi switched the device to it during a network partition. Afterwards,
+   * this tells the other side that the change was a command and not a button press.
+   */
   readonly switchedApart: ActuatorMemory["switchedApart"];
   readonly foreignRun: ForeignRun | undefined;
 }
@@ -184,6 +192,7 @@ export function withAssumedState(
   if (!isBlind(machine)) return begun;
 
   const { commands, device } = machine;
+  // A device that normally reports its state may still be running until it confirms the stop.
   const endsSilentRun = device.isReadable && machine.state === "on";
   const isEndUnconfirmed = commands.isEndUnconfirmed || endsSilentRun;
   return { ...begun, commands: { ...commands, sent: undefined, isEndUnconfirmed } };

@@ -117,7 +117,8 @@ function onCheck(before: SwitchMachine, check: Check): SwitchStep {
   const { policy, measured, nowMs } = check;
   const decided = afterDecision(withAssumptions(before, nowMs), policy, measured, nowMs);
 
-  // Once this Pi wants the run too, the run is no longer foreign.
+  // A "foreign" run is one that another Pi may have started against this Pi's decision. Once this
+  // Pi wants the run too, the run is no longer foreign.
   const isAdopted = decided.foreignRun && stanceIn(decided)?.desired !== decided.device.safe;
   const machine = isAdopted ? { ...decided, foreignRun: undefined } : decided;
 
@@ -133,7 +134,7 @@ function onCheck(before: SwitchMachine, check: Check): SwitchStep {
   }
 }
 
-/** Infers the parts of the state that the device hasn't reported. */
+/** Infers the parts of the state that the device hasn't reported. A blind device reports none. */
 function withAssumptions(before: SwitchMachine, nowMs: Millis): SwitchMachine {
   const hasTimerEnded = isBlind(before) && nowMs >= before.timerEndsMs;
   const machine = hasTimerEnded ? withAssumedState(before, before.device.safe, nowMs) : before;
@@ -212,16 +213,16 @@ function onClose(before: SwitchMachine, { how, nowMs }: Close): SwitchStep {
   const machine: SwitchMachine = { ...withoutReport(before), phase: { name: "closed" } };
   const { device, request, state, trip } = machine;
 
-  const parting: SwitchEffect[] = how === "removed" ? [{ type: "release" }] : [];
-  parting.push({ type: "disconnect" });
+  const closingEffects: SwitchEffect[] = how === "removed" ? [{ type: "release" }] : [];
+  closingEffects.push({ type: "disconnect" });
 
   // A tripped device is left alone, because its safe state might be "on".
-  if (how === "as-it-is" || trip.name === "tripped") return { machine, effects: parting };
+  if (how === "as-it-is" || trip.name === "tripped") return { machine, effects: closingEffects };
 
   const safe = state === device.safe ? machine : withAssumedState(machine, device.safe, nowMs);
   return {
     machine: { ...safe, request: request?.state === device.safe ? request : undefined },
-    effects: [{ type: "switch", to: device.safe, forMs: DEVICE_TIMER_MS }, ...parting],
+    effects: [{ type: "switch", to: device.safe, forMs: DEVICE_TIMER_MS }, ...closingEffects],
   };
 }
 

@@ -1,6 +1,8 @@
 // Detects when a device may have competing controllers. During a network partition, each side
 // assumes that the other has failed, so both may serve the same network device. The controllers use
 // this information to avoid fighting, and to avoid mistaking a command for a button press.
+//
+// A "freeze" is a period in which this process didn't run, which shows as a gap between two polls.
 
 import { type Millis, SECOND_MS } from "#base/time/time";
 import type { FeatureContext } from "#feature/feature";
@@ -47,13 +49,13 @@ export const NO_COMPETITORS: Competitors = {
 export class MissingPis {
   private polledMs: Millis | undefined;
   /** The end of the last freeze that was longer than `FROZEN_MS`. */
-  private thawedMs: Millis = Number.NEGATIVE_INFINITY;
+  private freezeEndedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The end of the last freeze that was long enough for another Pi to become silent. */
-  private wokeMs: Millis = Number.NEGATIVE_INFINITY;
+  private longFreezeEndedMs: Millis = Number.NEGATIVE_INFINITY;
   /** The time of the last poll at which some Pi was unreachable. */
-  private missedMs: Millis = Number.NEGATIVE_INFINITY;
+  private lastUnreachableMs: Millis = Number.NEGATIVE_INFINITY;
   /** The number of absent Pis plus the number of silent Pis, and when that sum last grew. */
-  private givenUp = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
+  private lostPis = { count: 0, grownMs: Number.NEGATIVE_INFINITY };
 
   constructor(private readonly context: FeatureContext) {}
 
@@ -61,14 +63,17 @@ export class MissingPis {
    * The remaining time after a freeze in which we can't tell whether our connections still work.
    */
   get uncertainForMs(): Millis {
-    return Math.max(0, this.thawedMs + WAKING_MS.connections - this.context.clock.monotonicMs());
+    return Math.max(
+      0,
+      this.freezeEndedMs + WAKING_MS.connections - this.context.clock.monotonicMs(),
+    );
   }
 
   /** Whether we lost Pis during a freeze, and may still wrongly consider them online. */
   get isWaking(): boolean {
-    const { wokeMs, missedMs, polledMs, context } = this;
-    const isStillMissing = missedMs === polledMs;
-    return isStillMissing && context.clock.monotonicMs() < wokeMs + WAKING_MS.pis;
+    const { longFreezeEndedMs, lastUnreachableMs, polledMs, context } = this;
+    const isStillMissing = lastUnreachableMs === polledMs;
+    return isStillMissing && context.clock.monotonicMs() < longFreezeEndedMs + WAKING_MS.pis;
   }
 
   /** Returns the current competitors. Call it every few seconds, and before each decision. */
@@ -78,25 +83,25 @@ export class MissingPis {
     if (nowMs === this.polledMs) return this.snapshot(nowMs);
 
     const gapMs = nowMs - (this.polledMs ?? nowMs);
-    if (gapMs > FROZEN_MS) this.thawedMs = nowMs;
-    if (gapMs > SILENT_MS) this.wokeMs = nowMs;
+    if (gapMs > FROZEN_MS) this.freezeEndedMs = nowMs;
+    if (gapMs > SILENT_MS) this.longFreezeEndedMs = nowMs;
     this.polledMs = nowMs;
-    if (unreachedNodes(replica, self, nowMs).length > 0) this.missedMs = nowMs;
+    if (unreachedNodes(replica, self, nowMs).length > 0) this.lastUnreachableMs = nowMs;
 
-    // The other side may switch the device when it takes over, and again when the readings from our
-    // side become stale. We therefore count both stages.
+    // The other side may switch the device twice: when it takes over from an "absent" Pi, and when
+    // the readings of a "silent" Pi become stale. We therefore count both stages.
     const count =
       absentNodes(replica, self, nowMs).length + silentNodes(replica, self, nowMs).length;
-    this.givenUp = { count, grownMs: count > this.givenUp.count ? nowMs : this.givenUp.grownMs };
+    this.lostPis = { count, grownMs: count > this.lostPis.count ? nowMs : this.lostPis.grownMs };
     return this.snapshot(nowMs);
   }
 
   private snapshot(nowMs: Millis): Competitors {
-    const { missedMs, thawedMs } = this;
-    const { count, grownMs } = this.givenUp;
+    const { lastUnreachableMs, freezeEndedMs } = this;
+    const { count, grownMs } = this.lostPis;
     return {
-      maySwitchSince: (sinceMs) => sinceMs < missedMs + RELEASE_MS,
-      wasFrozenSince: (sinceMs) => sinceMs < thawedMs,
+      maySwitchSince: (sinceMs) => sinceMs < lastUnreachableMs + RELEASE_MS,
+      wasFrozenSince: (sinceMs) => sinceMs < freezeEndedMs,
       mayFailOver: (readMs) => count > 0 && nowMs < Math.max(readMs, grownMs) + FAILOVER_MS,
     };
   }

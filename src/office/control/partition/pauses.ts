@@ -1,5 +1,7 @@
 // Keeps the minimum off time intact after a network partition, by taking into account when a
 // competing controller last switched the device off.
+//
+// A "pause" is a period in which the device is off.
 
 import type { FeatureContext } from "#feature/feature";
 import { rowsOf } from "../../devices/actuators/tables.ts";
@@ -20,6 +22,7 @@ export function continuePause(
   if (control.state !== "off" || !competitors.maySwitchSince(control.sinceMs)) return;
 
   for (const { origin, heardMs, value } of rowsOf(replica, device)) {
+    // Only use the rows of other Pis that switched the device off during the partition.
     if (origin === self || value.state !== "off" || value.switchedApart !== "off") continue;
 
     // The row was delayed until the partition ended. Only the wall clocks reveal for how long.

@@ -37,7 +37,10 @@ export function comparePresses(
   const nowMs = clock.monotonicMs();
   const { maxRunTimeMs } = device.config;
 
-  for (const row of control.state === "off" ? rows : []) {
+  // First, while the device is off, adopt an "off" press from a handover row. That is the last row
+  // that a Pi writes when it stops serving the device.
+  const candidates = control.state === "off" ? rows : [];
+  for (const row of candidates) {
     const { isHandover, heard, request } = row.value;
     if (isHandover !== 1 || compared.has(row.entry)) continue;
     compared.add(row.entry);
@@ -52,6 +55,7 @@ export function comparePresses(
     control.handle({ type: "override-changed", request: restoreMemory(row, clock).request });
   }
 
+  // Second, cancel a doubtful press if a row shows that it was really a Pi's command.
   const { request } = control;
   if (!request?.isDoubtful) return;
 
@@ -59,6 +63,7 @@ export function comparePresses(
   const isExplained = rows.some(({ origin, heardMs, value }) => {
     const isLater = origin !== self && heardMs > pressedMs;
     if (control instanceof OwnValve && control.unit) {
+      // Another Pi has recorded the same setting of the air conditioner, and not as a press.
       const isSame = value.valve?.unit?.setting === control.unit.setting;
       return isLater && isSame && pressIn(value) === undefined;
     }
@@ -66,6 +71,7 @@ export function comparePresses(
     // Every Pi that serves a valve sends it a setpoint, so any later row explains the change.
     if (value.valve !== undefined) return isLater;
     const isOwn = origin === self && value.isHandover !== 1;
+    // `switchedApart` is the state to which the row's Pi switched the device during the partition.
     return value.switchedApart === request.state && (isLater || isOwn);
   });
   if (isExplained) control.handle({ type: "override-changed", request: undefined });

@@ -40,13 +40,19 @@ export type Reason =
       readonly value: number;
       readonly target: number;
     }
+  /** A radiator valve or an air conditioner ("unit") regulates itself to `target`. */
   | {
       readonly type: "valve" | "unit";
       readonly kind: Kind;
       readonly target: number;
       readonly aim?: "standby";
     }
+  /**
+   * "other-mode" means that the thermostat's mode doesn't use this device, and "left-alone" that an
+   * air conditioner keeps its own settings until someone uses its thermostat.
+   */
   | { readonly type: "window" | "thermostat-off" | "other-mode" | "not-needed" | "left-alone" }
+  /** A shared device, such as a boiler, is running for this room. */
   | { readonly type: "needed"; readonly room: string }
   /** Heating is waiting for cooling to stop, or the other way round. */
   | { readonly type: "opposite" | "opposite-unknown" | "changeover" }
@@ -115,6 +121,7 @@ function chooseMessageKey(reason: Reason, state: Switched): keyof Catalogues["ac
     const { aim } = reason;
     return aim === "eco" || aim === "early" || aim === "standby" ? aim : "target";
   }
+  // A valve or an air conditioner only has an `aim` during standby.
   if ("aim" in reason) return "standby-regulated";
   if (reason.type !== "beyond" && reason.type !== "within") return reason.type;
   if (reason.kind === "motion" || reason.kind === "contact" || reason.kind === "leak") {

@@ -1,5 +1,7 @@
 // Decides when a setpoint is sent, repeated or held back. Every command drains a valve's battery or
 // makes an air conditioner beep, so we send as few as possible.
+//
+// A "unit" is an air conditioner. `states.ts` describes the fields of a `Command`.
 
 import type { Switched } from "#base/readings/actuator";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -52,7 +54,10 @@ export function roundSetpoint(setpoint: Setpoint, { nearest }: ValveStatus): Set
   return setpoint === "off" ? setpoint : nearest(setpoint);
 }
 
-/** Some units report nothing before their first command, so a needed one only waits a minute. */
+/**
+ * Whether to hold back commands until a unit has reported its setting. Some units report nothing
+ * before their first command, so we only wait for a minute, unless the unit is to stay off anyway.
+ */
 function isAwaitingReport(
   { device, contact, desired, state }: ValveMachine,
   nowMs: Millis,
@@ -61,6 +66,7 @@ function isAwaitingReport(
   return nowMs - device.reportedMs <= MINUTE_MS || (desired === "off" && state === "off");
 }
 
+/** Returns the current command if it has this setpoint, or else a new command that replaces it. */
 function commandFor(machine: ValveMachine, setpoint: Setpoint, nowMs: Millis): Command {
   const { command, differsSinceMs } = machine;
   if (command.name !== "none" && command.setpoint === setpoint) return command;
@@ -75,6 +81,7 @@ function commandFor(machine: ValveMachine, setpoint: Setpoint, nowMs: Millis): C
   };
 }
 
+/** Returns "on" if a setpoint lets the device run. A valve at its frost setpoint is "off". */
 function stateAt(
   { device, frost }: ValveMachine,
   setpoint: Setpoint,
@@ -85,9 +92,11 @@ function stateAt(
 }
 
 function isDue({ name, firstMs, sentMs, overtaken }: Command, nowMs: Millis): boolean {
-  // A device that already has the setpoint still needs it once, if another one is on its way.
+  // A device that already has the setpoint must still be sent it once if an earlier ("overtaken")
+  // command may be on its way. `sentMs < firstMs` means that it hasn't been sent yet.
   if (name === "confirmed") return overtaken !== undefined && sentMs < firstMs;
 
+  // Wait as long as we have already been trying, which doubles the interval each time.
   const gapMs = Math.min(Math.max(sentMs - firstMs, REPEAT_MS.min), REPEAT_MS.max);
   return nowMs >= sentMs + gapMs;
 }

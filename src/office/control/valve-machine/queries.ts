@@ -53,6 +53,7 @@ export function faultOf(machine: ValveMachine): Fault | undefined {
   const isLate = checkedMs - differsSinceMs > SLEEP_MS_MAX;
   if (device.type === "unit") return isLate ? fault("unit-unconfirmed") : undefined;
   if (isLate) return fault("valve-unconfirmed");
+  // If the room stays far from its target, `side` names the fault: too cold or too warm.
   return device.watch.name === "stuck" ? fault(device.watch.side) : undefined;
 }
 

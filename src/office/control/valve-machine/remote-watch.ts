@@ -6,6 +6,7 @@ import type { ClimateJob, ValveStatus } from "#firmware-bridge/actuators/driver"
 
 /** A unit may confirm its mode and its setpoint one after the other, within this time. */
 const CONFIRM_MS = 20 * SECOND_MS;
+const MODE_NAME_LENGTH_MAX = 16;
 
 export interface RemoteWatch {
   /** The last setting that the unit reported to this Pi or to the previous one. */
@@ -26,7 +27,8 @@ export function settingFor(job: ClimateJob, setpoint: number | "off"): string {
 
 /** Returns the setting in a report, or undefined if it has none. */
 export function settingOf({ unit, setpoint }: ValveStatus): string | undefined {
-  if (unit?.job === undefined) return unit?.modeName?.slice(0, 16);
+  // A mode that neither heats nor cools, such as "dry", is identified by its name alone.
+  if (unit?.job === undefined) return unit?.modeName?.slice(0, MODE_NAME_LENGTH_MAX);
   return setpoint === undefined ? undefined : settingFor(unit.job, setpoint);
 }
 
@@ -49,7 +51,8 @@ export function noteSetting(
   const isRecent = unconfirmed.length > 0 && nowMs < sentMs + CONFIRM_MS;
   const isForeign = setting !== seen && !isRecent && !unconfirmed.includes(setting);
 
-  // An overtaken command may still arrive, although the unit has the later setting.
+  // If the unit already had the newest command's setting, an earlier command may still arrive and
+  // change it. In that case, the report only counts as a confirmation after `CONFIRM_MS`.
   const isConfirmed = setting === unconfirmed[0] && (setting !== seen || !isRecent);
   const remaining = isForeign || isConfirmed ? [] : unconfirmed;
   return { remote: { seen: setting, unconfirmed: remaining, sentMs }, isForeign };

@@ -1,5 +1,9 @@
 // Interprets a device's report. It may confirm our command, or show that a person has used the
 // valve's knob or the air conditioner's remote control.
+//
+// Each report is first attributed to a cause, and then compared with the setpoint that we want. A
+// "unit" is an air conditioner. `machine.desired` is undefined while the device's own setting is in
+// effect, and an override without an author (`who`) was made on the device.
 
 import type { Switched } from "#base/readings/actuator";
 import { HOUR_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -55,6 +59,7 @@ function afterValveReport(before: ValveMachine, answer: Answer): ValveMachine {
   return { ...machine, contact: { name: "reporting", report, status } };
 }
 
+/** Whether a valve's mode and setpoint let it heat beyond frost protection. */
 function isOpen({ mode, setpoint, nearest }: ValveStatus, frost: number): boolean {
   return mode === "regulating" ? Number(setpoint) > nearest(frost) : mode !== "off";
 }
@@ -79,9 +84,12 @@ function wasKnobTurned(machine: ValveMachine, answer: Answer): boolean {
   if (command.name !== "confirmed" || report.setpoint === undefined) return false;
   if (wasJustFrozen(answer)) return false;
 
+  // A valve that was asleep may still report the setpoint of the previous command.
   const isRecent = askedMs < command.firstMs + SLEEP_MS_MAX;
   const earlier = isRecent ? [command.overtaken, command.former] : [];
-  return ![command.setpoint, ...earlier].some((setpoint) => holds(machine, report, setpoint));
+  return ![command.setpoint, ...earlier].some((setpoint) =>
+    reportsSetpoint(machine, report, setpoint),
+  );
 }
 
 /** A valve only repeats its previous setpoint once, so a second time must be a person's choice. */
@@ -139,7 +147,7 @@ function followRemote(
 ): ValveMachine {
   const { request, desired } = machine;
   const mayBeCommand = answer.report.isByProgram || unit.isInterrupted || wasJustFrozen(answer);
-  if (!mayBeCommand && !holds(machine, answer.report, desired)) {
+  if (!mayBeCommand && !reportsSetpoint(machine, answer.report, desired)) {
     return withDeviceOverride(machine, state, answer);
   }
 
@@ -164,16 +172,16 @@ function unitStatus(machine: ValveMachine, report: ValveStatus): ActuatorStatus 
 function compareSetpoints(machine: ValveMachine, { report, askedMs }: Answer): ValveMachine {
   const { command, desired } = machine;
   const isAsDesired =
-    desired === undefined || holds(machine, report, roundSetpoint(desired, report));
+    desired === undefined || reportsSetpoint(machine, report, roundSetpoint(desired, report));
   const differsSinceMs = isAsDesired ? undefined : (machine.differsSinceMs ?? askedMs);
   if (command.name === "none") return { ...machine, differsSinceMs };
 
-  const name = holds(machine, report, command.setpoint) ? "confirmed" : "unconfirmed";
+  const name = reportsSetpoint(machine, report, command.setpoint) ? "confirmed" : "unconfirmed";
   return { ...machine, differsSinceMs, command: { ...command, name } };
 }
 
 /** Whether the device reports this setpoint, in a mode in which it may be following it. */
-function holds(
+function reportsSetpoint(
   { device, job }: ValveMachine,
   report: ValveStatus,
   setpoint: Setpoint | undefined,

@@ -3,22 +3,25 @@
 import { HOUR_MS, type Millis } from "#base/time/time";
 import type { ValveRoom } from "./shift.ts";
 
-/** A room is far from its target from here on, in °C. People and the sun warm it too. */
-const FAR = { below: 2, above: 3 };
-/** Such a room has to come this many °C closer within this time. */
+/**
+ * A room is far from its target if it is this many °C below or above it. The upper margin is wider,
+ * because people and the sun also warm a room.
+ */
+const FAR_DEGC = { below: 2, above: 3 };
+/** Such a room must "gain", which means coming `GAIN_MIN` °C closer, within `STAY_MS_MAX`. */
 const GAIN_MIN = 0.3;
 const STAY_MS_MAX = 2 * HOUR_MS;
 /** A valve that is this many °C warmer than its room sits on a warm radiator. */
 const RADIATOR_WARMTH = 2;
 
-type Side = "valve-room-cold" | "valve-room-warm";
+type Deviation = "valve-room-cold" | "valve-room-warm";
 
 export type RoomWatch =
   | { readonly name: "near" }
   | {
       /** A room that is "far" from its target becomes "stuck" after two hours without a gain. */
       readonly name: "far" | "stuck";
-      readonly side: Side;
+      readonly side: Deviation;
       /** The time of the last gain, and the worst temperature since, negated in a warm room. */
       readonly sinceMs: Millis;
       readonly worst: number;
@@ -37,9 +40,10 @@ export function watchRoom(
   // A cold room's problem isn't solved just because its target drops in the evening.
   const isCold = watch.name === "stuck" && watch.side === "valve-room-cold";
   const target = isCold && room.target !== undefined ? Math.max(room.target, comfort) : room.target;
-  const side = sideOf({ ...room, target }, temperature, comfort);
+  const side = findDeviation({ ...room, target }, temperature, comfort);
   if (side === undefined) return NEAR_TARGET;
 
+  // Negate the temperature of a warm room, so that a higher level is always better.
   const level = side === "valve-room-cold" ? temperature : -temperature;
   if (watch.name === "near" || watch.side !== side || level >= watch.worst + GAIN_MIN) {
     return { name: "far", side, sinceMs: nowMs, worst: level };
@@ -49,11 +53,12 @@ export function watchRoom(
   return { ...watch, name, worst: Math.min(watch.worst, level) };
 }
 
-function sideOf({ target, valve }: ValveRoom, temperature: number, comfort: number) {
-  if (target !== undefined && temperature <= target - FAR.below) return "valve-room-cold";
+/** Returns whether a room is far too cold or far too warm, or undefined if it is neither. */
+function findDeviation({ target, valve }: ValveRoom, temperature: number, comfort: number) {
+  if (target !== undefined && temperature <= target - FAR_DEGC.below) return "valve-room-cold";
 
   // A room needs days to fall to its eco temperature, so the comfort temperature counts too.
-  const isWarm = temperature >= Math.max(target ?? comfort, comfort) + FAR.above;
+  const isWarm = temperature >= Math.max(target ?? comfort, comfort) + FAR_DEGC.above;
   // Without a target, a warm room with a cold radiator is just summer.
   const isHeated = Number(valve?.temperature) >= temperature + RADIATOR_WARMTH;
   return isWarm && (target !== undefined || isHeated) ? "valve-room-warm" : undefined;

@@ -1,4 +1,7 @@
 // Turns a decision into the setpoint that the device should have, by adding the shift to it.
+//
+// The "shift" is a correction that makes the device follow the room's thermometer instead of its
+// own (see `shift.ts`). A "unit" is an air conditioner.
 
 import type { Millis } from "#base/time/time";
 import { type Decision, frostSetpoint } from "../decide.ts";
@@ -37,6 +40,7 @@ export function decideSetpoint(
   return { ...withoutConfirmedSetpoint(machine), nextReadMs: nowMs };
 }
 
+/** Adjusts the shift to the room's temperature. For a valve, also checks whether it seems stuck. */
 function followRoom(machine: ValveMachine, room: ValveRoom, policy: ActuatorPolicy): ValveMachine {
   const { device, shift, job, checkedMs } = machine;
   if (device.type === "unit") {
@@ -51,7 +55,10 @@ function followRoom(machine: ValveMachine, room: ValveRoom, policy: ActuatorPoli
   };
 }
 
-/** A device that should be off isn't shifted, and no shift goes below frost protection. */
+/**
+ * Sets the desired setpoint to the decided one plus the shift. A device that should be off isn't
+ * shifted, and no shift goes below frost protection.
+ */
 function applyShift(machine: ValveMachine, { state, setpoint }: Decision): ValveMachine {
   const { device, shift, frost } = machine;
   if (setpoint === undefined) return { ...machine, desired: undefined, appliedShift: 0 };

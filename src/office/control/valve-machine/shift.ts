@@ -4,24 +4,27 @@
 import { MINUTE_MS, type Millis } from "#base/time/time";
 import type { ClimateJob } from "#firmware-bridge/actuators/driver";
 
-/** In °C. */
+/** The largest shift in either direction, in °C. */
 const SHIFT_MAX = 6;
-/** For an air conditioner that reports no temperature. Each warm morning would add to it. */
+/**
+ * The largest shift for an air conditioner that reports no temperature. Its shift is built up step
+ * by step, and would otherwise grow with each warm morning.
+ */
 const BLIND_SHIFT_MAX = 2;
-const STEP = 0.5;
+const STEP_DEGC = 0.5;
 /** Many valves open only this far below their setpoint, in °C. */
-const SLACK = 1;
-/** Each change costs battery, and a radiator needs this long to follow it. */
+const DEADBAND_DEGC = 1;
+/** The minimum time between changes. Each costs battery, and a radiator follows it slowly. */
 const HOLD_MS = 30 * MINUTE_MS;
-/** An air conditioner beeps at each change. This allows 16 in a day. */
+/** The same for an air conditioner, which beeps at each change. This allows 16 in a day. */
 const UNIT_HOLD_MS = 90 * MINUTE_MS;
 
-/** A room with a radiator valve. Temperatures are in °C. Undefined: there is no fresh value. */
+/** A room with a valve or an air conditioner. Temperatures are in °C, or undefined if not fresh. */
 export interface ValveRoom {
-  /** Undefined: the thermostat does not ask the valve to keep a temperature. */
+  /** Undefined if the thermostat does not ask the valve to keep a temperature. */
   readonly target: number | undefined;
   readonly temperature: number | undefined;
-  /** Undefined: the valve has not reported. */
+  /** The device's own report, or undefined if there is none. */
   readonly valve:
     | { readonly temperature: number | undefined; readonly isHeating: boolean | undefined }
     | undefined;
@@ -44,14 +47,25 @@ export function adjustValveShift(shift: Shift, room: ValveRoom, nowMs: Millis): 
   if (target === undefined || valve === undefined) return shift;
   if (nowMs - shift.changedMs <= HOLD_MS) return shift;
 
-  const missing = target - temperature;
+  const belowTargetDegC = target - temperature;
   if (valve.temperature !== undefined) {
-    return changeShift(shift, valve.temperature - temperature + within(missing, 0, SLACK), nowMs);
+    // Use the difference between the two thermometers, plus enough to open the valve in a cold
+    // room.
+    return changeShift(
+      shift,
+      valve.temperature - temperature + clamp(belowTargetDegC, 0, DEADBAND_DEGC),
+      nowMs,
+    );
   }
 
-  // A closed valve can't cool the room. Lowering it further would only delay the next morning.
+  // Without the valve's temperature, move the shift gradually. A closed valve can't cool the room,
+  // so lowering its setpoint further would only delay the heating on the next morning.
   const lowest = valve.isHeating ? -SHIFT_MAX : Math.min(shift.degC, 0);
-  return changeShift(shift, Math.max(shift.degC + within(missing, -SLACK, SLACK), lowest), nowMs);
+  return changeShift(
+    shift,
+    Math.max(shift.degC + clamp(belowTargetDegC, -DEADBAND_DEGC, DEADBAND_DEGC), lowest),
+    nowMs,
+  );
 }
 
 /** Returns a unit's shift after a check. It outlasts a short silence of the room's thermometer. */
@@ -67,23 +81,24 @@ export function adjustUnitShift(
   if (nowMs - shift.measuredMs > UNIT_HOLD_MS) return changeShift(shift, 0, nowMs);
   if (target === undefined || temperature === undefined || valve === undefined) return shift;
 
-  const missing = within(target - temperature, -SLACK, SLACK);
+  const belowTargetDegC = clamp(target - temperature, -DEADBAND_DEGC, DEADBAND_DEGC);
   if (valve.temperature === undefined) {
-    const wanted = within(shift.degC + missing, -BLIND_SHIFT_MAX, BLIND_SHIFT_MAX);
+    const wanted = clamp(shift.degC + belowTargetDegC, -BLIND_SHIFT_MAX, BLIND_SHIFT_MAX);
     return changeShift(shift, wanted, nowMs);
   }
 
-  const push = job === "cooling" ? Math.min(missing, 0) : Math.max(missing, 0);
-  return changeShift(shift, valve.temperature - temperature + push / 2, nowMs);
+  // Use the difference between the two thermometers, plus half of what the room still needs.
+  const extraDegC = job === "cooling" ? Math.min(belowTargetDegC, 0) : Math.max(belowTargetDegC, 0);
+  return changeShift(shift, valve.temperature - temperature + extraDegC / 2, nowMs);
 }
 
 /** Moves the shift to `wanted` °C, within its limits. A change of less than one step is ignored. */
 export function changeShift(shift: Shift, wanted: number, nowMs: Millis): Shift {
-  const degC = within(wanted, -SHIFT_MAX, SHIFT_MAX);
-  if (Math.abs(degC - shift.degC) < STEP) return shift;
-  return { ...shift, degC: Math.round(degC / STEP) * STEP, changedMs: nowMs };
+  const degC = clamp(wanted, -SHIFT_MAX, SHIFT_MAX);
+  if (Math.abs(degC - shift.degC) < STEP_DEGC) return shift;
+  return { ...shift, degC: Math.round(degC / STEP_DEGC) * STEP_DEGC, changedMs: nowMs };
 }
 
-function within(value: number, min: number, max: number): number {
+function clamp(value: number, min: number, max: number): number {
   return Math.min(Math.max(value, min), max);
 }

@@ -1,6 +1,8 @@
 // The transition function of the state machine that controls a radiator valve or an air
 // conditioner. It is pure: the time and the device's responses come in as events, and calls to the
 // device go out as effects. `OwnValve` performs the effects, and `states.ts` defines the states.
+//
+// The "shift" is a correction of the setpoint, which makes it follow the room's thermometer.
 
 import type { Fault } from "#base/problems/fault";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -92,13 +94,13 @@ export function transition(machine: ValveMachine, event: ValveEvent): ValveStep 
     case "close":
       return onClose(machine, event);
     default:
-      return quietly(afterOfficeEvent(machine, event));
+      return withoutEffects(afterOfficeEvent(machine, event));
   }
 }
 
 function onCheck(before: ValveMachine, { policy, measured, nowMs }: Check): ValveStep {
   const machine = decideSetpoint(before, policy, measured, nowMs);
-  if (machine.phase.name !== "idle" || nowMs < machine.nextReadMs) return quietly(machine);
+  if (machine.phase.name !== "idle" || nowMs < machine.nextReadMs) return withoutEffects(machine);
 
   const phase = { name: "reading", askedMs: nowMs } as const;
   return {
@@ -109,7 +111,7 @@ function onCheck(before: ValveMachine, { policy, measured, nowMs }: Check): Valv
 
 function onReadResult(before: ValveMachine, result: ReadResult): ValveStep {
   const call = pendingCall(before);
-  if (call?.name !== "reading") return quietly(before);
+  if (call?.name !== "reading") return withoutEffects(before);
   if (result.type === "read-failed") return failCall(before, result.fault);
 
   const { askedMs } = call;
@@ -131,7 +133,7 @@ function onReadResult(before: ValveMachine, result: ReadResult): ValveStep {
 
 function onCommandResult(machine: ValveMachine, result: CommandResult): ValveStep {
   const call = pendingCall(machine);
-  if (call?.name !== "setting") return quietly(machine);
+  if (call?.name !== "setting") return withoutEffects(machine);
   if (result.type === "command-failed") return failCall(machine, result.fault);
 
   const { command } = machine;
@@ -145,14 +147,14 @@ function onCommandResult(machine: ValveMachine, result: CommandResult): ValveSte
 }
 
 function onStop(machine: ValveMachine): ValveStep {
-  if (machine.phase.name === "closed") return quietly(machine);
-  return quietly({ ...machine, phase: { name: "closing", pending: pendingCall(machine) } });
+  if (machine.phase.name === "closed") return withoutEffects(machine);
+  return withoutEffects({ ...machine, phase: { name: "closing", pending: pendingCall(machine) } });
 }
 
 /** The device keeps its setpoint, which is better than leaving the room cold. */
 function onClose(before: ValveMachine, { how }: Close): ValveStep {
   const { phase, desired, appliedShift, job } = before;
-  if (phase.name !== "closing" || phase.pending !== undefined) return quietly(before);
+  if (phase.name !== "closing" || phase.pending !== undefined) return withoutEffects(before);
 
   const machine: ValveMachine = { ...before, phase: { name: "closed" } };
   const isShifted = typeof desired === "number" && appliedShift !== 0;
@@ -173,11 +175,11 @@ function failCall(machine: ValveMachine, fault: Fault): ValveStep {
 /** Returns to the phase "idle" and asks for a check, unless the machine is closing. */
 function endCall(machine: ValveMachine): ValveStep {
   if (machine.phase.name === "closing") {
-    return quietly({ ...machine, phase: { name: "closing", pending: undefined } });
+    return withoutEffects({ ...machine, phase: { name: "closing", pending: undefined } });
   }
   return { machine: { ...machine, phase: { name: "idle" } }, effects: [{ type: "request-check" }] };
 }
 
-function quietly(machine: ValveMachine): ValveStep {
+function withoutEffects(machine: ValveMachine): ValveStep {
   return { machine, effects: [] };
 }

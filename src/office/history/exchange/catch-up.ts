@@ -34,7 +34,7 @@ const PEERS_TRIED_MAX = 4;
 const RETRY_MS_MIN = 4 * SECOND_MS;
 const RETRY_MS_MAX = 60 * MINUTE_MS;
 /** Once the retry delay is this long, roll-ups stop waiting for the span, as it may be lost. */
-const GIVEN_UP_MS = 8 * MINUTE_MS;
+const PRESUMED_LOST_MS = 8 * MINUTE_MS;
 /** How long one origin's repair, which may never finish, can delay the repairs of the others. */
 const TURN_MS_MAX = MINUTE_MS;
 /** How many neighbours to ask before peers that need a new connection. */
@@ -123,9 +123,8 @@ export class CatchUp {
     this.isWorking = true;
     try {
       await this.openHours.fillUrgent();
-      for (const origin of [...this.outdated].filter(
-        (candidate) => !this.repairing.has(candidate),
-      )) {
+      const waiting = [...this.outdated].filter((origin) => !this.repairing.has(origin));
+      for (const origin of waiting) {
         await atMost(this.context.timers, TURN_MS_MAX, this.repair(origin));
       }
     } finally {
@@ -141,7 +140,7 @@ export class CatchUp {
     let hasAll = true;
     for (const { startMs, hash } of this.publisher.publishedIn(origin, tier, fromMs, toMs)) {
       const span = { origin, tier, startMs, hash: toHex(hash) };
-      if (this.isGivenUp(span)) {
+      if (this.isDeletedForSpace(span)) {
         hasAll = false;
         continue;
       }
@@ -180,19 +179,21 @@ export class CatchUp {
   /** Whether peers may still send the span, or one that it is rolled up from. */
   isAwaited({ origin, tier, startMs }: SpanId): boolean {
     const { spanMs, from } = PLANS[tier];
-    const isMissing = (part: Tier) => (closed: ClosedSpan) => {
+    const isMissing = (spanTier: Tier, closed: ClosedSpan) => {
       if (closed.startMs < startMs || closed.startMs >= startMs + spanMs) return false;
-      const span = { origin, tier: part, startMs: closed.startMs, hash: toHex(closed.hash) };
+      const span = { origin, tier: spanTier, startMs: closed.startMs, hash: toHex(closed.hash) };
       if (this.isKnownComplete(span)) return false;
 
       // Reuse the last result, because this is called for each series and `examine` reads them all.
       const retry = this.retryOf(span);
-      if (retry !== undefined) return retry.waitMs < GIVEN_UP_MS;
+      if (retry !== undefined) return retry.waitMs < PRESUMED_LOST_MS;
       return this.isOpen(span) || !this.examine(span);
     };
 
-    const parts = from === undefined ? [tier] : [tier, from];
-    return parts.some((part) => this.listRepairable(origin, part).some(isMissing(part)));
+    const tiers = from === undefined ? [tier] : [tier, from];
+    return tiers.some((spanTier) =>
+      this.listRepairable(origin, spanTier).some((closed) => isMissing(spanTier, closed)),
+    );
   }
 
   /** Returns the published spans, except those that this node deleted for lack of space. */
@@ -205,7 +206,7 @@ export class CatchUp {
    * Whether a span was deleted for lack of space, and shouldn't be fetched again. A chart only
    * fetches a deleted span if this node keeps no coarser tier of it.
    */
-  private isGivenUp(span: SpanId): boolean {
+  private isDeletedForSpace(span: SpanId): boolean {
     if (!this.recorder.space.isDeleted(span)) return false;
     // A node deletes its own segments last, so they may still exist.
     if (span.origin === this.context.self) return this.segmentServer.heads(span).length === 0;
@@ -274,11 +275,13 @@ export class CatchUp {
     // Our own segments may be newer than the published hash, so we only fetch them if all are lost.
     const isOwn = span.origin === this.context.self && heads.length > 0;
     if (!isOwn && this.segmentServer.manifestHash(span, heads) !== span.hash) {
+      // The delay is doubled before it is first used, so it starts at half of the minimum.
       const first = { hash: span.hash, untilMs: 0, waitMs: RETRY_MS_MIN / 2 };
       this.retries.set(keyOf(span), this.retryOf(span) ?? first);
       return false;
     }
 
+    // A stored segment is "open" until it has been verified against the published hash.
     const open = heads.filter(({ seal }) => seal === "open");
     if (open.length > 0 && !this.segmentServer.file.commit({ seal: open }).ok) return false;
     this.noteComplete(span);
@@ -351,7 +354,7 @@ export class CatchUp {
 
     const { series, tier, startMs } = decoded.value;
     // The span may have been deleted while the request was under way.
-    if (this.isGivenUp(span)) return undefined;
+    if (this.isDeletedForSpace(span)) return undefined;
     if (keyOf({ origin: series.origin, tier, startMs }) !== keyOf(span)) return undefined;
 
     const state = this.recorder.index.find(series);

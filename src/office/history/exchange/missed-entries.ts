@@ -32,6 +32,8 @@ export class MissedEntries {
       const known = this.received.get(origin);
       const nowMs = this.clock.monotonicMs();
       if (known === undefined || dot.incarnation > known.dot.incarnation) {
+        // The origin is new or has restarted. Assume a gap, which is overdue in half the usual
+        // time.
         this.received.set(origin, { dot, missing: 1, sinceMs: nowMs - LATE_MS_MAX / 2 });
       } else if (dot.incarnation === known.dot.incarnation) this.update(known, dot, nowMs);
     }
@@ -52,6 +54,7 @@ export class MissedEntries {
   }
 
   private update(known: Received, dot: Dot, nowMs: Millis): void {
+    // The next entry in order is 1 ahead. An older entry fills a gap, and a jump opens one.
     const ahead = dot.seq - known.dot.seq;
     if (ahead <= 0) known.missing = Math.max(0, known.missing - 1);
     else {

@@ -86,6 +86,7 @@ export class OpenHours {
     return fetching;
   }
 
+  /** Whether an origin was removed, or has been unreachable for `GONE_MS` while this node ran. */
   private isGone(origin: NodeId): boolean {
     const { self, replica, clock } = this.context;
     const nowMs = clock.monotonicMs();

@@ -62,6 +62,7 @@ export class SegmentServer {
 
     if (wanted === "day") {
       const body = this.file.day(request.startMs)?.body ?? new Uint8Array();
+      // A day's summary is sent in pages, and `skip` is the number of the page.
       const end = (request.skip + 1) * SEGMENT_BYTES_MAX;
       const bodies = [body.subarray(end - SEGMENT_BYTES_MAX, end)];
       return { type: "reply", nonce, bodies, rest: end < body.length ? "more" : "none" };

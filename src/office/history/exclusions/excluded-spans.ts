@@ -25,6 +25,6 @@ const exclusionsByDevice = ofTables([exclusionTable], (replica) => {
 export function excludedSpans(replica: Replica, { sensor, kind }: SeriesName): ExcludedSpans {
   const exclusions = exclusionsByDevice(replica).get(deviceOfSensor(sensor)) ?? [];
   return exclusions
-    .filter((exclusion) => (exclusion.kind ?? kind) === kind)
+    .filter((exclusion) => exclusion.kind === undefined || exclusion.kind === kind)
     .map(({ fromMs, toMs }) => [fromMs, toMs]);
 }

@@ -75,6 +75,7 @@ export const exclusionOperations: readonly Operation<History>[] = [
           itemGone("There is no exclusion with this ID. Use an ID from the list of exclusions."),
         );
       }
+      // A change without a value deletes the row.
       await caller.change([exclusionTable.change(id)]);
     },
   }),

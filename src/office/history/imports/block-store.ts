@@ -1,4 +1,7 @@
 // This Pi's copy of the imported readings.
+//
+// They are stored in numbered blocks, each with one series' readings from one day. An import only
+// takes effect once it has a row in the replicated `importTable`.
 
 import { err, type Result } from "#base/result";
 import { MINUTE_MS, type Millis } from "#base/time/time";
@@ -16,10 +19,11 @@ import { importTable } from "../tables.ts";
 /** All imports together can take this share of the history's space. */
 const IMPORTED_SHARE_MAX = 0.25;
 /**
- * This is below the level at which `Space` deletes old readings, so an import never causes that.
+ * Imports are refused once the file fills this share of its space. That is below the level at which
+ * `Space` deletes old readings, so an import never causes a deletion.
  */
 const FILLED_SHARE_MAX = 0.85;
-/** Each series of each import takes some memory, and is looked at for every chart. */
+/** The limit for the series of all imports. Each takes memory, and is checked for every chart. */
 const SERIES_MAX = 10_000;
 /**
  * Blocks without a row in `importTable` are left over from an interrupted upload. They are kept for
@@ -70,18 +74,19 @@ export class BlockStore {
     blocks: readonly ImportedBlock[],
   ): Result<void, StoreFailure> {
     if (!this.hasSpace()) return err("full");
-    // A damaged file is replaced by an empty one.
+    // Earlier blocks are missing if a damaged file has been replaced by an empty one.
     if (this.file.countBlocks(importId) !== count) return err("broken");
 
     this.cached = undefined;
     this.orphanedMs.delete(importId);
     return this.file.commit({
-      blocks: blocks.map((block, at) => ({ ...block, importId, number: count + at })),
+      blocks: blocks.map((block, index) => ({ ...block, importId, number: count + index })),
     });
   }
 
   /** Marks the blocks of an upload for deletion. */
   discard(importId: string): void {
+    // Treat the blocks as having always been orphaned, so that they are deleted without a wait.
     if (this.file.countBlocks(importId) > 0) this.orphanedMs.set(importId, -Infinity);
   }
 
@@ -105,12 +110,14 @@ export class BlockStore {
       return false;
     }
 
+    // An entry without a value is a tombstone, which means that someone has deleted the import.
     const isUndone = importTable.winner(replica, importTable.entryKey(id)) !== undefined;
     const sinceMs = this.orphanedMs.get(id) ?? clock.monotonicMs();
     this.orphanedMs.set(id, sinceMs);
     return isUndone || clock.monotonicMs() - sinceMs > ORPHANED_MS_MAX;
   }
 
+  /** Lists all imported series in the file. The cache ends when a damaged file is moved aside. */
   private listStored(): readonly ImportedSeries[] {
     const { file } = this;
     if (this.cached && this.cached.movedAside === file.state().movedAside)

@@ -46,6 +46,7 @@ export class ImportCopier {
   async countCopies(id: string, blocks: number): Promise<{ neighbours: number; copies: number }> {
     if (this.listNeighbours().length > 0) await pause(this.context.timers, SECOND_MS);
 
+    // A neighbour that has the last block has all of them.
     const replies = await Promise.all(
       this.listNeighbours().map((peer) => this.requestBlocks(peer, id, Math.max(0, blocks - 1))),
     );
@@ -76,6 +77,7 @@ export class ImportCopier {
   }
 
   private async requestBlocks(peer: Peer, importId: string, skip: number) {
+    // Every history request needs these fields, but they are ignored for imports.
     const unused = { origin: this.context.self, tier: "minute", startMs: 0, hashes: [] } as const;
     const reply = await this.requests.send(peer, { ...unused, wanted: "import", importId, skip });
     return reply?.bodies ?? [];

@@ -64,16 +64,19 @@ export class ImportedCharts {
   }
 
   /**
-   * The days of an import that can matter in a period, including those of values that still last.
+   * Returns the part of an import to read for a period. It starts early enough to include a reading
+   * that is still valid when the period begins.
    */
   private findDays({ importId }: ImportedSeries, [fromMs, toMs]: Span): Span {
     const row = importTable.get(this.context.replica, importId);
     if (row === undefined) return [0, 0];
 
     const firstMs: Millis = Math.max(row.fromMs, fromMs - freshMs(HOLD_MS_MAX));
+    // A span of the minute tier is a UTC day, so this rounds down to midnight.
     return [spanStart("minute", firstMs), Math.min(toMs, row.toMs + 1)];
   }
 
+  /** Yields the buckets (summaries of minutes or hours) of each stored day, minus excluded ones. */
   private *readRuns(
     series: SeriesName & ImportedSeries,
     [fromMs, toMs]: Span,
@@ -81,6 +84,7 @@ export class ImportedCharts {
   ) {
     const excluded = this.excluded(series);
     const hasExclusion = overlaps(excluded, [fromMs, toMs + DAY_MS]);
+    // Minutes let us cut out an exclusion more precisely than hours do.
     const tier = query.stepMs >= HOUR_MS && !hasExclusion ? "hour" : "minute";
     const lengthMs = PLANS[tier].bucketMs;
 

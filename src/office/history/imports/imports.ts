@@ -22,7 +22,7 @@ import { ImportedCharts } from "./imported-charts.ts";
 import { LateReadings } from "./late-readings.ts";
 import { ImportUpload } from "./upload.ts";
 
-/** An interrupted upload is never finished, so a new one replaces the oldest. */
+/** The limit for unfinished uploads. Interrupted ones never finish, so the oldest is dropped. */
 const UPLOADS_MAX = 16;
 /** If nothing has changed and nothing is missing, the file is only checked this often. */
 const IDLE_CHECK_MS = 5 * MINUTE_MS;
@@ -75,6 +75,7 @@ export class Imports {
       const own = series.filter(({ importId }) => importId === id);
       return {
         id,
+        // Only uploaded files have a digest.
         source: value.digest === undefined ? "late-readings" : "file",
         name: value.name,
         created_at: instant(value.createdMs),

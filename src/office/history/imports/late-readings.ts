@@ -17,7 +17,7 @@ import { findImportablePeriod } from "./period.ts";
 
 /** A new import begins after this time, so that old readings can be deleted a month at a time. */
 const IMPORT_MS_MAX = 30 * DAY_MS;
-/** Each request is a write to the SD card of every Pi. */
+/** Requests are rate-limited, because each causes a write to the SD card of every Pi. */
 const REQUESTS_PER_SECOND = 5;
 const REQUESTS_BURST = 300;
 /** A longer pause between two readings is a gap, unless the sensor's own interval is longer. */
@@ -31,7 +31,7 @@ export interface LateReading extends Pick<Reading, "sensor" | "kind" | "value" |
 
 export class LateReadings {
   private readonly limit = new TokenBucket(REQUESTS_PER_SECOND, REQUESTS_BURST);
-  /** Only this process adds to it, so no two blocks can ever get the same number. */
+  /** The growing import. Only this process adds to it, so no two blocks get the same number. */
   private draft: ImportDraft | undefined;
 
   constructor(
@@ -61,6 +61,7 @@ export class LateReadings {
     this.draft = draft;
   }
 
+  /** Returns the growing import, unless it was deleted, doesn't match its row, or is too old. */
   private findOpenDraft(): ImportDraft | undefined {
     const { context, draft } = this;
     const row = draft && importTable.get(context.replica, draft.id);
@@ -70,12 +71,13 @@ export class LateReadings {
   }
 
   /**
-   * Also deletes the late readings that are too old to keep. The logger's times have just confirmed
-   * that this Pi's clock isn't years ahead.
+   * Starts a new import, and deletes the late readings that are too old to keep. That is safe now,
+   * because the logger's times have just confirmed that this Pi's clock isn't years ahead.
    */
   private startDraft(oldestMs: Millis): ImportDraft {
     const { context } = this;
     for (const { key, value } of importTable.rows(context.replica)) {
+      // Uploaded files have a digest, and are left alone.
       if (value.digest === undefined && value.toMs < oldestMs)
         importTable.set(context, key, undefined);
     }
@@ -83,14 +85,15 @@ export class LateReadings {
   }
 }
 
+/** Groups readings into series, and estimates each interval from the median pause. */
 function groupIntoSeries(all: readonly LateReading[]): PastReadings[] {
   const sorted = all.toSorted((left, right) => left.atMs - right.atMs);
   const groups = groupBy(sorted, ({ room, sensor, kind }) => `${room} ${sensor} ${kind}`);
 
   return [...groups.values()].map((readings) => {
     const { room, sensor, kind, everyMs } = readings[0] as LateReading;
-    const pauses = readings.slice(1).map(({ atMs }, at) => atMs - (readings[at]?.atMs ?? 0));
-    const medianMs = pauses.sort((left, right) => left - right)[pauses.length >> 1] ?? 0;
+    const pauses = readings.slice(1).map(({ atMs }, index) => atMs - (readings[index]?.atMs ?? 0));
+    const medianMs = pauses.sort((left, right) => left - right)[Math.floor(pauses.length / 2)] ?? 0;
     const intervalMs = Math.max(everyMs, Math.min(medianMs, GUESSED_INTERVAL_MS_MAX));
     return { room, sensor, kind, intervalMs, readings };
   });

@@ -76,6 +76,7 @@ export const importOperations: readonly Operation<History>[] = [
     params,
     answers: { 204: "The import was undone. The rooms that it added are kept.", 404: NO_IMPORT },
     run: ({ params, caller }, { imports }) =>
+      // A change without a value deletes the row.
       caller.change([importTable.change(findImport(imports, params.id).id)]),
   }),
   operation({

@@ -34,7 +34,10 @@ export class ImportUpload {
     this.draft = new ImportDraft(context, store, name);
   }
 
-  /** Throws `Refused` for an unclear room, an impossible value or a lack of space. */
+  /**
+   * Saves the readings of one request. Throws `Refused` for an ambiguous room, an impossible value
+   * or a lack of space.
+   */
   add(sent: UploadedReadings): void {
     const { context } = this;
     const { kind, start, offsets_s: offsets, values } = sent;
@@ -42,8 +45,8 @@ export class ImportUpload {
     checkValues(sent);
 
     const [oldestMs, nowMs] = findImportablePeriod(context);
-    const all = values.map((value, at) => ({
-      atMs: start + (offsets[at] ?? 0) * SECOND_MS,
+    const all = values.map((value, index) => ({
+      atMs: start + (offsets[index] ?? 0) * SECOND_MS,
       value,
     }));
     const past = all.filter(({ atMs }) => atMs <= nowMs);
@@ -55,11 +58,12 @@ export class ImportUpload {
     this.skipped.too_old += past.length - readings.length;
     this.skipped.in_future += all.length - past.length;
 
-    // A file stays the same as its readings grow old, but not if more of them are now in the past.
-    const numbers = toHex(
+    // Hash the request, so that `finish` can recognise a file that was imported before. The number
+    // of past readings is included, so a file counts as new once more of it can be imported.
+    const numbersHash = toHex(
       context.hash(new Uint8Array(new Float64Array(offsets.concat(values)).buffer)),
     );
-    const content = [sensor, kind, start, numbers, past.length];
+    const content = [sensor, kind, start, numbersHash, past.length];
     this.hashes.push(sha256Of(context, JSON.stringify(content)));
   }
 
@@ -92,6 +96,7 @@ export class ImportUpload {
     await caller.change([
       ...[...this.rooms.values()].flatMap((text) => findOrAddRoom(text, rooms).changes),
       importTable.change(draft.id, { ...draft.row, digest }),
+      // A change without a value deletes the row.
       ...earlier.map(({ key }) => importTable.change(key)),
     ]);
     return { outcome: "imported", id: draft.id };

@@ -59,7 +59,8 @@ export async function uploadImport(
       uploaded += body.values.length;
     }
   };
-  // While the Pi works on one request, the next is already being prepared and sent.
+  // Two senders take turns on the same iterator, so each request is sent once. While the Pi works
+  // on one request, the next is already being prepared and sent.
   await Promise.all([sendRemaining(), sendRemaining()]);
 
   const result = (await send("POST", `${path}/finish`)) as ImportResultDocument;
@@ -74,8 +75,8 @@ function* listRequests(all: readonly UploadSeries[]) {
 }
 
 function* splitIntoRequests({ room, sensor, kind, intervalMs, times, values }: UploadSeries) {
-  for (let at = 0; at < times.length; ) {
-    const startMs = times[at] as Millis;
+  for (let index = 0; index < times.length; ) {
+    const startMs = times[index] as Millis;
     const body = {
       room,
       sensor,
@@ -86,11 +87,11 @@ function* splitIntoRequests({ room, sensor, kind, intervalMs, times, values }: U
       values: [] as number[],
     };
 
-    for (; at < times.length && body.values.length < UPLOAD_READINGS_MAX; at++) {
-      const offsetMs = (times[at] as Millis) - startMs;
+    for (; index < times.length && body.values.length < UPLOAD_READINGS_MAX; index++) {
+      const offsetMs = (times[index] as Millis) - startMs;
       if (offsetMs > UPLOAD_DAYS_MAX * DAY_MS) break;
       body.offsets_s.push(Math.floor(offsetMs / SECOND_MS));
-      body.values.push(values[at] as number);
+      body.values.push(values[index] as number);
     }
     yield body;
   }

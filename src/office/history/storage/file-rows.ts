@@ -1,7 +1,9 @@
 // The schema and the SQL statements of the history file. `file-sqlite.ts` runs them, and
 // `HistoryFile` describes what the queries return.
 //
-// The `tier` column holds an index into `TIERS`, and the `sealed` column an index into `SEALS`.
+// The `tier` column holds an index into `TIERS`, and the `sealed` column an index into `SEALS`. So
+// in the SQL, tiers 0, 1 and 2 are raw, minute and hour. `sealed = 1` is a complete segment, and
+// `sealed = 2` is an "early" roll-up, which was made before its span ended in order to free space.
 
 import { crc32 } from "node:zlib";
 import type { Database } from "better-sqlite3";
@@ -155,6 +157,8 @@ export function prepareStatements(db: Database) {
       `SELECT ${head}, ${named("body")} FROM segments WHERE ${range} ORDER BY start_ms`,
     ),
     heads: sql<Range, HeadRow>(`SELECT ${head} FROM segments WHERE ${range} ORDER BY start_ms`),
+    // The segments beyond the newest `keepMax` that a finished roll-up covers. `LIMIT -1` means no
+    // limit, and `start_ms - start_ms % @spanMs` is the start of the covering span.
     surplus: sql<[CoverParameters & { keepMax: number }], Millis>(`SELECT start_ms FROM (
              SELECT start_ms FROM segments WHERE tier = @fine AND series = @series
              ORDER BY start_ms DESC LIMIT -1 OFFSET @keepMax
@@ -164,6 +168,7 @@ export function prepareStatements(db: Database) {
                AND cover.start_ms = old.start_ms - old.start_ms % @spanMs
                AND (@coarse = @fine OR cover.sealed <> 2)
            )`).pluck(),
+    // The coarse spans that have fine segments but no roll-up, or only an early roll-up.
     unrolled: sql<
       [CoverParameters],
       Millis
@@ -178,9 +183,11 @@ export function prepareStatements(db: Database) {
     starts: sql<[number], Millis>(
       "SELECT DISTINCT start_ms FROM segments WHERE tier = ? ORDER BY start_ms",
     ).pluck(),
+    // The earliest start of any series' segments, from a given time on.
     first: sql<[number, Millis], Millis | null>(`SELECT min((
              SELECT min(start_ms) FROM segments WHERE tier = ? AND series = number AND start_ms >= ?
            )) FROM series`).pluck(),
+    // The number of segments and the mean size of the newest few, both without early roll-ups.
     size: sql<[{ tier: number; series: number }], TierSize>(`SELECT (
              SELECT count(*) FROM segments WHERE tier = @tier AND series = @series
            ) - total(sealed = 2) AS count,
@@ -193,8 +200,10 @@ export function prepareStatements(db: Database) {
     ).pluck(),
     sizeOfDays: sql<[], TierSize>(`SELECT (SELECT count(*) FROM days) AS count,
            coalesce(avg(bytes), 0) AS meanBytes FROM (
-             SELECT length(body) AS bytes FROM days ORDER BY start_ms DESC LIMIT ${SIZE_SAMPLES_MAX})`),
+             SELECT length(body) AS bytes FROM days
+             ORDER BY start_ms DESC LIMIT ${SIZE_SAMPLES_MAX})`),
     deleted: sql<[], Omit<IdRow, "series">>(`SELECT ${named("tier, start_ms")} FROM deleted`),
+    // Moves a span to the end of the list of deleted spans, and trims that list.
     noteDeleted: [
       "DELETE FROM deleted WHERE tier = @tier AND start_ms = @startMs",
       "INSERT INTO deleted (tier, start_ms) VALUES (@tier, @startMs)",
@@ -225,6 +234,7 @@ export function prepareStatements(db: Database) {
       `SELECT start_ms AS startMs, ${named("hash, body")} FROM days WHERE start_ms = ?`,
     ),
     putDay: sql<[DayRow]>("INSERT OR REPLACE INTO days VALUES (@startMs, @hash, @body)"),
+    // Keeps the summaries of today and of `REPORT_DAYS` earlier days.
     trimDays: sql<[]>(`DELETE FROM days WHERE start_ms <= (
            SELECT start_ms FROM days ORDER BY start_ms DESC LIMIT 1 OFFSET ${REPORT_DAYS + 1})`),
     addBlock: sql<[Uint8Array, number]>("INSERT INTO journal (block, sum) VALUES (?, ?)"),

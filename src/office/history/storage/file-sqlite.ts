@@ -403,6 +403,7 @@ function configure(db: Database, bytesMax: number): void {
   limitSize(db, bytesMax);
   db.pragma(`wal_autocheckpoint = ${LOG_PAGES_MAX}`);
   db.pragma(`journal_size_limit = ${LOG_PAGES_MAX * PAGE_BYTES}`);
+  // A negative size is in KiB instead of pages.
   db.pragma(`cache_size = -${CACHE_KIB_MAX}`);
   db.pragma("temp_store = MEMORY");
 }

@@ -16,6 +16,8 @@ const ROW_BYTES = 80;
 const PAGE_SLACK = 1.15;
 /** The measured size of a segment of the hour tier. It caps the estimate until one is stored. */
 const HOURS_BYTES_MAX = 2_000;
+/** A series counts as active if it has readings within this many of the newest days. */
+const RECENT_DAYS = 3;
 
 /** A part of the file that will grow at a steady rate for this many more `days`. */
 export interface Growth {
@@ -54,7 +56,7 @@ export function* estimateGrowth({
   const lastDays = file
     .starts("minute")
     .filter((atMs) => atMs <= clock.wallMs())
-    .slice(-3);
+    .slice(-RECENT_DAYS);
   for (const { number: series, name } of index.all()) {
     const recent = { series, tier: "minute", fromMs: lastDays[0] ?? 0, toMs: Infinity } as const;
     // A series without recent readings has ended, and won't grow any more.
@@ -66,12 +68,14 @@ export function* estimateGrowth({
     hasWholeDay ||= minutes.count >= Math.min(2, keepMax.minute);
     for (const tier of TIERS) {
       const size = tier === "minute" ? minutes : file.sizeOf(series, tier);
+      // Until a tier has a segment, estimate its size from ten days of minutes, up to the cap.
       const meanBytes = size.meanBytes || Math.min(HOURS_BYTES_MAX, 10 * minutes.meanBytes);
       add({ ...size, meanBytes }, keepMax[tier], PLANS[tier].spanMs / DAY_MS);
     }
     yield;
   }
 
+  // Reports also save one summary per day.
   add(file.sizeOfDays(), REPORT_DAYS, 1);
   return hasWholeDay
     ? [...byDays.values()].sort((left, right) => left.days - right.days)
@@ -83,6 +87,7 @@ export function daysUntil(growth: readonly Growth[], bytes: number): number {
   let perDay = growth.reduce((sum, part) => sum + part.bytesPerDay, 0);
   let remainingBytes = bytes;
   let day = 0;
+  // Advance to each day on which a part stops growing, and lower the rate accordingly.
   for (const { days, bytesPerDay } of growth) {
     const grown = perDay * (days - day);
     if (grown >= remainingBytes) return Math.max(0, Math.floor(day + remainingBytes / perDay));

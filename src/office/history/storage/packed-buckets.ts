@@ -4,6 +4,7 @@
 import type { Millis } from "#base/time/time";
 import type { Bucket } from "./bucket.ts";
 
+/** A bucket summarises the readings of a period in five numbers: time, count, min, max and sum. */
 const FIELDS = 5;
 
 /** A list of buckets, sorted by time. Indexes aren't checked, and must be below `length`. */

@@ -3,6 +3,9 @@
 // Every node stores the recent readings of the whole office. The older roll-ups of a series are
 // only kept by its holders. By default, these are the origin, the nodes in the same room, and a few
 // others that are chosen by hash.
+//
+// A "roll-up" summarises readings by the minute or the hour, and the "origin" is the node that
+// reported them.
 
 import type { NodeId } from "#base/id";
 import { type Hash, rendezvous } from "#base/rendezvous";

@@ -93,6 +93,7 @@ export function decodePacked(body: Uint8Array): Result<PackedSegment> {
 
 function readSegment(reader: ByteReader): Result<PackedSegment> {
   if (reader.varint() !== FORMAT) return err("unknown segment format");
+  // Read four texts, in the order in which `encodeSegment` wrote them.
   const [origin, sensor, kind, room] = [0, 1, 2, 3].map(() => fromUtf8(reader.block()));
   const tier = TIERS[reader.varint()];
   const startMs = reader.varint();

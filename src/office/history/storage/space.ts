@@ -38,38 +38,41 @@ const CLOCK_SET_MS = CLOCK_SET_S * SECOND_MS;
 interface Stage {
   readonly tier: Tier;
   /** How many of the newest spans this stage keeps. */
-  readonly spared: number;
+  readonly keepNewest: number;
   /**
    * Selects the segments that this stage deletes.
-   * - `spare`: all except this node's own segments that have no published roll-up, because peers
-   *   still need those.
-   * - `again`: the same, but only in spans that were deleted before.
+   * - `dispensable`: all except this node's own segments that have no published roll-up, because
+   *   peers still need those.
+   * - `refetched`: the same, but only in spans that were deleted before.
    * - `all`: every segment.
    */
-  readonly takes: "again" | "spare" | "all";
+  readonly deletes: "refetched" | "dispensable" | "all";
   /**
    * Skips the stage while raw and minute segments fill most of the file. Otherwise, a flood of
    * readings could push out years of hourly history.
    */
-  readonly isSparedInFlood?: true;
+  readonly isSkippedInFlood?: true;
 }
 
 /**
  * The order in which data is deleted. Each stage starts with its oldest span. Raw and minute
  * segments are rolled up first, so only the stages of the hour tier shorten the history.
+ *
+ * `keepNewest` counts spans, which are hours in the raw tier, days in the minute tier, and periods
+ * of ten days in the hour tier.
  */
 const STAGES: readonly Stage[] = [
-  { tier: "minute", spared: 1, takes: "again" },
-  { tier: "raw", spared: 1, takes: "again" },
-  { tier: "minute", spared: 8, takes: "spare" },
-  { tier: "raw", spared: 25, takes: "spare" },
-  { tier: "hour", spared: 3, takes: "all", isSparedInFlood: true },
-  { tier: "minute", spared: 1, takes: "spare" },
-  { tier: "raw", spared: 1, takes: "spare" },
-  { tier: "minute", spared: 1, takes: "all" },
-  { tier: "raw", spared: 1, takes: "all" },
-  { tier: "hour", spared: 2, takes: "all" },
-  { tier: "minute", spared: 0, takes: "all" },
+  { tier: "minute", keepNewest: 1, deletes: "refetched" },
+  { tier: "raw", keepNewest: 1, deletes: "refetched" },
+  { tier: "minute", keepNewest: 8, deletes: "dispensable" },
+  { tier: "raw", keepNewest: 25, deletes: "dispensable" },
+  { tier: "hour", keepNewest: 3, deletes: "all", isSkippedInFlood: true },
+  { tier: "minute", keepNewest: 1, deletes: "dispensable" },
+  { tier: "raw", keepNewest: 1, deletes: "dispensable" },
+  { tier: "minute", keepNewest: 1, deletes: "all" },
+  { tier: "raw", keepNewest: 1, deletes: "all" },
+  { tier: "hour", keepNewest: 2, deletes: "all" },
+  { tier: "minute", keepNewest: 0, deletes: "all" },
 ];
 
 interface SpaceParts {
@@ -138,7 +141,7 @@ export class Space {
     const bytes = file.state().bytes;
     for (const stage of STAGES) {
       for (const startMs of this.findDeletableSpans(stage)) {
-        if (stage.isSparedInFlood && (yield* this.isFlooded())) break;
+        if (stage.isSkippedInFlood && (yield* this.isFlooded())) break;
         yield* this.delete({ tier: stage.tier, startMs }, stage);
         if (!this.isShortOfSpace()) return this.load();
       }
@@ -146,6 +149,7 @@ export class Space {
     }
 
     this.load();
+    // If nothing could be freed, wait before trying again.
     if (file.state().bytes >= bytes) this.retryAtMs = clock.monotonicMs() + MINUTE_MS;
   }
 
@@ -229,9 +233,9 @@ export class Space {
 
   /**
    * Returns the starts of the spans that a stage may delete, oldest first. Clocks can be wrong, so
-   * the newest spans are spared as seen from each node's clock, and also from the very last span.
+   * the newest spans are kept as seen from each node's clock, and also from the very last span.
    */
-  private findDeletableSpans({ tier, spared, takes }: Stage): readonly Millis[] {
+  private findDeletableSpans({ tier, keepNewest, deletes }: Stage): readonly Millis[] {
     const { file, index, clock, clocks } = this.parts;
     const nowMs = clock.wallMs();
     const windows = [...index.oldestOpenMs.keys()].flatMap((id) =>
@@ -244,11 +248,11 @@ export class Space {
       starts
         .filter((startMs) => startMs <= atMs)
         .reverse()
-        .slice(0, spared),
+        .slice(0, keepNewest),
     );
     return starts.filter(
       (startMs) =>
-        !newest.includes(startMs) && (takes !== "again" || this.isDeleted({ tier, startMs })),
+        !newest.includes(startMs) && (deletes !== "refetched" || this.isDeleted({ tier, startMs })),
     );
   }
 
@@ -281,7 +285,7 @@ export class Space {
    * Returns the segments of a series to delete, and an early roll-up to store in their place if one
    * is needed. Returns undefined if the series has nothing in the span, or keeps it in this stage.
    */
-  private planDeletion(state: SeriesState, { tier, startMs }: TierSpan, { takes }: Stage) {
+  private planDeletion(state: SeriesState, { tier, startMs }: TierSpan, { deletes }: Stage) {
     const { self, file, segments, retention } = this.parts;
     const { number: series, name } = state;
     const range = { series, fromMs: startMs, toMs: startMs + PLANS[tier].spanMs };
@@ -291,6 +295,7 @@ export class Space {
     );
     if (drop.length === 0) return undefined;
 
+    // Find the next coarser tier that can preserve these readings in a roll-up.
     const coarser = TIERS.slice(TIERS.indexOf(tier) + 1).find(
       (candidate) => !this.isDeleted({ tier: candidate, startMs }, PLANS[tier].spanMs),
     );
@@ -300,7 +305,7 @@ export class Space {
     const [cover] = file.heads({ series, tier: coarser, fromMs, toMs: fromMs + 1 });
     const isRolledUp = cover !== undefined && cover.seal !== "early";
     if (isRolledUp) return { drop };
-    if (name.origin === self && takes !== "all") return undefined;
+    if (name.origin === self && deletes !== "all") return undefined;
     return { drop, put: [segments.rollUpEarly(state, coarser, fromMs, range.toMs)] };
   }
 }

@@ -35,6 +35,7 @@ function findingSentence(finding: Finding, formats: Formats): string {
   const rooms = finding.rooms.map(({ name, value }) => {
     if (finding.unit === "share") {
       const percent = Math.round(100 * value);
+      // The value is the share that has data, but the sentence names the share that is missing.
       if (finding.type === "gaps") return t("roomWithShare", { name, percent: 100 - percent });
       return t("roomWithUse", { name, percent });
     }
@@ -79,6 +80,7 @@ export function reportSummary(report: DatedReport, formats: Formats): string {
   const dateOf = (wallMs: number) => formats.date(localDate(report.time_zone, wallMs), "digits");
   const fromMs = Date.parse(report.from);
   const first = dateOf(fromMs);
+  // `until` is exclusive, so the last day is the one that contains the millisecond before it.
   const last = dateOf(Math.max(fromMs, Date.parse(report.until) - 1));
 
   const heading = textsIn(formats.language, "findings")("summary", { first, last });
@@ -119,6 +121,7 @@ export function temperatureLines(
         : [];
     });
 
+  // Replace the middle of the list with one line, but only if that makes the list shorter.
   const omitted = lines.length - 2 * EXTREME_ROOMS;
   if (omitted > 1)
     lines.splice(EXTREME_ROOMS, omitted, `… ${t("otherRooms", { count: omitted })} …`);

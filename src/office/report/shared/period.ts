@@ -4,6 +4,7 @@ import { Temporal } from "temporal-polyfill";
 import type { Millis } from "#base/time/time";
 import { localTime, timeOnDay } from "#base/time/week";
 
+/** Matches "last-week", "this-month", "2026-W51" or "2026-12", for example. */
 export const PERIOD_PATTERN = "^((last|this)-(week|month)|20\\d\\d-W?\\d\\d)$";
 
 /** An ISO 8601 week or a calendar month. It begins and ends at local midnight. */
@@ -15,6 +16,7 @@ export interface ReportPeriod {
   readonly toMs: Millis;
 }
 
+/** `start` returns the first day of the date's period, moved by a number of periods. */
 const WEEK = {
   start: (date: Temporal.PlainDate, weeks: number) =>
     date.subtract({ days: date.dayOfWeek - 1 }).add({ weeks }),
@@ -35,6 +37,7 @@ export function parsePeriod(text: string, zone: string, nowMs: Millis): ReportPe
 
   const unit = /W|week/.test(text) ? WEEK : MONTH;
   const today = Temporal.PlainDate.from(localTime(zone, nowMs).date);
+  // "2026-W51" gives 2026 and 51. A relative period such as "last-week" has no year.
   const [year, number = 0] = text.match(/\d+/g)?.map(Number) ?? [];
   const offset = text.startsWith("last") ? -1 : 0;
 

@@ -57,7 +57,7 @@ export function explainThermostat(
   const end = until ? endTexts(zone, Date.parse(until), nowMs, formats) : undefined;
 
   const name = chooseSentence(thermostat);
-  // Only some sentences have a variant that names their end.
+  // Only some sentences have a variant that names their end, so the plain one is the fallback.
   const variant = end ? (`${name}_timed` as SentenceName) : name;
   return textsIn(formats.language, "thermostat-states")(
     [`sentences.${variant}`, `sentences.${name}`],
