@@ -22,7 +22,9 @@ const { version }: { version: string } = JSON.parse(
 );
 
 const interrupt = new AbortController();
+/** Whether the last signal was SIGHUP, which means that the terminal was closed. */
 let isHungUp = false;
+/** Whether this process runs a node, rather than another command. */
 let isNode = false;
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.on(signal, () => {
@@ -51,6 +53,7 @@ process.stderr.on("error", () => {});
 const colours = process.stdout.isTTY === true ? "on" : "off";
 const stdout = (text: string) => void process.stdout.write(visibleLines(text, colours));
 const stderr = (text: string) => void process.stderr.write(visibleLines(text, "off"));
+/** Adapts the commands that messages suggest to the way in which this program was started. */
 const hints = hintsFor({ argv: process.argv, cwd: process.cwd(), env: process.env });
 
 /** Runs the command in `process.argv`, and exits the process. The launcher in `bin` calls this. */
@@ -194,6 +197,8 @@ function isJournal(): boolean {
   return process.env.JOURNAL_STREAM === `${dev}:${ino}`;
 }
 
+const LINE_LENGTH_MAX = 300;
+
 function oneLine(text: string | number): string {
-  return visibleText(String(text)).slice(0, 300);
+  return visibleText(String(text)).slice(0, LINE_LENGTH_MAX);
 }

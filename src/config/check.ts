@@ -90,7 +90,7 @@ export function findProblems(schema: v.GenericSchema, value: unknown): readonly 
     const { issues = [] } = v.safeParse(schema, value);
     const unknown = found.length < PROBLEMS_MAX ? issues.filter(isUnknownKey) : [];
     if (unknown.length === 0) {
-      const valueIssues = issues.filter((issue) => !isRule(issue));
+      const valueIssues = issues.filter((issue) => !isMultiKeyCheck(issue));
       found.push(...valueIssues.map(describeIssue));
       // Only report the rules that involve several keys once each key is valid on its own.
       return found.length > 0 ? found : issues.map(describeIssue);
@@ -109,6 +109,7 @@ export function findProblems(schema: v.GenericSchema, value: unknown): readonly 
  */
 export function removeEmptyKeys(schema: v.GenericSchema, value: unknown): readonly ConfigMistake[] {
   const { issues = [] } = v.safeParse(schema, value);
+  // A key without a value shows up as an issue about a null inside a mapping.
   const empty = issues.filter(
     ({ input, path }) => input === null && path?.at(-1)?.type === "object",
   );
@@ -123,7 +124,7 @@ export function removeEmptyKeys(schema: v.GenericSchema, value: unknown): readon
 }
 
 /** Whether an issue comes from a rule that involves several keys, and has a complete message. */
-function isRule(issue: v.BaseIssue<unknown>): boolean {
+function isMultiKeyCheck(issue: v.BaseIssue<unknown>): boolean {
   return issue.type === "raw_check";
 }
 
@@ -131,6 +132,7 @@ function isUnknownKey(issue: v.BaseIssue<unknown>): boolean {
   return issue.type === "strict_object" && issue.expected === "never";
 }
 
+/** Deletes the key that an issue is about. If that key is an index, the whole list is emptied. */
 function removeKey({ path }: v.BaseIssue<unknown>): void {
   const last = path?.at(-1);
   if (Array.isArray(last?.input)) last.input.length = 0;
@@ -146,7 +148,7 @@ function describeIssue(issue: v.BaseIssue<unknown>): ConfigMistake {
   if (isUnknownKey(issue)) return { keys, message: issue.message, isUnknownKey: true };
 
   const reason = reasonOfIssue(issue);
-  if (issue.type === "strict_object" || isRule(issue))
+  if (issue.type === "strict_object" || isMultiKeyCheck(issue))
     return { keys, message: issue.message, ...reason };
   if (issue.input === undefined)
     return { keys, message: `this key is missing: it must be ${issue.message}`, ...reason };
@@ -168,6 +170,7 @@ function describeIssue(issue: v.BaseIssue<unknown>): ConfigMistake {
 
 /** Suggests the right spelling for a number written with a decimal comma, a unit or quotes. */
 function numberHint(input: unknown): string {
+  // This finds "21,5" in "21,5 °C".
   const [, number] = /^(-?\d+(?:[.,]\d+)?)\D*$/.exec(typeof input === "string" ? input : "") ?? [];
   return number === undefined ? "" : `; write ${number.replace(",", ".")}`;
 }

@@ -85,6 +85,7 @@ export function completeConfig(
   };
 }
 
+/** Maps the key of the file's room to its name. The map is empty if the two are the same. */
 function roomNames({ node }: ConfigFile): ReadonlyMap<string, string> {
   const name = node?.room;
   return new Map(name === undefined || roomKey(name) === name ? [] : [[roomKey(name), name]]);

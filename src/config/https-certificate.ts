@@ -46,11 +46,13 @@ export function withCertificate(config: Config): Result<Config> {
     );
   }
 
+  // `subjectAltName` looks like "DNS:office.example.com, IP Address:192.168.1.5".
   const hosts = x509.subjectAltName?.match(/(?<=(?:^|, )(?:DNS|IP Address):)[\w*.:-]+/g) ?? [];
   const expiresWallMs = Date.parse(x509.validTo);
   return ok({ ...config, certificate: { listen, credentials, hosts, expiresWallMs } });
 }
 
+/** Reads and parses a PEM file. `content` names what it should contain, for error messages. */
 function readPem<T>(
   path: string,
   content: string,

@@ -68,21 +68,21 @@ function configWithoutFile(options: LoadOptions): Config {
 }
 
 /**
- * Reads a configuration file as UTF-8 text. `scale` multiplies the size limit. The error says what
- * to do.
+ * Reads a configuration file as UTF-8 text. `sizeLimitFactor` multiplies the size limit. The error
+ * says what to do.
  */
-export function readFile(path: string, scale = 1): Result<string> {
+export function readFile(path: string, sizeLimitFactor = 1): Result<string> {
   try {
-    const text = fromUtf8(readInput(path, FILE_BYTES_MAX * scale));
+    const text = fromUtf8(readInput(path, FILE_BYTES_MAX * sizeLimitFactor));
     return text === undefined
       ? err("this file is not UTF-8 text. Save it with UTF-8 encoding.")
       : ok(text);
   } catch (error) {
-    return err(explainReadError((error as NodeJS.ErrnoException).code, scale));
+    return err(explainReadError((error as NodeJS.ErrnoException).code, sizeLimitFactor));
   }
 }
 
-function explainReadError(code: string | undefined, scale: number): string {
+function explainReadError(code: string | undefined, sizeLimitFactor: number): string {
   switch (code) {
     case "ENOENT":
     case "ENOTDIR":
@@ -92,7 +92,7 @@ function explainReadError(code: string | undefined, scale: number): string {
       return "permission denied. Use sudo, or change the file's permissions with chmod or chown.";
     case "EFBIG":
       return (
-        `this file is over ${FILE_BYTES_MAX * scale} bytes, which is too large for a ` +
+        `this file is over ${FILE_BYTES_MAX * sizeLimitFactor} bytes, which is too large for a ` +
         "configuration file. Check the path."
       );
     case "ETIMEDOUT":

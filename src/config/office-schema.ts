@@ -2,6 +2,10 @@
 //
 // Every Pi applies the settings that any other Pi has stored, so no setting may refer to a local
 // file or an environment variable. Such options belong in `schema.ts`.
+//
+// A constant that ends in `_ALLOWED` describes the valid values, and completes the error message
+// "it must be ...". `typed` gives such a message an ID, so that the dashboard can translate it.
+// `rename` converts the keys that people write into the names that the code uses.
 
 import * as v from "valibot";
 import { LOCALE_PATTERN } from "#base/language/formats";
@@ -232,7 +236,7 @@ const hostName = v.pipe(
 
 const ORIGIN_ALLOWED = typed(
   "origin",
-  "the address of a website, such as https://intranet.example.com, without a path or " + "wildcard",
+  "the address of a website, such as https://intranet.example.com, without a path or wildcard",
 );
 const websiteOrigin = v.pipe(
   v.string(ORIGIN_ALLOWED),
@@ -383,16 +387,23 @@ export const ruleSettings = v.pipe(
     typed("rule-without-action", 'a rule with "say", "switch" or both'),
   ),
   v.check(
-    (rule) => (rule.kind === undefined) === LIMITS.every((limit) => rule[limit] === undefined),
+    (rule) => {
+      const hasKind = rule.kind !== undefined;
+      const hasLimit = LIMITS.some((limit) => rule[limit] !== undefined);
+      return hasKind === hasLimit;
+    },
     typed(
       "rule-without-limit",
       "a rule with both a kind and a limit (above, below, above_target or below_target)",
     ),
   ),
   v.check(
-    ({ kind, window, door, say, while: people, hours, days }) =>
-      (kind ?? window ?? door) !== undefined ||
-      (say === undefined && (people ?? hours ?? days) !== undefined),
+    ({ kind, window, door, say, while: people, hours, days }) => {
+      const checksReading = (kind ?? window ?? door) !== undefined;
+      const checksOccupancyOrTime = (people ?? hours ?? days) !== undefined;
+      const raisesAlert = say !== undefined;
+      return checksReading || (checksOccupancyOrTime && !raisesAlert);
+    },
     typed(
       "rule-without-condition",
       'a rule with a condition. An alert needs "kind", "door" or "window", but a rule that only ' +
@@ -521,7 +532,7 @@ export const officeSchema = mapping({
   calendars: withDefault(
     calendars,
     {},
-    "How room bookings are shown. To add a room's calendar, open the room on the " + "dashboard.",
+    "How room bookings are shown. To add a room's calendar, open the room on the dashboard.",
   ),
   office: withDefault(office, {}, "The office's language, units, time zone and quiet hours."),
   access: withDefault(access, {}, "Who can use the dashboard without signing in, and from where."),

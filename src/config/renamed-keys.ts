@@ -67,6 +67,7 @@ export function renameOldKeys(file: unknown): readonly ConfigMistake[] {
  */
 export function keysAsWritten(file: unknown, keys: readonly string[]): readonly string[] {
   const written: string[] = [];
+  // `Object()` turns a missing or plain value into an object, so that `in` never throws.
   let current: Record<string, unknown> = Object(file);
 
   for (const key of keys) {
@@ -78,6 +79,7 @@ export function keysAsWritten(file: unknown, keys: readonly string[]): readonly 
   return written;
 }
 
+/** A mapping in the file, with the path of keys that leads to it. */
 interface PlacedMapping {
   readonly keys: readonly string[];
   readonly mapping: Record<string, unknown>;

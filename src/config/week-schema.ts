@@ -22,9 +22,11 @@ const dayHours = v.pipe(
     /^(?:closed|(?:[01]?\d|2[0-3]):[0-5]\d-(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00))$/,
     HOURS_ALLOWED,
   ),
+  // The start and the end must differ.
   v.check((hours) => dayPartOf(hours).fromMinute !== dayPartOf(hours).toMinute, HOURS_ALLOWED),
 );
 
+/** Builds an object with one schema for each day of the week. */
 function eachDay<S>(schemaOf: (day: Weekday) => S) {
   return Object.fromEntries(WEEKDAYS.map((day) => [day, schemaOf(day)])) as Record<Weekday, S>;
 }
@@ -51,8 +53,9 @@ function isHoliday(text: string): boolean {
   const isYearly = first.length === "12-25".length;
   // Check yearly dates in the leap year 2000, so that 29 February is valid.
   const dates = [first, last].map((date) => (isYearly ? `2000-${date}` : date));
-  const exist = dates.every((date) => new Date(date).toJSON()?.slice(0, 10) === date);
-  return exist && more.length === 0 && (isYearly || first <= last);
+  // An impossible date, such as 30 February, doesn't survive the conversion to a `Date` and back.
+  const areRealDates = dates.every((date) => new Date(date).toJSON()?.slice(0, 10) === date);
+  return areRealDates && more.length === 0 && (isYearly || first <= last);
 }
 
 /** The settings under `week`. */
@@ -60,6 +63,7 @@ export const week = mapping({
   ...eachDay((day) =>
     withDefault(
       dayHours,
+      // The first five days are Monday to Friday.
       WEEKDAYS.indexOf(day) < 5 ? "08:00-18:00" : "closed",
       "The working hours on this day, or `closed`.",
     ),

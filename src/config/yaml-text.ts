@@ -37,9 +37,10 @@ export function parseText(text: string): Result<ParsedText, readonly LineProblem
 
   try {
     const document = parseDocument(text, { ...options, lineCounter, prettyErrors: false });
-    const traps = findTraps(document).map(({ offset, message, weight }) => {
+    // A trap is text that is valid YAML, but probably a mistake.
+    const traps = findTraps(document).map(({ offset, message, severity }) => {
       const column = lineCounter.linePos(offset).col;
-      return { line: lineAt(offset), message: `column ${column}: ${message}`, weight };
+      return { line: lineAt(offset), message: `column ${column}: ${message}`, severity };
     });
 
     const errors = [...document.errors, ...document.warnings];
@@ -48,7 +49,7 @@ export function parseText(text: string): Result<ParsedText, readonly LineProblem
         line: lineAt(pos[0]),
         message: describeYamlError(message),
       })),
-      ...traps.filter(({ weight }) => weight === "error"),
+      ...traps.filter(({ severity }) => severity === "error"),
     ];
     if (problems.length > 0) return err(problems.sort((left, right) => left.line - right.line));
 

@@ -8,7 +8,7 @@ interface Trap {
   readonly offset: number;
   readonly message: string;
   /** Text with a "warning" may be intentional, so it doesn't prevent a node from starting. */
-  readonly weight: "error" | "warning";
+  readonly severity: "error" | "warning";
 }
 
 /** Invisible characters that often come along with text from a chat or a web page. */
@@ -17,12 +17,14 @@ const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufe
 const SPECIAL_SPACE = /^(?:[\w-]+:)?\u00a0|\u00a0$/;
 /** The addresses of our I2C chips as `i2cdetect` prints them: in hexadecimal, but without 0x. */
 const CHIP_ADDRESS = /^(?:23|44|45|48|49|61|62|69|76|77)$/;
+/** A number such as 1.000 or 12.500, whose dot was probably meant to separate thousands. */
+const DOTTED_THOUSANDS = /^-?[1-9]\d{0,2}\.\d\d0$/;
 
 /** Finds text that YAML would silently drop or change. The messages never quote a secret. */
 export function findTraps(document: Document): readonly Trap[] {
   const traps: Trap[] = [];
-  const add = (weight: Trap["weight"], node: Node, message: string) =>
-    void traps.push({ offset: node.range?.[0] ?? 0, message, weight });
+  const add = (severity: Trap["severity"], node: Node, message: string) =>
+    void traps.push({ offset: node.range?.[0] ?? 0, message, severity });
 
   visit(document, {
     Pair: (_, { key, value }) => {
@@ -38,6 +40,7 @@ export function findTraps(document: Document): readonly Trap[] {
         );
       }
 
+      // A "plain" value is one without quotes.
       const plain = isScalar(value) && value.type === "PLAIN" ? (value.source ?? "") : "";
       if (key.value === "address" && CHIP_ADDRESS.test(plain)) {
         add(
@@ -45,7 +48,7 @@ export function findTraps(document: Document): readonly Trap[] {
           key,
           `address ${plain} is read as a decimal number. Write 0x${plain} instead.`,
         );
-      } else if (/^-?[1-9]\d{0,2}\.\d\d0$/.test(plain)) {
+      } else if (DOTTED_THOUSANDS.test(plain)) {
         add(
           "warning",
           key,

@@ -8,8 +8,8 @@ const FREE_MB_MIN = 500;
 const FREE_SHARE_MIN = 0.05;
 
 export function diskFaults(folder: string): readonly Fault[] {
-  const { bavail, blocks, bsize } = statfsSync(folder);
-  const freeMb = Math.floor((bavail * bsize) / 1e6);
-  const isLow = freeMb < FREE_MB_MIN && bavail < blocks * FREE_SHARE_MIN;
+  const { bavail: freeBlocks, blocks, bsize: blockBytes } = statfsSync(folder);
+  const freeMb = Math.floor((freeBlocks * blockBytes) / 1e6);
+  const isLow = freeMb < FREE_MB_MIN && freeBlocks < blocks * FREE_SHARE_MIN;
   return isLow ? [fault("disk-low", { free_mb: freeMb })] : [];
 }

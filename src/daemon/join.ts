@@ -55,6 +55,7 @@ async function changeOffice(
   ports: EnterPorts,
 ): Promise<Result<Joined>> {
   const { dataDir } = config;
+  // The intent is the parsed join code, together with the address to contact.
   const intent = code === undefined ? ok(undefined) : readJoinIntent(code, address);
   if (!intent.ok) return intent;
 
@@ -87,6 +88,7 @@ async function changeOffice(
   }
 }
 
+/** Joins the office that `intent` describes. Without an intent, it creates a new office. */
 async function enter(
   config: Config,
   intent: JoinIntent | undefined,
@@ -96,15 +98,15 @@ async function enter(
   if (!identity.ok) return identity;
 
   const entering: Entering = { config, ...identity.value };
-  const found = intent && (await askToJoin(entering, intent, ports));
-  if (found?.ok === false) return found;
+  const admission = intent && (await askToJoin(entering, intent, ports));
+  if (admission?.ok === false) return admission;
 
   if (existsSync(membershipPath(config.dataDir))) {
     return err("This Pi has joined an office in the meantime. To leave that office, add --leave.");
   }
 
-  const { mesh } = found
-    ? saveMembership(config.dataDir, found.value, ports.log)
+  const { mesh } = admission
+    ? saveMembership(config.dataDir, admission.value, ports.log)
     : makeOffice(entering, ports.log);
   return ok({ office: mesh });
 }
@@ -141,10 +143,10 @@ async function leaveAndEnter(
       rmSync(join(dataDir, name), { force: true });
     }
 
-    const moveOrder = (name: string) => Number(join(tempDir, name) === membershipPath(tempDir));
-    for (const name of namesIn(tempDir).toSorted(
-      (left, right) => moveOrder(left) - moveOrder(right),
-    )) {
+    const names = namesIn(tempDir);
+    const isMembership = (name: string) => join(tempDir, name) === membershipPath(tempDir);
+    const otherNames = names.filter((name) => !isMembership(name));
+    for (const name of [...otherNames, ...names.filter(isMembership)]) {
       renameSync(join(tempDir, name), join(dataDir, name));
     }
     return joined;

@@ -1,5 +1,7 @@
 // Starts and stops a node's services. This is also where a removed Pi stops working. Its services
 // end as they do in a shutdown, so a feature needs no rules of its own for a removed Pi.
+//
+// `mesh.isForgotten` is true once this Pi knows that it has been removed from the office.
 
 import type { Service } from "#base/service";
 import { messageOf } from "#base/time/deadline";
@@ -49,7 +51,9 @@ export class NodeLifecycle implements Service {
 
   /** The process keeps running, so one service's failure must not keep the others from stopping. */
   private async stopMemberServices(): Promise<void> {
-    for (const service of this.started.splice(this.lists.always.length).reverse()) {
+    // The `always` services started first, so all that follow them are `whileMember` services.
+    const memberServices = this.started.splice(this.lists.always.length);
+    for (const service of memberServices.reverse()) {
       try {
         await service.stop?.();
       } catch (error) {

@@ -75,12 +75,14 @@ export class NeighbourCheck implements Service {
    */
   private async findClosedPorts(id: NodeId): Promise<readonly number[]> {
     const networks = localNetworks();
+    // `subnet` begins with this Pi's own address, as in 192.168.1.11/24. That address is excluded.
     const isNeighbour = (ip: string) =>
       networks.some(({ subnet }) => isInSubnet(ip, subnet) && !subnet.startsWith(`${ip}/`));
 
     const urls = nodeTable.get(this.context.replica, id, ONLY)?.api ?? [];
     const results = await Promise.all(
       urls.flatMap((url) => {
+        // Only URLs with an IPv4 address are tried, such as http://192.168.1.12:8080.
         const [, ip = "", port] = /^https?:\/\/([\d.]+):(\d+)$/.exec(url) ?? [];
         return isNeighbour(ip) ? tryPort(ip, Number(port)) : [];
       }),

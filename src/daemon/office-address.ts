@@ -37,6 +37,7 @@ export const addressFeature: Feature<OfficeAddress> = {
 
 export class OfficeAddress implements OfficeHost, Service {
   readonly name: string;
+  /** The host part of the address on which the dashboard listens. */
   readonly listen: string;
   private readonly startedS: number;
   private loggedConflict: unknown;
@@ -62,6 +63,7 @@ export class OfficeAddress implements OfficeHost, Service {
       const written = sinceTable.get(context.replica, context.self, ONLY);
       if (written?.sinceS !== sinceS) sinceTable.set(context, ONLY, { sinceS });
 
+      // Log a conflict once, and not at every check.
       const [nameFault] = this.faults();
       const conflictingAddress = nameFault?.figures.address;
       if (nameFault && conflictingAddress !== this.loggedConflict)
@@ -73,6 +75,7 @@ export class OfficeAddress implements OfficeHost, Service {
   /** Returns the URL to give to people, or undefined if the office has no name on this network. */
   url(): string | undefined {
     const [host] = this.context.discovery.officeHosts();
+    // Take the scheme and the port from this Pi's own URL, such as http://192.168.1.11:8080.
     const [, scheme, port] = /^(https?):.*:(\d+)$/.exec(this.context.urls()[0] ?? "") ?? [];
     if (host === undefined || port === undefined) return undefined;
     return this.hasShortPort() ? `http://${host}` : `${scheme}://${host}:${port}`;
@@ -91,6 +94,7 @@ export class OfficeAddress implements OfficeHost, Service {
 
   /** Whether an IP address belongs to one of the office's Pis. */
   hasAddress(address: string): boolean {
+    // This is how the address appears in a URL, where IPv6 needs brackets.
     const host = address.includes(":") ? `//[${address}]:` : `//${address}:`;
     const pis = nodeTable.rows(this.context.replica);
     if (pis.some(({ value }) => value.api.some((url) => url.includes(host)))) return true;
@@ -99,6 +103,7 @@ export class OfficeAddress implements OfficeHost, Service {
     return machineAddresses().some((local) => local.address === address);
   }
 
+  /** Whether this Pi reaches at most half of the office, as it may in a network partition. */
   isInSmallerPart(): boolean {
     return this.context.use(nodesFeature).isInSmallerPart();
   }

@@ -68,6 +68,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
   const addresses = () => ownAddresses(config);
 
   const version = wire?.version ?? WIRE_VERSION;
+  // The hello is the message with which a node introduces itself on a new connection.
   const hello = () => {
     const { credential } = trust.identity;
     const bytes = encodeHello({
@@ -91,6 +92,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     // Always listen on IPv6 too, because a VPN can show someone that address to join with.
     listen: withIpv6(config.mesh.listen),
     log,
+    // `admissions` is created below, before any node can ask to join.
     joinResponder: joinResponder(trust.mesh.id, (node, permit) => admissions.admit(node, permit)),
   });
   const transport = wire?.connections(connections) ?? connections;
@@ -111,6 +113,7 @@ export function openMesh(given: Config, data: NodeData, ports: MeshPorts): Opene
     random: random.fork(),
   });
 
+  // Only tests set `wire`, which wraps the codecs to imitate another version of the protocol.
   const identities = new IdentityTable();
   const entryCodec = createEntryCodec(identities);
   const frameCodec = createFrameCodec(identities);

@@ -12,6 +12,7 @@ const COST = { ln: 14, r: 8, p: 5 };
 const SCORE_MIN = 3;
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;
+/** Matches a stored hash, such as `$scrypt$ln=14,r=8,p=5$SALT$HASH`. `ln` is log₂ of N. */
 const PHC_STRING = /^\$scrypt\$ln=(\d\d?),r=(\d\d?),p=(\d\d?)\$([\w+/]+)\$([\w+/]{43})$/;
 
 /** Random numbers from the system, and scrypt (RFC 7914) with hashes in the PHC string format. */

@@ -62,6 +62,7 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
+/** The dependencies that the caller provides. These ports aren't network ports. */
 export interface RunPorts extends EnterPorts, MeshPorts {
   readonly version: string;
   readonly updater?: UpdaterFiles | undefined;
@@ -85,6 +86,7 @@ export async function startNode(given: Config, ports: RunPorts): Promise<Result<
   const opened = openMesh(config, data.value, ports);
   const { mesh, counters, self } = opened.context;
   watchForRemoval(config, data.value, opened);
+  // `isForgotten` means that this Pi has been removed from the office.
   if (data.value.membership.removed || mesh.isForgotten) mesh.leaveAsRemoved();
 
   const { services, api, officeUrl, network, working, isInHealthCheck, setupLink } =
@@ -141,6 +143,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
   const { mesh } = opened.context;
   const mqtt = (): OfficeSettings["mqtt"] => context.use(settingsFeature).now.mqtt;
   const features: typeof FEATURES = [...FEATURES, ...(ports.moreFeatures ?? [])];
+  // `before` and `after` are the features' services that start before and after the mesh.
   const { context, before, after } = await createFeatures(features, {
     ...opened,
     ...opened.context,
@@ -173,6 +176,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
 
   const { officeName } = config.api;
   const officeNames = officeName === "" ? [] : officeHostNames(officeName, trust.mesh.tag);
+  // The gate makes API requests wait until the node has finished starting.
   const gate = new RequestGate();
   const api: ApiServer = new ApiServer({
     ...config.api,
@@ -187,6 +191,7 @@ async function createNode(config: Config, ports: RunPorts, data: NodeData, opene
     isRemoved: () => mesh.isForgotten,
   });
 
+  // Services start from top to bottom, and stop in reverse. A removed Pi only runs `always`.
   const always = [
     { stop: () => data.store.close() },
     ...before,

@@ -23,8 +23,30 @@ const REQUEST = { hello: 1, disconnect: 5, ping: 7, info: 9, list: 11, states: 2
 const REPLY = { hello: 2, disconnect: 6, ping: 8, info: 10, listed: 19, entity: 46, state: 47 };
 const MODE = { off: 0, cool: 2 };
 const ACTION = { off: 0, cooling: 2, idle: 4 };
-/** The Protocol Buffers wire type of a four-byte value. */
-const FIXED_32 = 5;
+
+/** The numbers of the fields in each of those messages. */
+const HELLO_FIELD = { majorVersion: 1, minorVersion: 2 };
+const INFO_FIELD = { name: 2, mac: 3 };
+const COMMAND_FIELD = { hasMode: 2, mode: 3, hasSetpoint: 4, setpoint: 5 };
+const STATE_FIELD = { key: 1, mode: 2, temperature: 3, setpoint: 4, action: 8 };
+const ENTITY_FIELD = {
+  id: 1,
+  key: 2,
+  name: 3,
+  hasThermometer: 5,
+  supportedMode: 7,
+  setpointMin: 8,
+  setpointMax: 9,
+  setpointStep: 10,
+  reportsAction: 12,
+};
+const ENTITY_KEY = 1;
+const TRUE = 1;
+
+const HEADER_BYTES = 3;
+/** Each field starts with a tag byte, which is the field's number times 8, plus its wire type. */
+const WIRE_TYPE = { integer: 0, text: 2, float: 5 };
+
 /** The compressor starts this far above the setpoint, and stops as far below it. */
 const SWING_DEGC = 0.2;
 
@@ -70,9 +92,13 @@ function serve(socket: Socket, unit: SplitUnit): void {
   socket.on("error", () => {});
   socket.on("data", (bytes: Buffer) => {
     unread = Buffer.concat([unread, bytes]);
-    while (unread.length >= 3 && unread.length >= 3 + unread.readUInt8(1)) {
-      const end = 3 + unread.readUInt8(1);
-      socket.write(Buffer.from(unit.answer(unread.readUInt8(2), unread.subarray(3, end))));
+    while (unread.length >= HEADER_BYTES) {
+      const length = unread.readUInt8(1);
+      const type = unread.readUInt8(2);
+      const end = HEADER_BYTES + length;
+      if (unread.length < end) break;
+
+      socket.write(Buffer.from(unit.answer(type, unread.subarray(HEADER_BYTES, end))));
       unread = unread.subarray(end);
     }
   });
@@ -89,9 +115,13 @@ class SplitUnit {
   answer(type: number, fields: Buffer): readonly number[] {
     switch (type) {
       case REQUEST.hello:
-        return frame(REPLY.hello, integer(1, 1), integer(2, 14));
+        return frame(
+          REPLY.hello,
+          integer(HELLO_FIELD.majorVersion, 1),
+          integer(HELLO_FIELD.minorVersion, 14),
+        );
       case REQUEST.info:
-        return frame(REPLY.info, text(2, "open-space-ac"), text(3, MAC));
+        return frame(REPLY.info, text(INFO_FIELD.name, "open-space-ac"), text(INFO_FIELD.mac, MAC));
       case REQUEST.list:
         return [...describeEntity(), ...frame(REPLY.listed)];
       case REQUEST.states:
@@ -108,10 +138,10 @@ class SplitUnit {
     }
   }
 
-  /** Fields 2 and 4 say whether the command has a mode and a setpoint. */
   private applyCommand(command: ReadonlyMap<number, number>): void {
-    if (command.get(2)) this.mode = command.get(3) ?? MODE.off;
-    if (command.get(4)) this.setpoint = command.get(5) ?? this.setpoint;
+    if (command.get(COMMAND_FIELD.hasMode)) this.mode = command.get(COMMAND_FIELD.mode) ?? MODE.off;
+    if (command.get(COMMAND_FIELD.hasSetpoint))
+      this.setpoint = command.get(COMMAND_FIELD.setpoint) ?? this.setpoint;
   }
 
   private state(): readonly number[] {
@@ -120,9 +150,14 @@ class SplitUnit {
     this.isCooling = this.mode === MODE.cool && degC > limit;
 
     const resting = this.mode === MODE.off ? ACTION.off : ACTION.idle;
-    const action = integer(8, this.isCooling ? ACTION.cooling : resting);
-    const temperatures = [...float(3, degC), ...float(4, this.setpoint)];
-    return frame(REPLY.state, float(1, 1), integer(2, this.mode), temperatures, action);
+    return frame(
+      REPLY.state,
+      float(STATE_FIELD.key, ENTITY_KEY),
+      integer(STATE_FIELD.mode, this.mode),
+      float(STATE_FIELD.temperature, degC),
+      float(STATE_FIELD.setpoint, this.setpoint),
+      integer(STATE_FIELD.action, this.isCooling ? ACTION.cooling : resting),
+    );
   }
 }
 
@@ -131,10 +166,19 @@ class SplitUnit {
  * degrees, and that reports its current action.
  */
 function describeEntity(): readonly number[] {
-  const names = [...text(1, ENTITY), ...float(2, 1), ...text(3, NAME)];
-  const modes = [...integer(7, MODE.off), ...integer(7, MODE.cool)];
-  const range = [...float(8, 16), ...float(9, 30), ...float(10, 0.5)];
-  return frame(REPLY.entity, names, integer(5, 1), modes, range, integer(12, 1));
+  return frame(
+    REPLY.entity,
+    text(ENTITY_FIELD.id, ENTITY),
+    float(ENTITY_FIELD.key, ENTITY_KEY),
+    text(ENTITY_FIELD.name, NAME),
+    integer(ENTITY_FIELD.hasThermometer, TRUE),
+    integer(ENTITY_FIELD.supportedMode, MODE.off),
+    integer(ENTITY_FIELD.supportedMode, MODE.cool),
+    float(ENTITY_FIELD.setpointMin, 16),
+    float(ENTITY_FIELD.setpointMax, 30),
+    float(ENTITY_FIELD.setpointStep, 0.5),
+    integer(ENTITY_FIELD.reportsAction, TRUE),
+  );
 }
 
 function frame(type: number, ...fields: readonly number[][]): number[] {
@@ -142,18 +186,18 @@ function frame(type: number, ...fields: readonly number[][]): number[] {
 }
 
 function integer(field: number, value: number): number[] {
-  return [field * 8, value];
+  return [field * 8 + WIRE_TYPE.integer, value];
 }
 
 function text(field: number, value: string): number[] {
-  return [field * 8 + 2, value.length, ...Buffer.from(value)];
+  return [field * 8 + WIRE_TYPE.text, value.length, ...Buffer.from(value)];
 }
 
 /** Encodes a 32-bit float. This is also used for the entity's key, which can be any four bytes. */
 function float(field: number, value: number): number[] {
   const bytes = Buffer.alloc(4);
   bytes.writeFloatLE(value);
-  return [field * 8 + FIXED_32, ...bytes];
+  return [field * 8 + WIRE_TYPE.float, ...bytes];
 }
 
 /** Decodes the values in a command, and returns them by field number. */
@@ -161,11 +205,13 @@ function decodeFields(fields: Buffer): ReadonlyMap<number, number> {
   const numbers = new Map<number, number>();
   for (let offset = 0; offset < fields.length; ) {
     const tag = fields.readUInt8(offset);
-    const isFloat = tag % 8 === FIXED_32;
-    const end = offset + (isFloat ? 5 : 2);
+    const isFloat = tag % 8 === WIRE_TYPE.float;
+    const valueBytes = isFloat ? 4 : 1;
+    const end = offset + 1 + valueBytes;
     if (end > fields.length) break;
 
-    numbers.set(tag >> 3, isFloat ? fields.readFloatLE(offset + 1) : fields.readUInt8(offset + 1));
+    const field = Math.floor(tag / 8);
+    numbers.set(field, isFloat ? fields.readFloatLE(offset + 1) : fields.readUInt8(offset + 1));
     offset = end;
   }
   return numbers;

@@ -35,6 +35,7 @@ export class ConnectionWatch {
   /** Returns the connections that both ends report. */
   connections(): DemoDocument["connections"] {
     const isRecent = performance.now() < this.newUntilMs;
+    // Go through all pairs of Pis in each group. `from < to` keeps each pair only once.
     return this.groups()
       .flatMap((pis) => pis.flatMap((pi) => pis.map((other) => ({ from: pi.id, to: other.id }))))
       .filter(

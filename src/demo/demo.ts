@@ -111,34 +111,37 @@ export async function runDemo(options: DemoOptions, ports: DemoPorts): Promise<n
     if (ports.signal.aborted) return 0;
 
     const { program, stderr } = ports;
-    for (const [at, apiPort] of apiPorts.entries()) {
-      const pi = pis[at];
+    for (const [index, apiPort] of apiPorts.entries()) {
+      const pi = pis[index];
       if (pi === undefined) continue;
 
       const network = {
         startMs: day.startMs,
         size,
         piCount: options.nodes,
-        piNumber: at,
+        piNumber: index,
         recording: recording?.document,
       };
-      const config = writeConfig(folder, { ...pi, at }, apiPort, peers);
+      const config = writeConfig(folder, { ...pi, index }, apiPort, peers);
       const api = `http://127.0.0.1:${apiPort}`;
       const socket = rootSocket(pi.dataDir, apiPort);
       nodes.push(new PiProcess({ ...pi, api, socket, program, config, network, stderr }));
     }
 
+    // The switchboard carries out the visitors' experiments, such as unplugging a Pi.
     const switchboard = new Switchboard(nodes, ended.signal);
     await serveOfficeAddress(port, nodes, ended.signal);
 
-    const show = (message: string) => options.onReady ?? ports.stdout(`Notification: ${message}\n`);
-    const begun = recording
+    const printNotification = (message: string) => {
+      if (options.onReady === undefined) ports.stdout(`Notification: ${message}\n`);
+    };
+    const started = recording
       ? playRecording(nodes, recording, ended.signal)
-      : startSimulation(nodes, day, { ...ports, stdout: show, signal: ended.signal });
-    const isReady = begun
+      : startSimulation(nodes, day, { ...ports, stdout: printNotification, signal: ended.signal });
+    const ready = started
       .then(() => waitForMesh(nodes, ended.signal))
       .then(() => recording && importRecordedPast(nodes, recording, ended.signal));
-    await unlessAborted(isReady, ports.signal);
+    await unlessAborted(ready, ports.signal);
     if (ports.signal.aborted) return 0;
 
     switchboard.open();
@@ -201,7 +204,8 @@ async function preparePis(
     const rooms = keys.map((key, roomIndex) => {
       // Wires only reach the room that the Pi is in, and a recording has its own sensors.
       const isWired = roomIndex === 0 && recording === undefined;
-      return new DemoRoom(day, key, piIndex + roomIndex * count, isWired ? wiring : undefined);
+      const seed = piIndex + roomIndex * count;
+      return new DemoRoom(day, key, seed, isWired ? wiring : undefined);
     });
     return { id: identity.id, identity, dataDir, board: wiring.path, name, rooms };
   });
@@ -224,11 +228,11 @@ async function preparePis(
  */
 async function startSimulation(nodes: readonly PiProcess[], day: OfficeDay, ports: DemoPorts) {
   const { signal: ended, stdout, stderr } = ports;
-  const outside = await serveOutside(day, stdout, ended);
+  const servicesUrl = await serveOutside(day, stdout, ended);
   const { office } = day;
   const warn = ({ message }: Error) => stderr(`warn  ${message}\n`);
 
-  const begun = nodes.map(async (node, index) => {
+  const started = nodes.map(async (node, index) => {
     for (const room of node.rooms) room.wiring?.expose(room.measure(Date.now()));
     await node.plugIn();
     await nameChips(node, ended);
@@ -242,13 +246,13 @@ async function startSimulation(nodes: readonly PiProcess[], day: OfficeDay, port
     if (office.rooms.some(({ key }) => key === HEATER.room)) await addHeater(node, ended);
     await addAirConditioner(node, ended);
   });
-  await Promise.all(begun);
+  await Promise.all(started);
 
   // A thermostat can only be turned on once its heater has been added.
   const [first] = nodes;
   if (first === undefined) return;
 
-  await configureOffice(first, office, outside).catch(warn);
+  await configureOffice(first, office, servicesUrl).catch(warn);
   await turnOnCooling(first, ended).catch(warn);
 }
 
@@ -344,10 +348,10 @@ function watchForCrashes(
   });
 }
 
-/** Writes the configuration file of the Pi whose index is `at`, and returns the file's path. */
+/** Writes the configuration file of the Pi with this index, and returns the file's path. */
 function writeConfig(
   folder: string,
-  { name, rooms, dataDir, at }: PreparedPi & { readonly at: number },
+  { name, rooms, dataDir, index }: PreparedPi & { readonly index: number },
   apiPort: number,
   peers: readonly string[],
 ): string {
@@ -356,8 +360,8 @@ function writeConfig(
     node: { name, room: rooms[0]?.name },
     data: dataDir,
     mesh: {
-      listen: peers[at],
-      peers: peers.filter((_, other) => other !== at),
+      listen: peers[index],
+      peers: peers.filter((_, other) => other !== index),
       discovery: "off",
     },
     api: { listen: `127.0.0.1:${apiPort}` },

@@ -33,15 +33,18 @@ export async function serveOutside(
 /** Returns a room's weekly meetings as iCalendar (RFC 5545), in the office's local time. */
 function calendarOf({ startMs, office }: OfficeDay, room = ""): string {
   const start = new Date(startMs);
+  // The meetings begin in the previous week. `Date` accepts a day of the month below 1.
   const lastSunday = start.getDate() - start.getDay() - 7;
   const meetings = office.meetings.filter((meeting) => meeting.room === room);
   const events = meetings.flatMap(({ title, hours: [days, from, to] }, number) =>
+    // `days` has a digit per weekday, with Sunday as 0. `from` and `to` are hours, such as 9.5.
     [...days].flatMap((day) => {
       const date = lastSunday + Number(day);
       const first = new Date(Date.UTC(start.getFullYear(), start.getMonth(), date, 0, from * 60));
       return [
         "BEGIN:VEVENT",
         `UID:${number}-${day}`,
+        // This turns 2027-01-04T09:30:00.000Z into 20270104T093000, which means local time.
         `DTSTART:${first.toISOString().replace(/[-:]|\..+/g, "")}`,
         `DURATION:PT${(to - from) * 60}M`,
         "RRULE:FREQ=WEEKLY",

@@ -106,6 +106,7 @@ export function placesAt(date: Date, week = SMALL_WEEK): readonly (string | unde
 /** Whether the person with this index is in the office. */
 export function isAtWork({ people }: WeekPlan, personIndex: number, date: Date): boolean {
   const { stays = [], isOnShift } = people[personIndex] ?? {};
+  // A delay of 0 to 20 minutes that looks random, but only depends on the day and the person.
   const hoursLate = isOnShift ? 0 : ((date.getDate() * 7 + personIndex * 5) % 9) / 24;
   return stays.some((stay) => isWithin(stay, date, hoursLate));
 }
@@ -128,13 +129,16 @@ export function unpluggedDays(startMs: Millis): readonly string[] {
   const start = new Date(startMs);
   const year = start.getFullYear();
   const month = start.getMonth();
-  const monday = start.getDate() - ((start.getDay() + 6) % 7);
+  const daysSinceMonday = (start.getDay() + 6) % 7;
+  const monday = start.getDate() - daysSinceMonday;
+  const lastThursday = new Date(year, month, monday - 4);
   const days = [11, 12].map((day) => new Date(year, month - 1, day));
-  return [...days, new Date(year, month, monday - 4)].map((day) => day.toDateString());
+  return [...days, lastThursday].map((day) => day.toDateString());
 }
 
 export function isWorkday(date: Date): boolean {
-  return date.getDay() % 6 > 0;
+  // Monday is 1, and Friday is 5.
+  return date.getDay() >= 1 && date.getDay() <= 5;
 }
 
 /** Returns the local time of day in hours, from 0 to 24. */

@@ -39,9 +39,11 @@ export async function addHeater(pi: PiProcess, ended: AbortSignal): Promise<void
 /** A relay with a timer that switches it off, unless a Pi renews the timer in time. */
 class HeaterPlug {
   private isOn = false;
+  /** Tasmota's `PulseTime`, which is how long the relay stays on. At 0, there is no timer. */
   private pulse = 0;
   private offAtMs: Millis = Number.POSITIVE_INFINITY;
 
+  /** Carries out a command such as "Power1 on". Without an argument, a command only reads. */
   answer(command: string, nowMs: Millis): object {
     if (nowMs >= this.offAtMs) this.isOn = false;
 

@@ -39,7 +39,7 @@ function hostAt(lastByte: number, maker?: string): DemoHost {
 const ROUTER = hostAt(1, "AVM GmbH");
 export const PRINTER = hostAt(2, "Brother Industries, LTD.");
 export const SCREEN = hostAt(3, "LG Electronics");
-const OTHERS = [
+const UNDISCOVERED_HOSTS = [
   hostAt(4, "Ubiquiti Inc"),
   { ...hostAt(5, "Synology Incorporated"), mdnsName: "DiskStation.local" },
   hostAt(6, "Sonos, Inc."),
@@ -56,6 +56,7 @@ const PHONE_MAKERS = ["Apple, Inc.", undefined, "Samsung Electronics Co.,Ltd"];
 /** Returns a phone for each of an office's people, in the same order. */
 export function phonesOf({ people }: OfficePlan) {
   return people.map(({ name }, owner) => {
+    // Three in five phones get no maker from this list, and so have a private MAC address.
     return { person: name, owner, ...hostAt(11 + owner, PHONE_MAKERS[owner % 5]) };
   });
 }
@@ -63,6 +64,7 @@ export function phonesOf({ people }: OfficePlan) {
 /** Returns the phones and the office's other hosts, whose addresses skip the range of the Pis. */
 function plannedHosts(office: OfficePlan): readonly DemoHost[] {
   const further = office.hosts.map(({ name, maker, owner }, index) => {
+    // The first 40 hosts get .61 to .100. The Pis start at .101, so the rest continue at .140.
     const number = index < 40 ? 61 + index : 100 + index;
     return { ...hostAt(number, maker), mdnsName: `${name}.local`, owner };
   });
@@ -71,7 +73,7 @@ function plannedHosts(office: OfficePlan): readonly DemoHost[] {
 
 function allHosts({ size, piCount }: NetworkPlan): readonly DemoHost[] {
   const pis = Array.from({ length: piCount }, (_, number) => piAt(number));
-  const fixed = [ROUTER, VISITOR, PRINTER, SCREEN, NEWCOMER, ...OTHERS];
+  const fixed = [ROUTER, VISITOR, PRINTER, SCREEN, NEWCOMER, ...UNDISCOVERED_HOSTS];
   return [...fixed, ...pis, ...plannedHosts(OFFICES[size])];
 }
 
@@ -114,8 +116,11 @@ export function rememberHosts(context: NodeContext, plan: NetworkPlan): void {
 
   const lastDay = Math.floor(nowMs / DAY_MS);
   const ids = [SUBNET, ...allHosts(plan).map(({ mac }) => mac)];
-  for (const [group, part] of groupBy(ids, (id) => (id === SUBNET ? "subnets" : id.slice(-1)))) {
-    const sightings = part.map((id) => ({ id, firstWallMs: firstSeenMs(id), lastDay }));
+  // The table has a row for the subnets, and groups hosts by the last digit of their MAC address.
+  for (const [group, groupIds] of groupBy(ids, (id) =>
+    id === SUBNET ? "subnets" : id.slice(-1),
+  )) {
+    const sightings = groupIds.map((id) => ({ id, firstWallMs: firstSeenMs(id), lastDay }));
     firstSeenTable.set(context, group, { sightings });
   }
 }
@@ -142,7 +147,7 @@ export class DemoNetworks implements LocalNetworks {
     this.hosts = allHosts(plan);
 
     // Most hosts are known from the start, as in an office that has run for weeks.
-    for (const host of this.hosts.filter((candidate) => !OTHERS.includes(candidate)))
+    for (const host of this.hosts.filter((candidate) => !UNDISCOVERED_HOSTS.includes(candidate)))
       this.ask(host.ip);
   }
 
@@ -167,19 +172,21 @@ export class DemoNetworks implements LocalNetworks {
     return ROUTER.mac;
   }
 
+  /** Probes an address, and records in the neighbour table whether its host answered. */
   ask(ip: string): void {
     const host = this.hosts.find((candidate) => candidate.ip === ip);
     if (host === undefined || ip === this.ownAddress.ip) return;
 
     // Like the kernel, drop a host that doesn't answer. This is how the scan learns that it's gone.
-    if (this.isOut(host)) this.answeredAtMs.delete(host);
+    if (this.isOwnerAway(host)) this.answeredAtMs.delete(host);
     else this.answeredAtMs.set(host, this.wallMs());
   }
 
+  /** Regularly reports the phones and laptops that are in. Returns a function that stops this. */
   listen(_at: OwnAddress, onSender: (ip: string) => void): () => void {
     const carried = this.hosts.filter(({ owner }) => owner !== undefined);
     const timer = setInterval(() => {
-      for (const host of carried) if (!this.isOut(host)) onSender(host.ip);
+      for (const host of carried) if (!this.isOwnerAway(host)) onSender(host.ip);
     }, ANNOUNCE_MS);
     return () => clearInterval(timer);
   }
@@ -196,7 +203,7 @@ export class DemoNetworks implements LocalNetworks {
     return this.hosts.find((host) => host.mac === mac)?.maker;
   }
 
-  private isOut({ owner }: DemoHost): boolean {
+  private isOwnerAway({ owner }: DemoHost): boolean {
     return owner !== undefined && this.day.places(this.wallMs())[owner] === undefined;
   }
 }

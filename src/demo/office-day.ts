@@ -14,6 +14,7 @@ import type { Wiring } from "./wiring.ts";
 
 /** People only arrive, leave or change rooms on the minute. */
 const STEP_MS = MINUTE_MS;
+/** How long the doors are open before and after the demo's start. */
 const AIRING_MS = { before: HOUR_MS, after: 10 * MINUTE_MS };
 /** Overtime begins early enough for the lab to have warmed up when the demo starts. */
 const OVERTIME_MS = { before: 2 * HOUR_MS, after: 4 * HOUR_MS };
@@ -26,6 +27,7 @@ interface Stay {
 
 /** The weekly routine from habits.ts, adjusted so that some people are in when the demo starts. */
 export class OfficeDay {
+  /** Caches the last result of `places`. It starts with NaN, which matches no time. */
   private latest = { atMs: Number.NaN, places: placesAt(new Date(0)) };
 
   constructor(
@@ -58,6 +60,7 @@ export class OfficeDay {
     const isIn = (atMs: Millis) =>
       isAtWork(this.office, person, new Date(atMs)) ||
       this.overtimeDesk(person, atMs) !== undefined;
+    // Search backwards for the last minute in the office, and from there for the arrival.
     const seenMs = firstMinuteWithout((atMs) => !isIn(atMs), wallMs, -STEP_MS);
     return {
       sinceMs: firstMinuteWithout(isIn, seenMs, -STEP_MS) + STEP_MS,
@@ -157,10 +160,10 @@ export class DemoRoom {
     const measured = (kind: DemoKind) => {
       if (kind === "pressure") return pressureAt(wallMs);
       // The door is open while someone is in the room. A closed contact has the value 1.
-      if (kind === "contact") return Number(people === 0);
+      if (kind === "contact") return people === 0 ? 1 : 0;
       if (kind === "count") return people;
       if (kind === "energy") return this.energyKwh;
-      if (kind === "motion") return Math.sign(people);
+      if (kind === "motion") return people > 0 ? 1 : 0;
       return this.air.measure(kind, hour);
     };
 

@@ -15,6 +15,7 @@ const RETRY_MS_MAX = 5 * SECOND_MS;
 
 /** Returns the overlay's parameters for a demo with `piCount` Pis. */
 export function demoParameters(piCount: number): OverlayParameters {
+  // Four Pis can use up all their connections among themselves, so eight could form two islands.
   const couldFormTwoFullGroups = piCount >= 2 * (NEIGHBOURS + 1);
   if (couldFormTwoFullGroups) return DEFAULT_PARAMETERS;
 

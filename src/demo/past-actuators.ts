@@ -27,6 +27,7 @@ export class PastActuator {
   private readonly actuator: ActuatorPlan | undefined;
   private readonly eco: number;
   private isOn = false;
+  /** Whether the room is in an early start, which is heating or cooling before working hours. */
   private isEarly = false;
 
   constructor(room: DemoRoom) {
@@ -57,6 +58,7 @@ export class PastActuator {
 
     const temperature = measured("temperature");
     const job = kind === "heating" ? "heating" : "cooling";
+    // Ask the real thermostat's logic for the temperature to heat or cool to.
     const { state, heatTo, coolTo } = decideAim(
       {
         ...POLICY,
@@ -74,6 +76,7 @@ export class PastActuator {
       { temperature, isHeating: this.isOn },
     );
 
+    // The threshold for stopping differs from the one for starting. A missing target never applies.
     const edge = this.isOn ? "stop" : "start";
     this.isEarly = state === "early";
     this.isOn =

@@ -1,5 +1,10 @@
 // Generates weeks of history for the demo, so that its charts and reports have data from the start.
 // The rooms are simulated step by step, and the readings are written straight into a history file.
+//
+// The history has three tiers: raw readings, the means of minutes and the means of hours. Each tier
+// divides time into spans, and stores a finished span as one segment. The raw readings of the
+// current span go into a journal instead. A bucket holds one reading, or sums up several, in whole
+// `steps` of its kind's resolution. `holdMs` is the expected time between two readings.
 
 import { createHash } from "node:crypto";
 import { groupBy } from "#base/group-by";
@@ -19,7 +24,8 @@ import type { DemoRoom, OfficeDay } from "./office-day.ts";
 import { PastActuator } from "./past-actuators.ts";
 
 /**
- * The step for at least the last day, whose raw readings are stored. Before that, only means are.
+ * The time between readings in the recent past, which covers at least the last day. Raw readings
+ * are only stored for that period.
  */
 const RECENT_STEP_MS = 2 * MINUTE_MS;
 /** Earlier days are simulated in these steps, but fewer readings are stored. */
@@ -27,7 +33,8 @@ const EARLIER_STEP_MS = 10 * MINUTE_MS;
 /** The time between stored readings during the daytime of those earlier working days. */
 const DAY_STEP_MS = 30 * MINUTE_MS;
 /**
- * Nights and weekends get a reading every two hours, the longest gap that this hold time covers.
+ * The `holdMs` of the means. Nights and weekends get a reading at twice this interval, which is the
+ * longest that leaves no gap in the history.
  */
 const HOLD_MS = HOUR_MS;
 
@@ -56,10 +63,10 @@ export function writeSeries(
   startMs: Millis,
 ): void {
   const recentMs = recentFrom(startMs);
-  const openMs = spanStart("raw", startMs);
+  const journalFromMs = spanStart("raw", startMs);
   const series: NumberedSeries[] = [];
-  const put: SegmentRow[] = [];
-  const open: JournalReading[] = [];
+  const segments: SegmentRow[] = [];
+  const journalReadings: JournalReading[] = [];
 
   for (const { origin, sensor, kind, room, readings, holdMs } of pastSeries) {
     const meansHoldMs = holdMs ?? HOLD_MS;
@@ -69,13 +76,14 @@ export function writeSeries(
     series.push({ number, name });
 
     const store = (tier: Tier, holdMs: Millis, buckets: readonly Bucket[]) => {
-      for (const [start, part] of groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
-        const body = encodeSegment({ series: name, tier, startMs: start, holdMs, buckets: part });
+      for (const [start, inSpan] of groupBy(buckets, ({ atMs }) => spanStart(tier, atMs))) {
+        const body = encodeSegment({ series: name, tier, startMs: start, holdMs, buckets: inSpan });
         const hash = createHash("sha256").update(body).digest();
-        put.push({ series: number, tier, startMs: start, seal: "sealed", hash, body });
+        segments.push({ series: number, tier, startMs: start, seal: "sealed", hash, body });
       }
     };
 
+    // A span of the minute tier is one day long.
     const today = spanStart("minute", startMs);
     const past = readings.filter(({ atMs }) => atMs < today);
     store("minute", meansHoldMs, rollUp(past, "minute"));
@@ -84,15 +92,16 @@ export function writeSeries(
     const isFinished = ({ atMs }: Bucket) => atMs < spanStart("hour", startMs);
     store("hour", meansHoldMs, rollUp(past.filter(isFinished), "hour"));
 
-    const isClosed = ({ atMs }: Bucket) => atMs >= recentMs && atMs < openMs;
-    store("raw", rawHoldMs, readings.filter(isClosed));
+    const isInRawSegment = ({ atMs }: Bucket) => atMs >= recentMs && atMs < journalFromMs;
+    store("raw", rawHoldMs, readings.filter(isInRawSegment));
     for (const { atMs, sum: steps } of readings) {
-      if (atMs >= openMs) open.push({ series: number, atMs, steps, holdMs: rawHoldMs });
+      if (atMs >= journalFromMs)
+        journalReadings.push({ series: number, atMs, steps, holdMs: rawHoldMs });
     }
   }
 
   const file = new SqliteHistory({ path, log: silentLog, bytesMax: HISTORY_BYTES_MAX });
-  file.commit({ series, put, journal: encodeJournal(open) });
+  file.commit({ series, put: segments, journal: encodeJournal(journalReadings) });
   file.close();
 }
 
@@ -116,34 +125,41 @@ function simulate(pis: readonly DemoPi[], day: OfficeDay, recentMs: Millis): rea
   const rooms = pis.flatMap(({ id, rooms }) =>
     rooms.map((room) => {
       const meetings = day.office.meetings.filter((meeting) => meeting.room === room.name);
-      return { id, room, meetings, actuator: new PastActuator(room), all: [] as PastSeries[] };
+      return {
+        id,
+        room,
+        meetings,
+        actuator: new PastActuator(room),
+        roomSeries: [] as PastSeries[],
+      };
     }),
   );
 
   for (const { date, isDue } of momentsBefore(day, recentMs)) {
     const atMs = date.getTime();
-    for (const { id: origin, room, meetings, actuator, all } of rooms) {
+    for (const { id: origin, room, meetings, actuator, roomSeries } of rooms) {
       const measured = room.measure(atMs, actuator.running);
       if (room.name === "reception" && unplugged.includes(date.toDateString())) continue;
 
       const readings = [...measured, ...actuator.follow(date, measured)];
       if (room.plan.hasCalendar) {
         const value = meetingAt(date, meetings) ? 1 : 0;
+        // Bookings have no device, so they are stored under the room's key with an @ in front.
         readings.push({ sensor: `@${room.name}`, kind: "booked", value });
       }
 
       // Each step produces the same readings in the same order, so the index identifies the series.
       for (const [index, { sensor, kind, value }] of readings.entries()) {
-        all[index] ??= { origin, sensor, kind, room: room.name, readings: [] };
+        roomSeries[index] ??= { origin, sensor, kind, room: room.name, readings: [] };
         const steps = toSteps(kind, value);
         const isState = isBooleanKind(kind) || kind === "count" || kind === "setpoint";
-        if (isDue || (isState && steps !== all[index].readings.at(-1)?.sum)) {
-          all[index].readings.push(bucketOf(atMs, steps));
+        if (isDue || (isState && steps !== roomSeries[index].readings.at(-1)?.sum)) {
+          roomSeries[index].readings.push(bucketOf(atMs, steps));
         }
       }
     }
   }
-  return rooms.flatMap(({ all }) => all);
+  return rooms.flatMap(({ roomSeries }) => roomSeries);
 }
 
 function* momentsBefore({ startMs, office }: OfficeDay, recentMs: Millis): Generator<Moment> {

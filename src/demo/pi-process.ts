@@ -49,6 +49,7 @@ export class PiProcess {
   private ended: Promise<unknown> = Promise.resolve();
   /** Increases with each change of power, so that a start can tell that it has been cancelled. */
   private generation = 0;
+  /** The Pis in the other half of a network partition. */
   private away: readonly NodeId[] = [];
 
   constructor(private readonly plan: PiProcessPlan) {
@@ -148,6 +149,8 @@ export class PiProcess {
       this.onRequest(request, (message) => sendTo(child, message)),
     );
 
+    // Remember the node's last error, in case it fails to start. Logged errors begin with "error"
+    // and are also printed. A fatal message begins with "watercooler:".
     let reason = "";
     child.on("error", ({ message }) => {
       reason = message;

@@ -86,6 +86,7 @@ export async function addLeakSensor(pi: PlayedPi, { name: room, plan }: DemoRoom
   await pi.send("PUT", "/v1/office-file", { devices: { [`${room}-leak`]: device } });
 }
 
+/** Returns the settings of a room's devices. Chips are left out, as the Pi's scan finds them. */
 function devicesIn({ day, sensors, wiring, plan: { name, actuator, window } }: DemoRoom) {
   const push = { platform: "push", update_interval: `${day.office.readingMs / SECOND_MS}s` };
   const devices: ({ readonly id: string } & Values)[] = [...sensors].flatMap(([kind, id]) => {
@@ -155,11 +156,11 @@ function roomSettings(room: RoomPlan, outside: string): Values {
 
 /** Sends the readings of a Pi's rooms to it until the demo ends. Resolves after the first round. */
 export async function sendReadings(pi: PlayedPi, everyMs: Millis, signal: AbortSignal) {
-  let inside = await sendRound(pi, Date.now(), 0);
+  let knownCount = await sendRound(pi, Date.now(), 0);
   const repeat = async () => {
     for (;;) {
       await delay(everyMs, undefined, { signal });
-      inside = await sendRound(pi, Date.now(), inside);
+      knownCount = await sendRound(pi, Date.now(), knownCount);
     }
   };
   // The loop ends with an abort error when the demo stops.
@@ -167,10 +168,10 @@ export async function sendReadings(pi: PlayedPi, everyMs: Millis, signal: AbortS
 }
 
 /**
- * Sends one round of readings. `inside` is the count of people that the Pi knows for the office's
- * only room with a door counter. Returns the new count.
+ * Sends one round of readings. `knownCount` is the count of people that the Pi knows for the
+ * office's only room with a door counter. Returns the new count.
  */
-export async function sendRound(pi: PlayedPi, wallMs: Millis, inside: number): Promise<number> {
+export async function sendRound(pi: PlayedPi, wallMs: Millis, knownCount: number): Promise<number> {
   const actuators = (await pi.get<readonly ActuatorDocument[]>("/v1/actuators")) ?? [];
   const readings = pi.rooms.flatMap((room) => {
     const running = actuators.filter(
@@ -179,10 +180,11 @@ export async function sendRound(pi: PlayedPi, wallMs: Millis, inside: number): P
     const kinds = running.map(({ kind }) => kind);
     const values = room.measure(wallMs, kinds);
 
+    // The Pi reads its wired sensors from the emulated board. Only the other values are pushed.
     room.wiring?.expose(values);
     return values.filter(({ kind }) => !room.wiring?.measures(kind));
   });
-  const body = readings.flatMap((reading) => toPushedReadings(reading, inside));
+  const body = readings.flatMap((reading) => toPushedReadings(reading, knownCount));
   const counted = readings.find(({ kind }) => kind === "count")?.value ?? 0;
 
   try {
@@ -192,7 +194,7 @@ export async function sendRound(pi: PlayedPi, wallMs: Millis, inside: number): P
     return counted;
   } catch {
     // A Pi that was switched off gets no readings.
-    return inside;
+    return knownCount;
   }
 }
 
@@ -200,9 +202,14 @@ export async function sendRound(pi: PlayedPi, wallMs: Millis, inside: number): P
  * Converts a reading into the items to push to the API. A door counter doesn't send a total, but
  * the number of people who have entered or left since the last round.
  */
-function toPushedReadings({ sensor, kind, value }: DemoReading, inside: number): readonly object[] {
+function toPushedReadings(
+  { sensor, kind, value }: DemoReading,
+  knownCount: number,
+): readonly object[] {
   const reading = { sensor, kind, value, simulated: true };
   if (kind !== "count") return [reading];
-  if (value === inside) return [];
-  return [{ ...reading, value: Math.abs(value - inside), passage: value > inside ? "in" : "out" }];
+  if (value === knownCount) return [];
+  return [
+    { ...reading, value: Math.abs(value - knownCount), passage: value > knownCount ? "in" : "out" },
+  ];
 }

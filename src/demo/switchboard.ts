@@ -19,7 +19,9 @@ const NOT_WIRED = { status: 409, refusal: "A recording has no wired sensors." };
 const EMERGENCY_ROOM = "kitchen";
 
 export class Switchboard {
+  /** The two groups into which a partition splits the Pis. */
   private readonly halves: readonly (readonly PiProcess[])[];
+  /** The room whose target a visitor can set in each half. */
   private readonly room: string;
   private readonly targetPath: string;
   private readonly witness = new Witness(() => (this.isPartitioned ? this.halves : [this.pis]));
@@ -27,10 +29,10 @@ export class Switchboard {
   private readonly wiredPi: PiProcess | undefined;
   /** The Pi in whose room a visitor can stage a leak or overheating. */
   private readonly emergencyPi: PiProcess | undefined;
-  private isOpen = false;
+  private acceptsChanges = false;
   private isPartitioned = false;
   /** The halves that have set a target during this partition. */
-  private readonly setters = new Set<number>();
+  private readonly halvesWithTarget = new Set<number>();
 
   /**
    * Starts answering the Pis' requests. Changes are refused until `open` is called, because the
@@ -42,8 +44,8 @@ export class Switchboard {
     private readonly ended: AbortSignal,
   ) {
     // The mesh picture orders the Pis by name, so a straight line can separate these two halves.
-    const seated = [...pis].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
-    const second = seated.slice(0, Math.floor(pis.length / 2));
+    const sorted = [...pis].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+    const second = sorted.slice(0, Math.floor(pis.length / 2));
     this.halves = [pis.filter((pi) => !second.includes(pi)), second];
 
     // A demo with few Pis has no lab, so it uses its first room instead.
@@ -62,7 +64,7 @@ export class Switchboard {
 
   /** Accepts changes from now on. */
   open(): void {
-    this.isOpen = true;
+    this.acceptsChanges = true;
     this.witness.watch(this.ended).catch(() => {});
   }
 
@@ -70,6 +72,7 @@ export class Switchboard {
     return (await this.act(request, sender)) ?? this.describeState();
   }
 
+  /** Carries out a request. Returns the reason for refusing it, or undefined if it succeeded. */
   private async act(request: DemoRequest, sender: PiProcess): Promise<DemoRefusal | undefined> {
     if (this.ended.aborted) return STOPPING;
     if (request === "poll") return undefined;
@@ -78,7 +81,7 @@ export class Switchboard {
       return undefined;
     }
 
-    if (!this.isOpen) return STARTING;
+    if (!this.acceptsChanges) return STARTING;
     if (request === "partition" || request === "heal") return void this.changeNetwork(request);
     if ("emergency" in request) return this.setEmergency(request);
     if ("half" in request) return this.setTarget(request.half, request.targetC);
@@ -157,17 +160,19 @@ export class Switchboard {
   }
 
   private changeNetwork(change: "partition" | "heal"): void {
-    if (this.isPartitioned === (change === "partition")) return;
+    const wantsPartition = change === "partition";
+    if (this.isPartitioned === wantsPartition) return;
 
-    this.isPartitioned = change === "partition";
+    this.isPartitioned = wantsPartition;
     for (const [index, half] of this.halves.entries()) {
-      const others = this.isPartitioned ? (this.halves[1 - index] ?? []) : [];
+      const otherHalf = this.halves[1 - index] ?? [];
+      const others = this.isPartitioned ? otherHalf : [];
       for (const pi of half) pi.separateFrom(others.map(({ id }) => id));
     }
 
     // If both halves have set a target, report which one won once the Pis agree again.
-    const isContested = this.setters.size > 1;
-    this.setters.clear();
+    const isContested = this.halvesWithTarget.size > 1;
+    this.halvesWithTarget.clear();
     const outcome = async () => {
       const target = isContested ? await this.targetIn(this.pis) : null;
       return target === null ? undefined : { type: "target-won" as const, target_c: target };
@@ -185,7 +190,7 @@ export class Switchboard {
     } catch (error) {
       return { status: 422, refusal: (error as Error).message };
     }
-    if (this.isPartitioned) this.setters.add(half);
+    if (this.isPartitioned) this.halvesWithTarget.add(half);
     return undefined;
   }
 

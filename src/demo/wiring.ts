@@ -86,6 +86,7 @@ export class Wiring {
       air: Object.fromEntries([...values].filter(([kind]) => kind in CHIP_OF_KIND)),
       pins: {
         [MOTION.pin]: values.get("motion") ? 1 : 0,
+        // A closed door and a leak both connect their pin to ground, which reads as 0.
         [CONTACT.pin]: values.get("contact") ? 0 : 1,
         [LEAK_SENSOR.pin]: this.emergencies.leak ? 0 : 1,
       },

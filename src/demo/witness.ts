@@ -1,6 +1,8 @@
 // Keeps the demo's list of events, such as "the Pis agree again" or "another Pi took over the
 // heater". These events aren't scripted. The witness polls the Pis' API like any other client, and
 // records what they really do.
+//
+// The Pis "agree" when they have identical data, and each of them knows which Pis are online.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { type Millis, SECOND_MS } from "#base/time/time";
@@ -17,13 +19,13 @@ import type { DemoDocument, DemoEvent } from "./schemas.ts";
 const POLL_MS = { unsettled: 200, settled: SECOND_MS };
 const EVENTS_MAX = 20;
 
-type DemoNews = Omit<DemoEvent, "at">;
+type UndatedEvent = Omit<DemoEvent, "at">;
 
 /** A change to the power or the network, after which the Pis don't agree yet. */
-interface Upset {
+interface Disruption {
   readonly atMs: Millis;
   /** Returns an additional event to record once all Pis agree, if there is one. */
-  readonly outcome: (() => Promise<DemoNews | undefined>) | undefined;
+  readonly outcome: (() => Promise<UndatedEvent | undefined>) | undefined;
 }
 
 export class Witness {
@@ -33,7 +35,7 @@ export class Witness {
   isRejoining = false;
   /** The Pi that was last seen to switch the heater. */
   private heaterPi: PiProcess | undefined;
-  private upset: Upset | undefined;
+  private disruption: Disruption | undefined;
   /** The sensor whose wire has been pulled, with the state that its Pi last reported. */
   private sensor: { readonly pi: PiProcess; readonly id: string; state: string } | undefined;
 
@@ -47,20 +49,20 @@ export class Witness {
       await this.pollForAgreement();
       await this.pollHeater();
       await this.pollSensor();
-      const pauseMs = this.upset === undefined ? POLL_MS.settled : POLL_MS.unsettled;
+      const pauseMs = this.disruption === undefined ? POLL_MS.settled : POLL_MS.unsettled;
       await delay(pauseMs, undefined, { signal: ended });
     }
   }
 
   /** Records a change to the power or network, and starts timing how long the Pis take to agree. */
-  noteChange(change: DemoNews, outcome = this.upset?.outcome): void {
+  noteChange(change: UndatedEvent, outcome = this.disruption?.outcome): void {
     this.note(change);
-    this.upset = { atMs: performance.now(), outcome };
+    this.disruption = { atMs: performance.now(), outcome };
     this.connectionWatch.noteChange();
     if (change.type === "healed") this.isRejoining = true;
 
-    const isHeaterLeft = change.type === "unplugged" && this.heaterPi?.id === change.node;
-    if (isHeaterLeft) this.note({ ...change, type: "heater-left" });
+    const isHeaterPiUnplugged = change.type === "unplugged" && this.heaterPi?.id === change.node;
+    if (isHeaterPiUnplugged) this.note({ ...change, type: "heater-left" });
   }
 
   /** Records a change to a sensor's wire, and starts watching what its Pi reports about it. */
@@ -76,24 +78,24 @@ export class Witness {
     return pi && group ? { ...referTo(pi), has_thermometer: hasThermometer(group) } : null;
   }
 
-  note(news: DemoNews): void {
-    this.events = [...this.events, { ...news, at: instant(Date.now()) }].slice(-EVENTS_MAX);
+  note(event: UndatedEvent): void {
+    this.events = [...this.events, { ...event, at: instant(Date.now()) }].slice(-EVENTS_MAX);
   }
 
   private async pollForAgreement(): Promise<void> {
-    const { upset } = this;
-    if (upset === undefined) return;
+    const { disruption } = this;
+    if (disruption === undefined) return;
     if (this.groups().some((pis) => pis.some(({ power }) => power === "starting"))) return;
 
     const groups = this.runningGroups();
     if (!(await Promise.all(groups.map(agree))).every(Boolean)) return;
 
-    const tookMs = performance.now() - upset.atMs;
-    const outcome = groups.length === 1 ? await upset.outcome?.() : undefined;
+    const tookMs = performance.now() - disruption.atMs;
+    const outcome = groups.length === 1 ? await disruption.outcome?.() : undefined;
     // If another change has happened in the meantime, these answers are out of date.
-    if (upset !== this.upset) return;
+    if (disruption !== this.disruption) return;
 
-    this.upset = undefined;
+    this.disruption = undefined;
     this.isRejoining = false;
     const type = groups.length === 1 ? "agreed" : "halves-agreed";
     this.note({ type, count: groups.flat().length, after_s: seconds(tookMs) });

@@ -36,8 +36,10 @@ const FAILING_MS = MINUTE_MS;
 const SETTLED_MS = 5 * MINUTE_MS;
 const FINDINGS_MAX = 16;
 const TEXT_LENGTH_MAX = 200;
+/** Each character of a JavaScript string takes at most three bytes in UTF-8. */
 const TEXT_BYTES_MAX = 3 * TEXT_LENGTH_MAX;
 
+// The first argument of each field is its number in the encoded record.
 const finding = record({
   check: text(1, 64),
   state: oneOf(2, ["ok", "warn", "fail"] as const),

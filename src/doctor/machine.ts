@@ -46,15 +46,16 @@ export function machineChecks(
   files: Hardware["files"],
 ): readonly NamedCheck[] {
   const { dataDir } = config;
-  const onPi = (check: NamedCheck[1]) => async () => ((await isRaspberryPi(files)) ? check() : []);
+  const onlyOnPi = (check: NamedCheck[1]) => async () =>
+    (await isRaspberryPi(files)) ? check() : [];
 
   return [
     [
       "power",
-      onPi(async () => checkPower(await (supply?.() ?? readSupply(files)), files, runProgram)),
+      onlyOnPi(async () => checkPower(await (supply?.() ?? readSupply(files)), files, runProgram)),
     ],
     ["disk", () => checkDisk(dataDir, node)],
-    ["disk", onPi(() => checkOverlay(files))],
+    ["disk", onlyOnPi(() => checkOverlay(files))],
     ["clock", () => checkClock(wallMs, runProgram)],
     ["wifi", () => checkWifi(files, runProgram)],
     ["firewall", () => checkFirewall(config, runProgram)],
@@ -100,22 +101,23 @@ async function checkDisk(dataDir: string, node: LocalNodeState): Promise<readonl
 
   // Ignore a lack of permission while the node may be running. It could be running as another user,
   // and reports by itself if it can't write.
-  if (code !== undefined && !(code === "EACCES" && node !== "does not run")) {
+  const isIgnored = code === "EACCES" && node !== "does not run";
+  if (code !== undefined && !isIgnored) {
     const fix =
       `Run this command as the folder's owner, or set "data" to another folder in the ` +
       "configuration file.";
     return [failure("disk", `Can't write to ${folder} (${code}).`, fix)];
   }
 
-  const { bavail, bsize, files, ffree } = await statfs(folder);
-  const freeMb = Math.floor((bavail * bsize) / MEGABYTE);
+  const { bavail: freeBlocks, bsize: blockBytes, files, ffree: freeFiles } = await statfs(folder);
+  const freeMb = Math.floor((freeBlocks * blockBytes) / MEGABYTE);
   const free = freeMb < 10_000 ? `${freeMb} MB` : `${Math.floor(freeMb / 1_000)} GB`;
   const message = `There is ${free} of free space for ${dataDir}.`;
   const fix = 'To free up space, run "sudo apt-get clean" and "sudo journalctl --vacuum-size=50M".';
 
   // `files` is 0 on file systems without a fixed number of files.
-  if (files > 0 && ffree < FREE_FILES_FAIL) {
-    return [failure("disk", `There is only room for ${ffree} more files in ${dataDir}.`, fix)];
+  if (files > 0 && freeFiles < FREE_FILES_FAIL) {
+    return [failure("disk", `There is only room for ${freeFiles} more files in ${dataDir}.`, fix)];
   }
   if (freeMb < FREE_MB_FAIL) return [failure("disk", message, fix)];
   return [freeMb < FREE_MB_WARN ? warning("disk", message, fix) : fine("disk", message)];
@@ -145,7 +147,7 @@ function checkKeys(dataDir: string, options = ""): readonly Finding[] {
   if (found.length === 0) return [];
 
   const exposed = found.filter(({ stat }) => (stat.mode & OTHERS_MODE) !== 0);
-  const foreign = found.filter(({ stat }) => stat.uid !== found[0]?.stat.uid);
+  const mismatched = found.filter(({ stat }) => stat.uid !== found[0]?.stat.uid);
   const paths = (files: typeof found) => files.map(({ name }) => join(dataDir, name)).join(" ");
 
   const findings: Finding[] = [];
@@ -155,8 +157,8 @@ function checkKeys(dataDir: string, options = ""): readonly Finding[] {
       `--leave${options}".`;
     findings.push(failure("keys", `Other users can read ${paths(exposed)}.`, fix));
   }
-  if (foreign.length > 0) {
-    const message = `${paths(foreign)} and ${paths(found.slice(0, 1))} have different owners.`;
+  if (mismatched.length > 0) {
+    const message = `${paths(mismatched)} and ${paths(found.slice(0, 1))} have different owners.`;
     findings.push(failure("keys", message, 'Use "sudo chown" to give these files the same owner.'));
   }
 
@@ -188,6 +190,7 @@ async function isRaspberryPi(files: Hardware["files"]): Promise<boolean> {
 
 /** Warns of the overlay file system of `raspi-config`, which keeps all changes in memory. */
 async function checkOverlay(files: Hardware["files"]): Promise<readonly Finding[]> {
+  // Look for a line such as "overlayroot / overlay rw,relatime 0 0".
   if (!/^\S+ \/ overlay /m.test(await files.read("/proc/self/mounts"))) return [];
 
   const message =
@@ -251,6 +254,8 @@ export async function checkBluetooth(
 ): Promise<readonly Finding[]> {
   const problem = await radio.examine();
   if (problem !== undefined) return [{ check: "bluetooth", state: "warn", message: problem }];
+
+  // On 2.4 GHz Wi-Fi, `iw` prints a line such as "channel 6 (2437 MHz)".
   if (!/channel \d+ \(24\d\d MHz/.test(await run("iw", "dev"))) {
     return [fine("bluetooth", "Bluetooth is ready to scan for sensors.")];
   }

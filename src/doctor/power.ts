@@ -111,7 +111,7 @@ export class SupplyWatch implements Service {
 /** Bits in the output of `vcgencmd get_throttled`. Each stays set until the next boot. */
 const UNDER_VOLTAGE = 0x10000;
 const SLOWED = 0x40000;
-const SOFT_LIMIT = 0x80000;
+const SOFT_TEMPERATURE_LIMIT = 0x80000;
 const TEMPERATURE = "/sys/class/thermal/thermal_zone0/temp";
 /** The temperature at which every model slows down, in thousandths of a degree Celsius. */
 const HOT = 80_000;
@@ -151,7 +151,8 @@ function heatFindings(temperature: string | undefined, bits: number): readonly F
     return [warning("power", "This Pi is overheating and has slowed down.", fix)];
 
   // Under-voltage also slows a Pi down, so that bit alone does not mean heat.
-  const wasHot = (bits & SOFT_LIMIT) !== 0 || (bits & (SLOWED | UNDER_VOLTAGE)) === SLOWED;
+  const wasSlowedByHeat = (bits & SLOWED) !== 0 && (bits & UNDER_VOLTAGE) === 0;
+  const wasHot = (bits & SOFT_TEMPERATURE_LIMIT) !== 0 || wasSlowedByHeat;
   if (wasHot)
     return [
       warning(

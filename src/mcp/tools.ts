@@ -35,7 +35,7 @@ const ORDERS = ["used_h", "bad_air_h", "too_warm_h", "too_cold_h", "energy_kwh"]
 const room = v.pipe(v.string(), v.minLength(1), v.description("The key or name of a room."));
 const kind = v.picklist(ROOM_KINDS);
 const deviceKind = v.picklist(KIND_NAMES.filter((name) => !isHistoryKind(name)));
-const place = {
+const placeFilters = {
   room: v.optional(room),
   floor: optional(v.string(), "Only include rooms on this floor, such as 2 or Boston/2."),
 };
@@ -48,7 +48,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       "bookings for the next week. To compare many rooms, request a single kind of reading. " +
       "A value is unknown if its sensors have stopped reporting.",
     input: v.strictObject({
-      ...place,
+      ...placeFilters,
       kind: optional(kind, "Only include this kind of reading."),
       offset,
     }),
@@ -78,7 +78,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       "Get the current readings of individual devices. Power, energy and relay states are " +
       "only available here. For the overall value of a room, use get_rooms.",
     input: v.strictObject({
-      ...place,
+      ...placeFilters,
       kind: optional(deviceKind, "Only include this kind of reading."),
       offset,
     }),
@@ -151,7 +151,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
     description:
       "List the heaters, air conditioners, fans and lights, with their current state and the " +
       "reason for it.",
-    input: v.strictObject({ ...place, offset }),
+    input: v.strictObject({ ...placeFilters, offset }),
     async run(input, api) {
       const rooms = new Set((await fetchRooms(input, api)).map((document) => document.room));
       const actuators = await api.get("/v1/actuators", list(actuatorSchema));
@@ -185,7 +185,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
         "The week or month, such as 2026-W51, 2026-12, this-week, last-month or this-month. " +
           "Defaults to last-week.",
       ),
-      floor: place.floor,
+      floor: placeFilters.floor,
       order: optional(
         v.picklist(ORDERS),
         "The field to sort the rooms by, highest first. Defaults to used_h.",
@@ -205,6 +205,7 @@ export const READING_TOOLS: Readonly<Record<string, Tool>> = {
       const findings = findingSentences(report, new Formats("en"));
       const { heat_map: _, ...total } = report.office;
       const rows = report.rooms.map(({ heat_map: _, ...row }) => row);
+      // Rooms without a value come last.
       rows.sort((left, right) => (right[order] ?? -1) - (left[order] ?? -1));
       return page({ from, until, limits, findings, total }, rows, offset);
     },
@@ -303,8 +304,8 @@ function roomRow(document: RoomDocument, alerts: readonly AlertDocument[] = []) 
   const values = Object.entries(readings).map(
     ([kind, reading]) => [kind, readingText(reading)] as const,
   );
-  const texts = alerts.filter((alert) => alert.room === room).map(({ text }) => text);
-  const wanted = Object.entries(targets).map(
+  const alertTexts = alerts.filter((alert) => alert.room === room).map(({ text }) => text);
+  const targetTexts = Object.entries(targets).map(
     ([kind, target]) => [kind, formatQuantity(target)] as const,
   );
 
@@ -316,9 +317,9 @@ function roomRow(document: RoomDocument, alerts: readonly AlertDocument[] = []) 
     state,
     state_reason: state_reason ?? undefined,
     values: Object.fromEntries(values),
-    targets: wanted.length > 0 ? Object.fromEntries(wanted) : undefined,
+    targets: targetTexts.length > 0 ? Object.fromEntries(targetTexts) : undefined,
     out_of_range: document.out_of_range.length > 0 ? document.out_of_range : undefined,
-    alerts: texts.length > 0 ? texts : undefined,
+    alerts: alertTexts.length > 0 ? alertTexts : undefined,
   };
 }
 
@@ -361,6 +362,7 @@ function actuatorRow(document: ActuatorDocument) {
 
 /** Formats a history as a page, and merges adjacent points until at most `POINTS_MAX` remain. */
 function historyPage({ points, ...history }: HistoryDocument): string {
+  // Each point is [time, mean, lowest, highest]. The new step is a multiple of the original one.
   const fromMs = Date.parse(history.from);
   const steps = Math.floor((Date.parse(history.to) - fromMs) / SECOND_MS / history.step_s) + 1;
   const step_s = history.step_s * Math.ceil(steps / POINTS_MAX);

@@ -21,12 +21,14 @@ export function getFields(schema: JsonSchema): JsonSchemas {
   return (schema.properties ?? {}) as JsonSchemas;
 }
 
+/** Returns the members of a union. Any other schema is its own only alternative. */
 export function getAlternatives(schema: JsonSchema): JsonSchema[] {
   return (schema.oneOf ?? schema.anyOf ?? [schema]) as JsonSchema[];
 }
 
 /** Returns a schema that accepts whatever one of these accepts. Duplicates are left out. */
 export function unite(schemas: readonly JsonSchema[]): JsonSchema {
+  // Compare the alternatives as JSON text, without their descriptions.
   const texts = schemas
     .flatMap(getAlternatives)
     .map(({ description: _, ...type }) => JSON.stringify(type));

@@ -18,6 +18,7 @@ export function convertSettings<Name extends string>(
     errorMode: "ignore",
     overrideRef: ({ referenceId }) => referTo(referenceId).$ref,
   });
+  // The callback of `JSON.parse` visits every nested schema.
   return JSON.parse(JSON.stringify(converted), (_, value) =>
     value?.default === undefined ? value : moveDefaultToDescription(value),
   );

@@ -28,6 +28,8 @@ export function describeDevices(declared: JsonSchemas): JsonSchemas {
     Filter: anyFilter,
   });
 
+  // `common` has the fields that all devices share, and `specific` has the remaining fields of each
+  // platform. `anyPlatform` is one object with the fields of all platforms.
   const platforms = getAlternatives(device);
   const common = selectFields(findSharedFields(platforms), (name) => name in deviceSettings);
   const specific = platforms.map((platform) => omitFields(platform, common));
@@ -59,6 +61,8 @@ function addPlatformSettings(object: JsonSchema, common: JsonSchema): JsonSchema
 
 /** A patch doesn't have to name the device's platform, so it can have the settings of any. */
 function describeDevicePatch(body: JsonSchema, anyPlatform: JsonSchema): JsonSchema {
+  // Fields such as `temperature` refer to `KindSettings`, the settings for one kind of reading.
+  // `describePatch` leaves references alone, so point these fields to the patch type first.
   const kinds = Object.entries(getFields(anyPlatform))
     .filter(([, field]) => isSameJson(getAlternatives(field), [referTo("KindSettings")]))
     .map(([kind]) => [kind, referTo("KindSettingsPatch")]);

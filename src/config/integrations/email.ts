@@ -60,6 +60,7 @@ export const email = v.pipe(
     },
     ["critical", "warning", "report"],
   ),
+  // `forward` reports the mistake at the destination's `to` key.
   v.forward(
     rule(
       ({ username, password }) => username !== undefined || password === undefined,

@@ -40,6 +40,7 @@ const url = v.pipe(
   v.check((given) => given === "" || v.is(brokerUrl, given), URL_ALLOWED),
 );
 
+/** Matches one certificate, and captures its Base64 body. */
 const PEM = /-----BEGIN CERTIFICATE-----([\s\w+/=]+)-----END CERTIFICATE-----/g;
 const PEM_ALLOWED = "a certificate in PEM format, beginning with -----BEGIN CERTIFICATE-----";
 /** Restores the line breaks that OpenSSL needs, which are lost by pasting into a form field. */
@@ -48,6 +49,7 @@ const certificates = v.pipe(
   v.check((given) => given.replace(PEM, "").trim() === "", PEM_ALLOWED),
   v.transform((given) =>
     given.trim().replace(PEM, (_, body: string) => {
+      // PEM has 64 characters per line.
       const lines = body.replace(/\s/g, "").replace(/.{1,64}/g, "$&\n");
       return `\n-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
     }),

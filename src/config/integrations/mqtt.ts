@@ -27,6 +27,7 @@ export const mqttTopic = v.pipe(
     username: withDefault(text(0), "", "The username, if the broker requires a login."),
     password: optional(text(1), "The password for the broker."),
   }),
+  // `forward` reports each of these mistakes at the destination's `to` key.
   v.forward(
     rule(
       ({ username, password }) => username !== "" || password === undefined,

@@ -123,6 +123,7 @@ export async function pack(
   }
   writeFileSync(join(folder, SUMS_FILE), sums, { flag: "wx" });
 
+  // Replace the permissions of each archived file, so that only its owner can read it.
   const onWriteEntry = ({ stat }: { readonly stat?: { mode: number } }) => {
     if (stat !== undefined) stat.mode = (stat.mode & ~0o777) | OWNER_ONLY;
   };
@@ -158,6 +159,7 @@ export function openArchive(path: string): Result<Archive> {
  */
 export function readArchive({ path, file }: Archive, folder?: string): Result<BackupManifest> {
   try {
+    // By file name: the content of each text file, and the checksum line of every file.
     const texts = new Map<string, Buffer>();
     const sums = new Map<string, string>();
     eachEntry(file, (entry) => {
@@ -180,6 +182,7 @@ export function readArchive({ path, file }: Archive, folder?: string): Result<Ba
     const manifest = parseBackupManifest(String(texts.get(MANIFEST_FILE)));
     if (!manifest.ok) throw new Error(manifest.error);
 
+    // The checksums that we computed must match those that the backup lists.
     sums.delete(SUMS_FILE);
     if ([...sums.values()].join("") !== String(texts.get(SUMS_FILE))) {
       throw new Error("the file is damaged (wrong checksum)");

@@ -115,9 +115,12 @@ async function packNode(
   // Everything that goes into the archive is first collected in this folder.
   let folder = join(dataDir, COPIES_PREFIX + copiesId);
   try {
-    if (lock.ok) folder = mkdtempSync(join(tmpdir(), "watercooler-backup-"));
-    if (lock.ok) linkStoppedNodeFiles(job, folder);
-    else await copyRunningNodeFiles(job, folder, copiesId);
+    if (lock.ok) {
+      folder = mkdtempSync(join(tmpdir(), "watercooler-backup-"));
+      linkStoppedNodeFiles(job, folder);
+    } else {
+      await copyRunningNodeFiles(job, folder, copiesId);
+    }
 
     const files = namesIn(folder).filter(isBackedUp);
     const made_at = new Date(job.wallMs).toISOString();

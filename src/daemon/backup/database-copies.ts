@@ -100,8 +100,8 @@ export class DatabaseCopies implements Service {
     );
     const neededMb = sizes.reduce((sum, stat) => sum + (stat?.size ?? 0) / 1e6, RESERVE_MB);
 
-    const { bavail, bsize } = statfsSync(this.context.config.dataDir);
-    if ((bavail * bsize) / 1e6 < neededMb)
+    const { bavail: freeBlocks, bsize: blockBytes } = statfsSync(this.context.config.dataDir);
+    if ((freeBlocks * blockBytes) / 1e6 < neededMb)
       throw new Error(`it needs ${Math.ceil(neededMb)} MB of free space`);
   }
 

@@ -106,6 +106,7 @@ export class MemoryLimit {
  * because leaked memory is the first to be swapped out.
  */
 function usedBytes(): number {
+  // The lines look like "VmRSS:    81234 kB".
   const lines = readTextOrEmpty("/proc/self/status").matchAll(/^Vm(?:RSS|Swap):\s*(\d+) kB/gm);
   return [...lines].reduce((bytes, [, kib]) => bytes + 1_024 * Number(kib), 0);
 }

@@ -79,6 +79,7 @@ export async function runService(
   const memory = new MemoryLimit({ dataDir: config.dataDir, clock, timers: systemTimers, log });
   const ports = { ...given, signal: AbortSignal.any([given.signal, memory.exceeded]) };
 
+  // systemd sets NOTIFY_SOCKET for the installed service.
   const shortPort = env.NOTIFY_SOCKET ? HTTP_PORT : undefined;
   let failureCode: number = EXIT.failed;
   const filter = new InternetFilter(ports.clock);
@@ -91,7 +92,7 @@ export async function runService(
       updater: updaterFiles(nextConfig, env),
       log: ports.logOf(nextConfig),
       faults: () => [...configurationFaults(reloader), ...filter.faults(), ...memory.faults()],
-      waiting: (text) => service?.waiting(text),
+      waiting: (text) => notifier?.waiting(text),
       // This exit code tells systemd not to restart the node.
       refused: () => {
         failureCode = EXIT.notAllowed;
@@ -99,12 +100,12 @@ export async function runService(
     });
   });
 
-  const service = openService(config, reloader, ports);
-  if (service !== undefined && env.RUNTIME_DIRECTORY) {
+  const notifier = createNotifier(config, reloader, ports);
+  if (notifier !== undefined && env.RUNTIME_DIRECTORY) {
     informUpdater(env.RUNTIME_DIRECTORY, config, reloader, log);
   }
 
-  const running = keepRunning(config, run, ports, { reloader, service, memory });
+  const running = keepRunning(config, run, ports, { reloader, notifier, memory });
   const ended = await Promise.race([running, stopDeadline(ports.signal, log)]);
   return ended === "done" && !memory.exceeded.aborted ? EXIT.done : failureCode;
 }
@@ -125,15 +126,16 @@ type RunOutcome = "done" | "failed";
 
 interface RunParts {
   readonly reloader: Reloader;
-  readonly service: ServiceNotifier | undefined;
+  readonly notifier: ServiceNotifier | undefined;
   readonly memory: MemoryLimit;
 }
 
+/** Starts the node, prints its addresses, and then reloads it on request until it has to stop. */
 async function keepRunning(
   config: Config,
   run: NodeRunOptions,
   ports: ServicePorts,
-  { reloader, service, memory }: RunParts,
+  { reloader, notifier, memory }: RunParts,
 ): Promise<RunOutcome> {
   const { signal, logOf, stdout, fail } = ports;
   const nextRequest = listenForRequests(ports);
@@ -167,7 +169,7 @@ async function keepRunning(
 
   // Keep the setup link out of a service's log, because not everyone who can read the log should be
   // able to become the administrator. Root can get the link from the status command.
-  const link = service === undefined && !run.onReady ? started.value.setupLink() : undefined;
+  const link = notifier === undefined && !run.onReady ? started.value.setupLink() : undefined;
   if (link !== undefined) run.onSetup(link);
   if (!run.onReady && !config.isInstalled && config.neighbours.scan === undefined) {
     stdout(SCAN_HINT);
@@ -176,17 +178,17 @@ async function keepRunning(
     void printScanProgress(started.value.network, stdout, signal);
   }
 
-  service?.ready(statusText(reloader));
+  notifier?.ready(statusText(reloader));
   for (let request = await nextRequest(); request === "reload"; request = await nextRequest()) {
-    service?.reloading();
+    notifier?.reloading();
     const outcome = await reloader.reload();
     if (outcome === "failed") return "failed";
     const { node, activeConfig = config } = reloader;
     if (outcome === "reloaded" && node !== undefined) logReady(node, logOf(activeConfig));
-    service?.ready(statusText(reloader));
+    notifier?.ready(statusText(reloader));
   }
 
-  await Promise.all([service?.stopping(), reloader.stop()]);
+  await Promise.all([notifier?.stopping(), reloader.stop()]);
   return "done";
 }
 
@@ -215,7 +217,7 @@ function listenForRequests({ signal, onReload }: ServicePorts): () => Promise<"r
 }
 
 /** Connects to systemd, if it started this process. */
-function openService(
+function createNotifier(
   config: Config,
   reloader: Reloader,
   { env, clock, logOf }: ServicePorts,

@@ -93,8 +93,11 @@ function probeApi(
 
 /** Whether this machine still has the address. If it has lost it, a restart wouldn't help. */
 function isStillAssigned(host: string): boolean {
+  // A host name or a loopback address always counts as assigned.
   if (isIP(host) === 0 || /^127\./.test(host)) return true;
 
   const addresses = machineAddresses();
-  return addresses.some(({ address }) => address === host.replace(/%.*$/, ""));
+  // An IPv6 address can end in the name of an interface, as in fe80::1%eth0.
+  const ip = host.replace(/%.*$/, "");
+  return addresses.some(({ address }) => address === ip);
 }

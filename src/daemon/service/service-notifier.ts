@@ -50,7 +50,7 @@ export class ServiceNotifier {
 }
 
 /** The number of messages to send per watchdog timeout, so that two of them can get lost. */
-const MESSAGES_PER_PERIOD = 3;
+const MESSAGES_PER_TIMEOUT = 3;
 /** How long the event loop may be blocked, as a fraction of the time between messages. */
 const LAG_SHARE_MAX = 0.5;
 /** How often to measure the delay of the event loop. */
@@ -75,17 +75,20 @@ export interface ServiceParts {
  * timer fires.
  */
 export class Watchdog {
+  /** The time between two messages to systemd. */
   private readonly periodMs: Millis;
   private readonly beatMs: Millis;
   private cancelBeat: () => void = () => {};
   private cancelReport: () => void = () => {};
+  /** The longest delay of a beat since the last check. */
   private lagMs: Millis = 0;
   private beatDueMs: Millis = 0;
   private state: "running" | "stopped" = "stopped";
   private problem: string | undefined;
 
   constructor(private readonly parts: ServiceParts) {
-    this.periodMs = (parts.supervisor.watchdogMs ?? Number.POSITIVE_INFINITY) / MESSAGES_PER_PERIOD;
+    this.periodMs =
+      (parts.supervisor.watchdogMs ?? Number.POSITIVE_INFINITY) / MESSAGES_PER_TIMEOUT;
     this.beatMs = Math.min(BEAT_MS, this.periodMs / 2);
   }
 

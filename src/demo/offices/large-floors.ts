@@ -47,7 +47,9 @@ export function middleOf(index: number) {
 export function drawFloor(rooms: readonly string[]): string {
   const shapes = rooms.map((_, index) => {
     const { row, left, top } = cornerOf(index);
+    // Doors face the corridor, which is below the even rows and above the odd rows.
     const doorY = row % 2 === 0 ? top + ROOM.height : top;
+    // The first path is the room's rectangle. The second is a white gap in its wall, for the door.
     return (
       `<path d="M${left} ${top}h${ROOM.width}v${ROOM.height}H${left}z" fill="${FILLS[row]}" ` +
       `${WALL} stroke-width="5"/>` +

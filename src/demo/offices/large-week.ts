@@ -57,6 +57,8 @@ export const BOOTHS = {
 };
 const CALL_STARTS = [10, 13.5, 16];
 
+// The code below uses each index to cycle through a few choices, so that the routines vary.
+// Times are in hours, such as 7.75 for 07:45. Days are digits, as in "12345" for Monday to Friday.
 const dayWorkers = Object.entries(TEAMS)
   .flatMap(([room, names]) => names.map((name) => ({ name, desk: roomKey(room) })))
   .map((person, index): Person => {
@@ -75,6 +77,7 @@ const shiftWorkers = SHIFTS.flatMap(({ from, ...rooms }) =>
   ),
 );
 
+// Each meeting room has a morning and an afternoon meeting, of 90 minutes each.
 const bookings = Object.entries(MEETING_ROOMS).flatMap(([name, people], index) =>
   [9.5 + (index % 3) * 0.5, 14 + (index % 2) * 0.5].map((from, turn): Meeting => {
     const days = ["12345", "135", "1234", "245"][(index + turn) % 4] ?? "";

@@ -38,6 +38,10 @@ const WINDOWS = Object.entries({
 /** A complete report of last week needs up to two weeks of history. */
 const PAST_DAYS = 14;
 
+/**
+ * Plans a room. Its index on the floor only serves to vary the numbers. The comfort temperature is
+ * 21 or 21.5 °C, the extra warmth is -0.3 to 0.6 °C, and each person adds 65 to 80 ppm of CO₂.
+ */
 function planRoom(name: string, index: number): RoomPlan {
   const key = roomKey(name);
   const hasCalendar = name in MEETING_ROOMS;
@@ -86,6 +90,7 @@ const laptops = LARGE_WEEK.people.map(({ name }, owner): HostPlan => {
   return { name: `${roomKey(name)}-${model}`, maker, owner };
 });
 
+// These helpers create hosts with names such as "printer-floor-2" and "screen-lisbon".
 const named = (maker: string, names: readonly string[]) => names.map((name) => ({ name, maker }));
 const onEachFloor = (...stems: readonly string[]) =>
   stems.flatMap((stem) => Object.keys(FLOORS).map((floor) => `${stem}-floor-${floor}`));

@@ -1,5 +1,7 @@
 // Plays a recording on the demo's Pis. Readings up to the present are imported as history, and
 // later ones are sent live when their time comes.
+//
+// A track holds the readings of one kind from one sensor.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { groupBy } from "#base/group-by";

@@ -25,12 +25,14 @@ export function daysToShift(tracks: readonly Track[], nowMs: Millis): number {
   const lastsAnotherHour = (days: number) =>
     [0, HOUR_MS].every((aheadMs) => hasReadingAt(daysLater(nowMs + aheadMs, -days)));
 
-  const fewest = Math.floor((nowMs - toMs) / DAY_MS);
+  // List the possible shifts, from the one that makes the last recorded day today to the one that
+  // does so for the first day. Two more shifts cover the partial days at both ends.
+  const smallestShift = Math.floor((nowMs - toMs) / DAY_MS);
   const length = Math.ceil((toMs - fromMs) / DAY_MS) + 2;
-  const shifts = Array.from({ length }, (_, index) => fewest + index);
+  const shifts = Array.from({ length }, (_, index) => smallestShift + index);
   const days =
     shifts.find(lastsAnotherHour) ?? shifts.find((shift) => hasReadingAt(daysLater(nowMs, -shift)));
-  if (days === undefined) return fewest;
+  if (days === undefined) return smallestShift;
 
   // Prefer a shift by whole weeks, because the report distinguishes working days from weekends.
   // Only do so if it still leaves a week of history.

@@ -31,35 +31,43 @@ export async function checkFirewall(
 ): Promise<readonly Finding[]> {
   if (process.getuid?.() !== 0) return checkWithoutRoot();
 
-  const saved = await run("iptables-save", "-t", "filter");
-  const ruleset = await run("nft", "--json", "list", "ruleset");
+  const iptablesRules = await run("iptables-save", "-t", "filter");
+  const nftRules = await run("nft", "--json", "list", "ruleset");
 
   for (const network of networks) {
-    const findings = findingsFor(packetsTo(config, network), saved, ruleset);
+    const findings = findingsFor(packetsTo(config, network), iptablesRules, nftRules);
     if (findings.length > 0) return findings;
   }
 
-  const hasRules = /^(?::INPUT DROP|-A INPUT) /m.test(saved) || /"hook": "input"/.test(ruleset);
+  // There is a firewall if anything filters incoming packets, such as a line "-A INPUT ...".
+  const hasRules =
+    /^(?::INPUT DROP|-A INPUT) /m.test(iptablesRules) || /"hook": "input"/.test(nftRules);
   return hasRules ? [fine("firewall", "The firewall allows Watercooler's ports.")] : [];
 }
 
-/** Returns a warning if any packet is dropped. `saved` comes from iptables, `ruleset` from nft. */
-function findingsFor(packets: readonly Packet[], saved: string, ruleset: string): Finding[] {
-  const byIptables = packets.filter((packet) => iptablesDrops(saved, packet));
+/** Returns a warning if any packet is dropped. */
+function findingsFor(
+  packets: readonly Packet[],
+  iptablesRules: string,
+  nftRules: string,
+): Finding[] {
+  const byIptables = packets.filter((packet) => iptablesDrops(iptablesRules, packet));
   if (byIptables.length > 0) {
-    if (saved.includes(":ufw-user-input "))
+    // The names of the chains show which program manages the rules.
+    if (iptablesRules.includes(":ufw-user-input "))
       return [warnOfBlockedPorts("ufw", byIptables, ufwCommand)];
-    if (saved.includes(":INPUT_ZONES "))
-      return [warnOfBlockedPorts("firewalld", byIptables, zoneCommand)];
+    if (iptablesRules.includes(":INPUT_ZONES "))
+      return [warnOfBlockedPorts("firewalld", byIptables, firewalldCommand)];
     return [warnOfBlockedPorts("iptables", byIptables, iptablesCommand)];
   }
 
-  const chains = packets.map((packet) => droppingChain(ruleset, packet));
+  const chains = packets.map((packet) => droppingChain(nftRules, packet));
   const chain = chains.find((candidate) => candidate !== undefined);
   if (chain === undefined) return [];
 
   const byChain = packets.filter((_, index) => chains[index]?.table === chain.table);
-  if (chain.table === "firewalld") return [warnOfBlockedPorts("firewalld", byChain, zoneCommand)];
+  if (chain.table === "firewalld")
+    return [warnOfBlockedPorts("firewalld", byChain, firewalldCommand)];
   return [warnOfBlockedPorts("nftables", byChain, (ports) => nftCommand(chain, ports))];
 }
 
@@ -103,7 +111,7 @@ function ufwCommand({ protocol, numbers }: Ports): string {
   return `sudo ufw allow ${numbers.join()}/${protocol}`;
 }
 
-function zoneCommand({ protocol, numbers }: Ports): string {
+function firewalldCommand({ protocol, numbers }: Ports): string {
   const options = numbers.map((port) => `--add-port=${port}/${protocol}`);
   return `sudo firewall-cmd --permanent ${options.join(" ")}`;
 }
@@ -129,14 +137,22 @@ function checkWithoutRoot(): readonly Finding[] {
 /** Returns a sample packet for each port on which this node must be reachable from a network. */
 function packetsTo({ mesh, api, isInstalled }: FirewallConfig, network: LocalNetwork): Packet[] {
   const [destination = ""] = network.subnet.split("/");
-  const portOf = (listen = "") => {
+  // Returns the port of a listening address, or an empty list if it isn't served on this network.
+  const exposedPorts = (listen = "") => {
     const { host, port } = splitListen(listen);
     return port !== 0 && ["0.0.0.0", "::", destination].includes(host) ? [port] : [];
   };
 
-  const plain = portOf(api.listen);
-  const short = isInstalled && api.officeName !== "" && plain.length > 0 ? [HTTP_PORT] : [];
-  const ports = new Set([...short, ...portOf(mesh.listen), ...plain, ...portOf(api.https?.listen)]);
+  const apiPorts = exposedPorts(api.listen);
+  // The installed service also listens on port 80, for the office's shared host name.
+  const defaultHttpPorts =
+    isInstalled && api.officeName !== "" && apiPorts.length > 0 ? [HTTP_PORT] : [];
+  const ports = new Set([
+    ...defaultHttpPorts,
+    ...exposedPorts(mesh.listen),
+    ...apiPorts,
+    ...exposedPorts(api.https?.listen),
+  ]);
   const tcp = [...ports].map(
     (port): Packet => ({ ...network, protocol: "tcp", port, destination }),
   );

@@ -1,5 +1,11 @@
 // Parses the output of `iptables-save -t filter` into the rules that rules.ts evaluates. That
 // output includes the rules of ufw.
+//
+// In this example, the first line gives the default action of the INPUT chain. The second line adds
+// a rule to that chain, with its conditions and, after `-j` (jump) or `-g` (goto), its target:
+//
+//   :INPUT DROP [0:0]
+//   -A INPUT ! -i lo -p tcp -m multiport --dports 80,8000:8080 -j ACCEPT
 
 import {
   allOf,
@@ -39,9 +45,11 @@ export function iptablesDrops(saved: string, packet: Packet): boolean {
 }
 
 function parseRule(text: string, packet: Packet): FirewallRule {
+  // Replace quoted text, such as a comment, so that its words aren't mistaken for options.
   const withoutQuoted = text.replace(/"(?:[^"\\]|\\.)*"/g, "text");
   const [conditions = "", option, target = ""] = withoutQuoted.split(/ (-[jg]) (\S+)/);
 
+  // Each condition has an optional "!", a name and any values, as in "! -i lo".
   const options = conditions.matchAll(/(! )?(--?[\w-]+)((?: [^-! ]\S*)*)/g);
   const matches = [...options].map(([, negation, name = "", value = ""]) => {
     const match = matchOption(name, value.trim(), packet);

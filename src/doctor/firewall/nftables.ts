@@ -1,5 +1,13 @@
 // Parses the output of `nft --json list ruleset` into the rules that rules.ts evaluates. That
 // output includes the rules of firewalld, and its format is described in libnftables-json(5).
+//
+// A rule is a list of statements. Its conditions come first, and its action, the verdict, is last.
+// For example, `tcp dport 22 accept` becomes:
+//
+//   { match: { op: "==", left: { payload: { protocol: "tcp", field: "dport" } }, right: 22 } },
+//   { accept: null }
+//
+// Statements have many shapes. `Object(value)` lets us read a field that may be missing.
 
 import * as v from "valibot";
 import { parseJson } from "#base/text/json";
@@ -37,7 +45,7 @@ type Item = v.InferOutput<typeof itemSchema>;
 type Statement = v.InferOutput<typeof statementSchema>;
 
 /** A packet, with the rules and named sets of the table that it is passing through. */
-interface Passage {
+interface PacketInTable {
   readonly packet: Packet;
   readonly items: readonly Item[];
 }
@@ -67,11 +75,11 @@ export function droppingChain(json: string, packet: Packet): NftChain | undefine
   });
 }
 
-function chainsOf(passage: Passage): Map<string, FirewallRule[]> {
+function chainsOf(context: PacketInTable): Map<string, FirewallRule[]> {
   const chains = new Map<string, FirewallRule[]>();
-  for (const { chain, expr } of passage.items.flatMap(({ rule }) => rule ?? [])) {
+  for (const { chain, expr } of context.items.flatMap(({ rule }) => rule ?? [])) {
     const rules = chains.get(chain) ?? [];
-    rules.push(...expandVerdictMap(expr).map((statements) => parseRule(statements, passage)));
+    rules.push(...expandVerdictMap(expr).map((statements) => parseRule(statements, context)));
     chains.set(chain, rules);
   }
   return chains;
@@ -95,9 +103,9 @@ function expandVerdictMap(statements: readonly Statement[]): (readonly Statement
   ]);
 }
 
-function parseRule(statements: readonly Statement[], passage: Passage): FirewallRule {
+function parseRule(statements: readonly Statement[], context: PacketInTable): FirewallRule {
   const matches = statements.map((statement): Match => {
-    if (statement.match !== undefined) return matchExpression(statement.match, passage);
+    if (statement.match !== undefined) return matchExpression(statement.match, context);
     return UNCONDITIONAL.some((name) => name in statement) ? "yes" : "maybe";
   });
   return { match: allOf(matches), action: actionOf(statements.at(-1) ?? {}) };
@@ -112,21 +120,24 @@ function actionOf(statement: Statement): FirewallRule["action"] {
   return kind && { kind, chain: String(Object(statement[kind]).target) };
 }
 
-function matchExpression(expression: unknown, passage: Passage): Match {
+function matchExpression(expression: unknown, context: PacketInTable): Match {
   const { op, left, right } = Object(expression);
-  const [masked = left, mask = "syn"] = Object(left)["&"] ?? [];
-  const field = fieldOf(masked);
+  // The left side can have a bit mask, as in `tcp flags & (syn | ack)`. Without a mask, the
+  // default leaves our packet's only flag as it is.
+  const [operand = left, mask = "syn"] = Object(left)["&"] ?? [];
+  const hasMask = operand !== left;
+  const field = fieldOf(operand);
 
   // For example, `udp dport 53` never matches TCP, not even with `!=`.
   const [header] = field.split(" ");
-  const otherProtocol = passage.packet.protocol === "tcp" ? "udp" : "tcp";
+  const otherProtocol = context.packet.protocol === "tcp" ? "udp" : "tcp";
   if ([otherProtocol, "ip6", "icmp", "icmpv6", "igmp"].includes(header ?? "")) return "no";
   if (!["==", "!=", "in"].includes(op)) return "maybe";
 
   const match = anyOf(
-    valuesOf(right, passage).map((value) => {
+    valuesOf(right, context).map((value) => {
       if (field === "tcp flags") return matchFlags(mask, value);
-      return masked === left ? matchValue(field, value, passage.packet) : "maybe";
+      return hasMask ? "maybe" : matchValue(field, value, context.packet);
     }),
   );
   // Without a mask or `in`, a list of flags means all of them together.
@@ -145,20 +156,24 @@ function fieldOf(expression: unknown): string {
 }
 
 /** Lists the alternatives on the right side of a comparison. An unknown set yields undefined. */
-function valuesOf(right: unknown, passage: Passage): readonly unknown[] {
-  if (Array.isArray(right)) return right.flatMap((alternative) => valuesOf(alternative, passage));
+function valuesOf(right: unknown, context: PacketInTable): readonly unknown[] {
+  if (Array.isArray(right)) return right.flatMap((alternative) => valuesOf(alternative, context));
   if (typeof right === "string" && right.startsWith("@")) {
-    const named = passage.items.find(({ set }) => `@${set?.name}` === right)?.set;
-    return named === undefined ? [undefined] : valuesOf(named.elem ?? [], passage);
+    const named = context.items.find(({ set }) => `@${set?.name}` === right)?.set;
+    return named === undefined ? [undefined] : valuesOf(named.elem ?? [], context);
   }
 
+  // `prefix` is a subnet, `set` is a list such as { 80, 443 }, and `elem` wraps a single value.
   const { set, elem, prefix } = Object(right);
   if (prefix !== undefined) return [`${prefix.addr}/${prefix.len}`];
   const inner = set ?? elem?.val;
-  return inner === undefined ? [right] : valuesOf(inner, passage);
+  return inner === undefined ? [right] : valuesOf(inner, context);
 }
 
-/** The first packet of a connection has only the flag SYN. */
+/**
+ * Compares the masked TCP flags with `value`. The first packet of a connection only has SYN set, so
+ * the mask leaves either SYN or 0.
+ */
 function matchFlags(mask: unknown, value: unknown): Match {
   if (typeof value !== "string" && value !== 0) return "maybe";
   return matchIf(value === (JSON.stringify(mask).includes('"syn"') ? "syn" : 0));

@@ -3,6 +3,10 @@
 // The parsers for iptables and nftables only understand common conditions. Any other condition is a
 // "maybe", and we follow both the case in which it matches and the case in which it doesn't. A port
 // is therefore only reported as blocked if that is certain.
+//
+// A chain is a list of rules. A rule can accept or drop the packet, return from its chain, or pass
+// the packet to another chain. When that chain returns after a "jump", the packet continues with
+// the next rule. After a "goto", it doesn't come back.
 
 import { isInSubnet } from "#base/ip";
 
@@ -50,7 +54,10 @@ function findOutcomes(chains: Chains, name: string, depth: number): Set<Outcome>
 
     const isVerdict = typeof action === "string";
     const results = isVerdict ? new Set([action]) : findOutcomes(chains, action.chain, depth + 1);
-    const comesBack = !isVerdict && action.kind === "jump" && results.delete("return");
+    const comesBack = !isVerdict && action.kind === "jump" && results.has("return");
+    // Returning from a jump isn't an outcome of this chain, which continues with its next rule.
+    if (comesBack) results.delete("return");
+
     for (const result of results) outcomes.add(result);
     if (match === "yes" && !comesBack) return outcomes;
   }
@@ -68,7 +75,8 @@ export function allOf(matches: readonly Match[]): Match {
 }
 
 export function anyOf(matches: readonly Match[]): Match {
-  return not(allOf(matches.map(not)));
+  if (matches.includes("yes")) return "yes";
+  return matches.includes("maybe") ? "maybe" : "no";
 }
 
 export function not(match: Match): Match {
@@ -79,6 +87,7 @@ export function not(match: Match): Match {
 export function matchSender({ subnet }: Packet, wanted: string): Match {
   const [ownIp = "", ownPrefix] = subnet.split("/");
   const [ip = "", prefix = "32"] = wanted.split("/");
+  // A subnet that is at least as large as ours contains either all of ours or none of it.
   if (Number(prefix) <= Number(ownPrefix)) return matchIf(isInSubnet(ownIp, wanted));
   return isInSubnet(ip, subnet) ? "maybe" : "no";
 }
