@@ -68,8 +68,8 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
     ],
   },
 };
-/** An administrator only has a name, which is required. */
-const SINGLE_FIELD = "/v1/administrators/{id}";
+/** Administrators and people only have a name, which is required. */
+const SINGLE_FIELD = ["/v1/administrators/{id}", "/v1/people/{person}"];
 
 test("every PATCH keeps the fields that it doesn't mention, and null clears", async (context) => {
   const office = new MemoryOffice(context);
@@ -80,7 +80,7 @@ test("every PATCH keeps the fields that it doesn't mention, and null clears", as
   });
   const operations = FEATURES.flatMap((feature) => feature.operations ?? []);
   const routes = operations.filter(({ method }) => method === "PATCH").map(({ path }) => path);
-  assert.deepEqual(routes.sort(), [...Object.keys(EXAMPLES), SINGLE_FIELD].sort());
+  assert.deepEqual(routes.sort(), [...Object.keys(EXAMPLES), ...SINGLE_FIELD].sort());
 
   for (const [route, { id = pi.host.id, part, fields }] of Object.entries(EXAMPLES)) {
     const path = route.replace(/\{\w+\}/, id);

@@ -35,9 +35,9 @@ test("a value that rounds to zero has no sign", () => {
   assert.equal(new Formats("en").fixed(-0.04, 1), "0.0");
 });
 
-test("a long duration is shown in exact minutes, but a long age is rounded down", () => {
+test("a long duration is shown to the minute, but a long age is rounded down", () => {
   const spansMs = [40, 59.6, 60, 3_600, 5_400, 9_000, 200_000].map((seconds) => seconds * 1_000);
 
-  assert.equal(spansMs.map(spanText).join(), "40 s,1 min,1 min,1 h,90 min,150 min,3333 min");
+  assert.equal(spansMs.map(spanText).join(), "40 s,1 min,1 min,1 h,90 min,2 h 30 min,55 h 33 min");
   assert.equal(spansMs.map(ageText).join(), "40 s,1 min,1 min,1 h,90 min,2 h,2 d");
 });

@@ -253,7 +253,7 @@ export class FixtureNode {
       idOf: (...words: readonly string[]) =>
         createHash("sha256").update(words.join("\n")).digest("hex").slice(0, 32),
       online: () => (fixture.nodes ?? []).flatMap((node) => (node.isUp ? [node.name] : [])),
-      able: () =>
+      findCapableNodes: () =>
         fixture.nodes.flatMap((node) => (fixture.failing.includes(node.name) ? [] : [node.name])),
       every: (_: number, callback: () => void) => {
         this.callback = callback;

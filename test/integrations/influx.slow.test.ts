@@ -190,7 +190,7 @@ class PusherFixture {
         isClone: false,
         isChosenFor: IntegrationRecords.prototype.isChosenFor,
         idOf: (...words: readonly string[]) => words.join(),
-        able: () => [SELF],
+        findCapableNodes: () => [SELF],
         hash: (bytes: Uint8Array) => bytes,
       },
       services: {

@@ -84,7 +84,7 @@ export function remove(through: MemoryPi, { host }: MemoryPi): Promise<void> {
 export async function membersAt(pi: MemoryPi): Promise<string> {
   const members = await pi.call<NodeDocument[]>("GET /v1/nodes?all=yes");
   return members
-    .map(({ name }) => name ?? "?")
+    .map(({ name, never_started }) => (never_started ? "?" : name))
     .sort()
     .join();
 }

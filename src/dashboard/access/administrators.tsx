@@ -4,6 +4,7 @@
 import type { FunctionComponent, RenderableProps } from "preact";
 import { useState } from "preact/hooks";
 import type { AdministratorDocument } from "#office/access/schemas";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { changeOwnPassword } from "../connection/session.ts";
 import { useRead } from "../connection/use-read.ts";
@@ -11,7 +12,6 @@ import { refreshUser } from "../connection/user.ts";
 import { type Fields, Form } from "../forms/forms.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { MenuItem } from "../parts/menu.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { DataTable } from "../table/data-table.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ReviewFullAccess } from "./full-access.tsx";

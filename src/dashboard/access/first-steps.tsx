@@ -8,11 +8,11 @@ import { lastingUrl } from "#office/status/shared/lasting-url";
 import { settingsHref } from "../browser/route.ts";
 import { readStored, store } from "../browser/storage.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { showsFirstSteps } from "../connection/user.ts";
 import { QrCode } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { AddPi } from "./join-codes.tsx";
 

@@ -4,12 +4,12 @@
 import { useState } from "preact/hooks";
 import { shortId } from "#base/id";
 import type { FullAccessDocument } from "#trust/members/schemas";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { type Read, useRead } from "../connection/use-read.ts";
 import { type Fields, Form } from "../forms/forms.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { RowText } from "./rows.tsx";
 import { Section } from "./section.tsx";

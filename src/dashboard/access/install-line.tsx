@@ -8,13 +8,13 @@ import type { NodeDocument } from "#office/nodes/schemas";
 import type { InstallerDocument } from "#trust/members/schemas";
 import { packageLine, releaseLine } from "#trust/members/shared/install-line";
 import type { LiveOffice } from "../connection/office.ts";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { apiFetch, resultOf } from "../connection/requests.ts";
 import { askedOrigin, originOf } from "../connection/serving-pi.ts";
 import { useRead } from "../connection/use-read.ts";
 import { Copyable } from "../forms/forms.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
 import { Loading } from "../parts/layout.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 /** The value of the option for the published release. The other options are the IDs of Pis. */

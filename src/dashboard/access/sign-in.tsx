@@ -5,8 +5,8 @@ import { PEOPLE_VISIBILITIES, VISITOR_ROLES } from "#config/shared/visitor-acces
 import { signInRequest } from "../connection/credential.ts";
 import { fetchDocument, sendIfAllowed } from "../connection/requests.ts";
 import { setUp, signIn } from "../connection/session.ts";
+import { useDemoDocument } from "../connection/use-is-demo.ts";
 import { showsFirstSteps, useUser } from "../connection/user.ts";
-import { useDemoDocument } from "../demo/use-is-demo.ts";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { SecondaryButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";

@@ -15,6 +15,7 @@ import {
   type NextChange,
 } from "#office/thermostats/shared/next-change";
 import type { LiveOffice } from "../connection/office.ts";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { errorText, send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
@@ -22,7 +23,6 @@ import { HowToGetPermission } from "../forms/allowed.tsx";
 import { CardError, Folded, Segmented, Select, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazy } from "../parts/lazy.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { roomName } from "../texts/format.ts";

@@ -1,8 +1,8 @@
 // A link on the demo's home page that invites visitors to try unplugging a Pi. It is hidden in a
 // real office.
 
+import { useIsDemo } from "../connection/use-is-demo.ts";
 import { useTexts } from "../texts/locale.ts";
-import { useIsDemo } from "./use-is-demo.ts";
 
 export function DemoLink() {
   const t = useTexts("common");

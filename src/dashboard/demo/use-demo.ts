@@ -2,7 +2,7 @@
 
 import type { DemoDocument } from "#demo/schemas";
 import { send } from "../connection/requests.ts";
-import { useDemoDocument } from "./use-is-demo.ts";
+import { useDemoDocument } from "../connection/use-is-demo.ts";
 
 const REFRESH_MS = 500;
 

@@ -19,13 +19,13 @@ import type {
 } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { ReadFailure, ReadStatus } from "../connection/read-status.tsx";
 import { apiFetch, resultOf, send } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { Folded, Select, SmallButton } from "../parts/controls.tsx";
 import { helpHref } from "../parts/help-pages.ts";
-import { ReadFailure, ReadStatus } from "../parts/read-status.tsx";
 import { ProblemNotes } from "../problems/notes.tsx";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";

@@ -6,12 +6,12 @@ import type { ExclusionDocument } from "#office/history/schemas";
 import { EXCLUSION_NOTE_LENGTH_MAX } from "#office/history/shared/exclusion-note";
 import { RowText } from "../access/rows.tsx";
 import { reloadHistory } from "../connection/read-cache.ts";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { Choice, type Fields, Form } from "../forms/forms.tsx";
 import { Folded } from "../parts/controls.tsx";
-import { ReadFailure } from "../parts/read-status.tsx";
 import type { ReadingKind } from "../texts/format.ts";
 import { useTexts } from "../texts/locale.ts";
 

@@ -4,12 +4,12 @@
 import "./pin-choice.css";
 import { useState } from "preact/hooks";
 import type { PinDocument } from "#office/devices/schemas";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { useForm } from "../forms/form-context.ts";
 import { isYes } from "../forms/form-schema.ts";
 import type { FieldProps } from "../forms/settings-controls.tsx";
 import { Mistake } from "../forms/settings-form.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { REFRESH_MS } from "./use-devices.ts";
 

@@ -6,8 +6,8 @@ import "./topic-preview.css";
 import type { Values } from "#base/settings/values";
 import type { TopicPreviewDocument } from "#office/devices/schemas";
 import { useIsSettled } from "../browser/timers.ts";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { type Read, useRead } from "../connection/use-read.ts";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { valuesText } from "./device-list.tsx";
 

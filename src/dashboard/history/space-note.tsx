@@ -2,8 +2,8 @@
 // last.
 
 import type { HistorySpaceDocument } from "#office/history/schemas";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** Polling can be slow, because the Pi only measures its disk space once an hour. */

@@ -3,9 +3,9 @@
 
 import type { DeviceDocument } from "#office/devices/schemas";
 import { deviceHref } from "../browser/route.ts";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { focusOnOpen } from "../parts/controls.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 export function WrongReadings({ room }: { readonly room: string }) {

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import type { ReadingDocument } from "#office/rooms/schemas";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
 import { toggleCounting } from "../forms/edit-device.ts";
@@ -9,7 +10,6 @@ import { Form } from "../forms/forms.tsx";
 import { SmallButton } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { ChartLink } from "./alert-parts.tsx";

@@ -10,8 +10,8 @@ import { valueText } from "../forms/value-text.ts";
 import { roomName } from "../texts/format.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import "./conflicts.css";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
-import { ReadFailure } from "../parts/read-status.tsx";
 
 const PATH = "/v1/conflicts";
 const POLL_MS = 5 * SECOND_MS;

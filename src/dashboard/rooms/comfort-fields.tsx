@@ -12,10 +12,10 @@ import {
 } from "#config/shared/comfort-range";
 import type { SettingsDocument } from "#office/settings/schemas";
 import { adaptDefault } from "#office/settings/shared/default-temperatures";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { Amount } from "../forms/settings-controls.tsx";
 import { settingsTexts } from "../forms/settings-texts.ts";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 interface Props {

@@ -5,10 +5,10 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import type { DeviceDocument } from "#office/devices/schemas";
 import { Shared, useShared } from "../browser/shared.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
 import { SecondaryButton, SmallButton } from "../parts/controls.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { sortedHosts } from "../people/hosts.ts";
 import { useProblems } from "../problems/reader-problems.ts";
 import { useLocale, useTexts } from "../texts/locale.ts";

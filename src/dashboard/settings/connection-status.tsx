@@ -3,8 +3,8 @@
 import { diagnosisIn } from "#base/problems/diagnoses";
 import { withCodes } from "#base/problems/diagnosis";
 import type { IntegrationDocument } from "#integrations/schemas";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { useRead } from "../connection/use-read.ts";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 
 const POLL_MS = 2_000;

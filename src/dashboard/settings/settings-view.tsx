@@ -15,12 +15,12 @@ import {
 import { AccessPage } from "../access/access-page.tsx";
 import { settingsHref } from "../browser/route.ts";
 import type { LiveOffice } from "../connection/office.ts";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { HowToGetPermission, SignInAfter } from "../forms/allowed.tsx";
 import { FormContext, useForm } from "../forms/form-context.ts";
 import { settingsTexts } from "../forms/settings-texts.ts";
 import { SecondaryButton, submitting } from "../parts/controls.tsx";
 import { PageTitle } from "../parts/layout.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { sentenceOf } from "../problems/alert-parts.tsx";
 import { LearnMore } from "../problems/learn-more.tsx";
 import { pisText } from "../problems/problems-view.tsx";

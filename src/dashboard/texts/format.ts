@@ -81,7 +81,7 @@ export function createFormat(
       return localMs - offsetMs(localMs - offsetMs(localMs));
     },
     /** A duration that someone has chosen, such as "90 min". */
-    span: (seconds: number) => spanText(seconds * SECOND_MS).replace(" ", GAP),
+    span: (seconds: number) => spanText(seconds * SECOND_MS).replace(/ /g, GAP),
     /** The time that has passed, such as "12 s" or "3 d". */
     age,
     ago: (seconds: number) => (seconds < 3 ? t("justNow") : t("ago", { span: age(seconds) })),

@@ -9,6 +9,7 @@ import type { RoomDocument } from "#office/rooms/schemas";
 import type { ThermostatDocument } from "#office/thermostats/schemas";
 import { nodeNowMs } from "../browser/node-clock.ts";
 import { useTimedText } from "../browser/timers.ts";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { send, type WriteResult } from "../connection/requests.ts";
 import { useRead } from "../connection/use-read.ts";
 import { may, useUser } from "../connection/user.ts";
@@ -16,7 +17,6 @@ import { Form } from "../forms/forms.tsx";
 import { useSaveEdit } from "../forms/use-save-edit.tsx";
 import { dayTexts, WeekHours } from "../forms/week-hours.tsx";
 import { Folded } from "../parts/controls.tsx";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { useLocale, useTexts } from "../texts/locale.ts";
 import { Standby } from "./standby.tsx";
 

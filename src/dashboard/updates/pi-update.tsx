@@ -4,11 +4,11 @@ import "./updates.css";
 import { optionalText } from "#base/language/optional-text";
 import type { NodeDocument } from "#office/nodes/schemas";
 import type { PiUpdateDocument } from "#office/updates/schemas";
+import { ReadFailure } from "../connection/read-status.tsx";
 import { send } from "../connection/requests.ts";
 import { may, useUser } from "../connection/user.ts";
 import { SignInNote } from "../forms/allowed.tsx";
 import { Form } from "../forms/forms.tsx";
-import { ReadFailure } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 import { useUpdates } from "./use-updates.ts";
 

@@ -6,12 +6,12 @@ import { useState } from "preact/hooks";
 import type { UpdatesDocument } from "#office/updates/schemas";
 import { InstallLine } from "../access/install-line.tsx";
 import type { LiveOffice } from "../connection/office.ts";
+import { ReadStatus } from "../connection/read-status.tsx";
 import { errorText, send } from "../connection/requests.ts";
 import type { Read } from "../connection/use-read.ts";
 import { Allowed } from "../forms/allowed.tsx";
 import { Folded } from "../parts/controls.tsx";
 import { HelpLink } from "../parts/help-link.tsx";
-import { ReadStatus } from "../parts/read-status.tsx";
 import { useTexts } from "../texts/locale.ts";
 
 interface Props {

@@ -90,7 +90,7 @@ test("individual kinds of reading can be turned off for a chip", async () => {
   const [sensor] = await sensorsOf(`  - { ${chip}, temperature: no, humidity: false, co2: yes }`);
   assert.deepEqual([sensor?.leftOut, sensor?.filters], [["temperature", "humidity"], {}]);
   assert.match(await problem(`  - { ${chip}, co2: { filter: [] } }`), /co2\.filter: .*filters\?/);
-  assert.match(await problem(`  - { ${chip}, co2: 5 }`), /co2: .*mapping of filters/);
+  assert.match(await problem(`  - { ${chip}, co2: 5 }`), /co2: .*any of these keys: filters/);
 });
 
 test("the error of an invalid value says what is allowed", async () => {

@@ -4,11 +4,11 @@
 import { ROOM_KINDS } from "#base/readings/kind";
 import type { ImportDocument } from "#office/history/schemas";
 import { withQuery } from "../../browser/address.ts";
+import { ReadFailure } from "../../connection/read-status.tsx";
 import { send } from "../../connection/requests.ts";
 import { useRead } from "../../connection/use-read.ts";
 import { Form } from "../../forms/forms.tsx";
 import { PERIODS } from "../../parts/period-lengths.ts";
-import { ReadFailure } from "../../parts/read-status.tsx";
 import { useLocale, useTexts } from "../../texts/locale.ts";
 
 interface Props {

@@ -1,7 +1,7 @@
 // Lets views find out whether they are part of the demo.
 
 import type { DemoDocument } from "#demo/schemas";
-import { useRead } from "../connection/use-read.ts";
+import { useRead } from "./use-read.ts";
 
 /**
  * Returns the demo's state, or undefined while loading and in a real office. Only a demo is polled

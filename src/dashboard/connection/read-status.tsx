@@ -4,13 +4,13 @@
 import { useState } from "preact/hooks";
 import type { Catalogues } from "#base/language/catalogues";
 import { useShared } from "../browser/shared.ts";
-import { isOfficeLost } from "../connection/office.ts";
-import { errorText } from "../connection/requests.ts";
-import type { Read } from "../connection/use-read.ts";
+import { SmallButton } from "../parts/controls.tsx";
+import { Icon } from "../parts/icon.tsx";
+import { Loading } from "../parts/layout.tsx";
 import { useTexts } from "../texts/locale.ts";
-import { SmallButton } from "./controls.tsx";
-import { Icon } from "./icon.tsx";
-import { Loading } from "./layout.tsx";
+import { isOfficeLost } from "./office.ts";
+import { errorText } from "./requests.ts";
+import type { Read } from "./use-read.ts";
 
 interface Props {
   readonly read: Read<unknown>;
