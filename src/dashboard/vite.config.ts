@@ -80,7 +80,9 @@ export default defineConfig({
             // This needs its own chunk. In the main file, it would only run after that file's
             // imports.
             { name: "old-browser", test: /old-browser/ },
-            // One request fetches all catalogues of a language.
+            // One request fetches all catalogues of a language. For example,
+            // src/locales/pt-PT/common.json goes into the chunk "pt-PT". English and the rule
+            // messages are excluded, because they are part of the first download.
             {
               debugName: "catalogues",
               name: (path) =>

@@ -28,15 +28,15 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
   const t = useTexts("access");
   const read = useRead<AdministratorDocument[]>(PATH);
   const administrators = read.data ?? [];
-  const [task, setTask] = useState<Task | "add">();
+  const [dialog, setDialog] = useState<OpenDialog | "add">();
   const [message, setMessage] = useState("");
 
   const close = (text = "") => {
-    setTask(undefined);
+    setDialog(undefined);
     setMessage(text);
   };
   const menuItems = (person: AdministratorDocument) => {
-    const open = (Open: Task["Open"]) => () => setTask({ Open, person });
+    const open = (Component: OpenDialog["Component"]) => () => setDialog({ Component, person });
     return (
       <>
         <MenuItem onClick={open(RenameAdministrator)}>{tCommon("rename")}</MenuItem>
@@ -63,7 +63,7 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
   );
 
   const addButton = (
-    <button type="button" class="secondary" onClick={() => setTask("add")}>
+    <button type="button" class="secondary" onClick={() => setDialog("add")}>
       {t("addAdministrator")}
     </button>
   );
@@ -85,25 +85,25 @@ export function Administrators({ ownId }: { readonly ownId: string | null }) {
         empty={null}
       />
       <p role="status">{message}</p>
-      {task === "add" && <AddAdministrator close={close} />}
-      {typeof task === "object" && <task.Open person={task.person} close={close} />}
+      {dialog === "add" && <AddAdministrator close={close} />}
+      {typeof dialog === "object" && <dialog.Component person={dialog.person} close={close} />}
     </Section>
   );
 }
 
-interface TaskProps {
+interface DialogProps {
   readonly person: AdministratorDocument;
   /** Closes the dialog, and shows the message below the table. */
   close(message?: string): void;
 }
 
 /** The open dialog, and the administrator that it is about. */
-interface Task {
-  readonly Open: FunctionComponent<TaskProps>;
+interface OpenDialog {
+  readonly Component: FunctionComponent<DialogProps>;
   readonly person: AdministratorDocument;
 }
 
-function AddAdministrator({ close }: Pick<TaskProps, "close">) {
+function AddAdministrator({ close }: Pick<DialogProps, "close">) {
   const t = useTexts("access");
   const submit = async ({ username = "", newPassword: password }: Fields) => {
     const name = username.trim();
@@ -121,7 +121,7 @@ function AddAdministrator({ close }: Pick<TaskProps, "close">) {
   );
 }
 
-function RenameAdministrator({ person: { id, name }, close }: TaskProps) {
+function RenameAdministrator({ person: { id, name }, close }: DialogProps) {
   const t = useTexts("access");
   const submit = async ({ username = "" }: Fields) => {
     const result = await send("PATCH", `${PATH}/${id}`, { name: username.trim() });
@@ -141,14 +141,14 @@ function RenameAdministrator({ person: { id, name }, close }: TaskProps) {
   );
 }
 
-function SetPassword({ person: { id, name }, close }: TaskProps) {
+function SetPassword({ person: { id, name }, close }: DialogProps) {
   const t = useTexts("access");
-  const [outcome, setOutcome] = useState("");
-  if (outcome) return <ReviewFullAccess reason={outcome} close={() => close()} />;
+  const [successText, setSuccessText] = useState("");
+  if (successText) return <ReviewFullAccess reason={successText} close={() => close()} />;
 
   const submit = async ({ newPassword: password }: Fields) => {
     const result = await send("PUT", `${PATH}/${id}/password`, { password });
-    if (result.ok) setOutcome(t("canSignIn", { name }));
+    if (result.ok) setSuccessText(t("canSignIn", { name }));
     return translateError(result, { 422: t("passwordTooEasy") });
   };
 
@@ -161,14 +161,14 @@ function SetPassword({ person: { id, name }, close }: TaskProps) {
   );
 }
 
-function ChangeOwnPassword({ person: { id, name }, close }: TaskProps) {
+function ChangeOwnPassword({ person: { id, name }, close }: DialogProps) {
   const t = useTexts("access");
-  const [outcome, setOutcome] = useState("");
-  if (outcome) return <ReviewFullAccess reason={outcome} close={() => close()} />;
+  const [successText, setSuccessText] = useState("");
+  if (successText) return <ReviewFullAccess reason={successText} close={() => close()} />;
 
   const submit = async ({ password = "", newPassword = "" }: Fields) => {
     const result = await changeOwnPassword({ id, name, password: newPassword }, password);
-    if (result.ok) setOutcome(t("passwordChanged"));
+    if (result.ok) setSuccessText(t("passwordChanged"));
     return translateError(result, {
       403: t("wrongCurrentPassword"),
       422: t("passwordTooEasy"),

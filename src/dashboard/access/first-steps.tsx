@@ -24,15 +24,19 @@ const DEFAULT_HOURS_STORAGE = "watercooler.default-hours";
 export function FirstSteps({ office }: { readonly office: LiveOffice }) {
   const tCommon = useTexts("common");
   const t = useTexts("access");
+  // The dashboard's address, which the last step shows as text and as a QR code.
   const url = lastingUrl(location.origin, office.self);
   const read = useRead<SettingsDocument>("/v1/settings", { everyMs: SETTINGS_POLL_MS });
   const settings = read.data;
+  // `week` holds the working hours, and is undefined until someone has changed them.
   const { week, notifications } = settings?.values ?? {};
 
-  const [keepsHours, setKeepsHours] = useState(readStored(DEFAULT_HOURS_STORAGE) === true);
-  const keepHours = () => {
+  const [acceptsDefaultHours, setAcceptsDefaultHours] = useState(
+    readStored(DEFAULT_HOURS_STORAGE) === true,
+  );
+  const acceptDefaultHours = () => {
     store(DEFAULT_HOURS_STORAGE, true);
-    setKeepsHours(true);
+    setAcceptsDefaultHours(true);
   };
 
   const steps = [
@@ -48,14 +52,14 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
     },
     {
       title: t("checkHours"),
-      isDone: keepsHours || week !== undefined,
+      isDone: acceptsDefaultHours || week !== undefined,
       content: (
         <>
           <p>
             {t("checkHoursHelp")} <a href={settingsHref("hours", "week")}>{t("changeHours")}</a>
           </p>
-          {!keepsHours && week === undefined && (
-            <SmallButton onClick={keepHours}>{t("keepHours")}</SmallButton>
+          {!acceptsDefaultHours && week === undefined && (
+            <SmallButton onClick={acceptDefaultHours}>{t("keepHours")}</SmallButton>
           )}
         </>
       ),
@@ -86,7 +90,9 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
 
   const areAllDone = steps.every(({ isDone }) => isDone);
   const hide = () => showsFirstSteps.set(false);
-  useEffect(() => void (areAllDone && hide()), [areAllDone]);
+  useEffect(() => {
+    if (areAllDone) hide();
+  }, [areAllDone]);
 
   return (
     <section class="panel first-steps" aria-labelledby="steps-title">
@@ -110,7 +116,9 @@ export function FirstSteps({ office }: { readonly office: LiveOffice }) {
 /** Whether a destination receives the critical alerts of all rooms, which it does by default. */
 function receivesCriticalAlerts(destination: unknown): boolean {
   const { events, rooms } = mappingOf(destination);
-  if (Array.isArray(rooms) && rooms.length > 0) return false;
+  const isLimitedToRooms = Array.isArray(rooms) && rooms.length > 0;
+  if (isLimitedToRooms) return false;
 
-  return !Array.isArray(events) || events.includes("critical");
+  const usesDefaultEvents = !Array.isArray(events);
+  return usesDefaultEvents || events.includes("critical");
 }

@@ -1,5 +1,12 @@
 // The list of everything that has full access. It is shown by itself, after a password change, and
 // when an administrator or a Pi is removed. In each case, a tick means that the item's access ends.
+//
+// An item is an administrator, a session, an API token, a join code or a Pi. Its `on_removal` field
+// says what the planned removal does to it:
+// - "ends": the item always loses its access.
+// - "ends-unless-kept": it loses its access, unless the user clears its tick.
+// - "needs-review": it keeps its access, although it came from the removed administrator or Pi.
+// - "stays": the removal doesn't affect it.
 
 import { useState } from "preact/hooks";
 import { shortId } from "#base/id";
@@ -18,7 +25,7 @@ type Item = FullAccessDocument;
 
 const NOT_FOUND = 404;
 
-const PATHS: Record<Item["kind"], (id: string) => string> = {
+const DELETE_PATHS: Record<Item["kind"], (id: string) => string> = {
   administrator: (id) => `/v1/administrators/${id}`,
   session: (id) => `/v1/sessions/${id}`,
   token: (id) => `/v1/tokens/${id}`,
@@ -26,7 +33,10 @@ const PATHS: Record<Item["kind"], (id: string) => string> = {
   pi: (id) => `/v1/nodes/${id}?lost=yes`,
 };
 
-/** Loads the list. `query` describes a removal, and the user's ticks survive a change of it. */
+/**
+ * Loads the list. `query` describes a planned removal, as in `?node=ID`. While a new query loads,
+ * the previous list stays on screen, so that the user's ticks aren't lost.
+ */
 export function useFullAccess(query = ""): Read<Item[]> {
   return useRead(`/v1/full-access${query}`, { keepsPrevious: true });
 }
@@ -36,7 +46,7 @@ export async function endTicked(list: Read<Item[]>, ticked: Fields): Promise<Wri
   const items = list.data ?? [];
   for (const { kind, id } of items.filter((item) => item.id in ticked && !endsByDefault(item))) {
     // An item may already have ended together with an earlier one.
-    const result = await send("DELETE", PATHS[kind](id));
+    const result = await send("DELETE", DELETE_PATHS[kind](id));
     if (!result.ok && result.status !== NOT_FOUND) return result;
   }
   return { ok: true, document: undefined };
@@ -96,8 +106,11 @@ export function FullAccessList({ list, removing = "", successor }: ListProps) {
   const status = <ReadStatus read={list} what="fullAccess" />;
   if (items === undefined) return status;
 
-  const isFixed = ({ id, on_removal, is_in_use }: Item) =>
-    on_removal !== "ends-unless-kept" && (on_removal === "ends" || is_in_use || id === successor);
+  const isLocked = ({ id, on_removal, is_in_use }: Item) => {
+    if (on_removal === "ends-unless-kept") return false;
+    return on_removal === "ends" || is_in_use || id === successor;
+  };
+  // Access that was created on an offline Pi may be missing from the list.
   const isIncomplete = items.some((item) => item.is_offline && item.on_removal !== "ends");
   return (
     <fieldset class="checklist">
@@ -114,7 +127,7 @@ export function FullAccessList({ list, removing = "", successor }: ListProps) {
             type="checkbox"
             name={item.id}
             defaultChecked={endsByDefault(item)}
-            disabled={isFixed(item)}
+            disabled={isLocked(item)}
           />
           <span>
             <ItemText item={item} />

@@ -30,18 +30,18 @@ export function InstallLine({ office, code }: InstallLineProps) {
   const t = useTexts("access");
   const read = useInstaller(askedOrigin());
   const servingInstaller = read.data;
-  const [picked, pick] = useState<string>();
+  const [chosenSource, chooseSource] = useState<string>();
   if (servingInstaller === undefined) return <ReadStatus read={read} what="installer" />;
 
-  const release = releaseLine(servingInstaller, code);
+  const releaseCommand = releaseLine(servingInstaller, code);
   const defaultPiId = code === undefined ? findNewestPi(office) : office.self.id;
-  const id = picked ?? (release ? RELEASE : defaultPiId);
+  const id = chosenSource ?? (releaseCommand ? RELEASE : defaultPiId);
   const pi = office.nodes.get(id);
   const options = [...office.nodes.values()]
     .filter((node) => node.state === "online" || node === pi)
     .sort((left, right) => left.name.localeCompare(right.name))
     .map((node): Option => [node.id, node.name]);
-  if (release) options.unshift([RELEASE, t("theRelease")]);
+  if (releaseCommand) options.unshift([RELEASE, t("theRelease")]);
 
   return (
     <>
@@ -49,15 +49,15 @@ export function InstallLine({ office, code }: InstallLineProps) {
         <div class="fields">
           <label>
             {t("takeFrom")}
-            <Select options={options} value={id} choose={pick} />
+            <Select options={options} value={id} choose={chooseSource} />
           </label>
         </div>
       )}
       {pi && id === servingInstaller.node && (
-        <LineOfPi pi={pi} code={code} installer={servingInstaller} />
+        <CommandFromPi pi={pi} code={code} installer={servingInstaller} />
       )}
-      {pi && id !== servingInstaller.node && <LineOfOtherPi key={id} pi={pi} code={code} />}
-      {!pi && release && <Line line={release} code={code} />}
+      {pi && id !== servingInstaller.node && <CommandFromOtherPi key={id} pi={pi} code={code} />}
+      {!pi && releaseCommand && <Command line={releaseCommand} code={code} />}
     </>
   );
 }
@@ -71,12 +71,12 @@ function findNewestPi({ nodes, self }: LiveOffice): string {
   return newest?.id ?? self.id;
 }
 
-interface LineOfPiProps {
+interface CommandFromPiProps {
   readonly pi: NodeDocument;
   readonly code: string | undefined;
 }
 
-function LineOfOtherPi({ pi, code }: LineOfPiProps) {
+function CommandFromOtherPi({ pi, code }: CommandFromPiProps) {
   const t = useTexts("access");
   const origin = originOf(pi);
   const { data: installer, failure } = useInstaller(origin);
@@ -84,17 +84,21 @@ function LineOfOtherPi({ pi, code }: LineOfPiProps) {
 
   // Check which Pi responded, because its IP address may now belong to a different Pi.
   if (installer?.node !== pi.id) return <p role="alert">{t("sourceSilent", { pi: pi.name })}</p>;
-  return <LineOfPi pi={pi} code={code} installer={installer} />;
+  return <CommandFromPi pi={pi} code={code} installer={installer} />;
 }
 
-function LineOfPi({ pi, code, installer }: LineOfPiProps & { installer: InstallerDocument }) {
+function CommandFromPi({
+  pi,
+  code,
+  installer,
+}: CommandFromPiProps & { installer: InstallerDocument }) {
   const t = useTexts("access");
   const line = packageLine(installer, code);
   if (line === undefined) return <p>{t("noPackage", { pi: pi.name })}</p>;
-  return <Line line={line} code={code} />;
+  return <Command line={line} code={code} />;
 }
 
-function Line({ line, code }: { readonly line: string; readonly code: string | undefined }) {
+function Command({ line, code }: { readonly line: string; readonly code: string | undefined }) {
   const t = useTexts("access");
   return (
     <>

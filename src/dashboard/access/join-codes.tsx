@@ -19,7 +19,9 @@ import { RevokeDialog } from "./revoke.tsx";
 import { useLastColumns } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
+/** The choices for how many Pis can join with one code. */
 const USES = [1, 5, 20, 200];
+/** The choices for how many days a code is valid. */
 const DAYS = [1, 7, 30];
 
 export function AddPiPage({ office }: { readonly office: LiveOffice }) {
@@ -43,7 +45,7 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
   const t = useTexts("access");
   const [code, setCode] = useState("");
   const [initialPis] = useState(office.nodes);
-  const arrived = [...office.nodes.values()].filter(({ id }) => !initialPis.has(id));
+  const joinedPis = [...office.nodes.values()].filter(({ id }) => !initialPis.has(id));
 
   const create = async ({ uses, days }: Fields) => {
     const body = { uses: Number(uses), expires_at: await expiryAfter(Number(days)) };
@@ -76,8 +78,8 @@ export function AddPi({ office }: { readonly office: LiveOffice }) {
       <p class="muted">{t("installedAlready")}</p>
       <Copyable text={`sudo watercooler join ${code}`} />
       <div role="status">
-        {arrived.length === 0 && <p class="muted">{t("waitingForPi")}</p>}
-        {arrived.map(({ id, name }) => (
+        {joinedPis.length === 0 && <p class="muted">{t("waitingForPi")}</p>}
+        {joinedPis.map(({ id, name }) => (
           <p key={id} class="state">
             ✓ <a href={piHref(id)}>{name}</a> {t("hasJoined")}
           </p>
@@ -97,6 +99,7 @@ export function JoinCodes() {
   const [codeToRevoke, setCodeToRevoke] = useState<JoinCodeDocument>();
 
   const nameOf = ({ used, uses }: JoinCodeDocument) => t("usedBy", { used, count: uses });
+  // A code is "open" while it can still be used.
   const stateOf = ({ state, expires_at }: JoinCodeDocument) => {
     if (state !== "open") return t(`states.${state}`);
     return expires_at === null

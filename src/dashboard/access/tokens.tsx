@@ -25,7 +25,7 @@ import { useLastColumns } from "./rows.tsx";
 import { Section } from "./section.tsx";
 
 const ROLES = ["view", "use", "push", "admin"] as const;
-const DAYS = [1, 7, 30, 365];
+const EXPIRY_DAYS = [1, 7, 30, 365];
 
 interface Props {
   readonly office: LiveOffice;
@@ -38,6 +38,7 @@ export function Tokens({ office }: Props) {
   const { format } = useLocale();
   const read = useRead<TokenDocument[]>("/v1/tokens");
   const tokens = read.data;
+  // The dialog first shows the form, and then the secret of the token that was created.
   const [dialog, setDialog] = useState<"form" | NewTokenDocument>();
   const [tokenToRevoke, setTokenToRevoke] = useState<TokenDocument>();
   const close = () => setDialog(undefined);
@@ -138,7 +139,7 @@ function TokenForm({ office, created, cancel }: FormProps) {
     }),
     ...rooms.map(({ room }): Option => [JSON.stringify({ room }), roomName(room)]),
   ];
-  const expiries = DAYS.map((days): Option => [`${days}`, t("inDays", { count: days })]);
+  const expiries = EXPIRY_DAYS.map((days): Option => [`${days}`, t("inDays", { count: days })]);
 
   const submit = async ({ name = "", days, place = "{}" }: Fields) => {
     const expiry = days ? await expiryAfter(Number(days)) : null;

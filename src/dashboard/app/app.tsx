@@ -54,7 +54,7 @@ const RecordingNote = lazy(async () => (await import("../demo/recording-note.tsx
 
 const IS_WALL = location.pathname === "/wall";
 /** The full-screen view for this URL. Undefined for the normal dashboard. */
-const Screen = { "/wall": WallView, "/sign": DoorSign }[location.pathname];
+const FullScreenView = { "/wall": WallView, "/sign": DoorSign }[location.pathname];
 /** A wall screen returns to its overview when nobody has touched it for this long. */
 const WALL_IDLE_MS = 120_000;
 /**
@@ -69,32 +69,38 @@ export function App() {
   const { t } = locale;
   const route = useRoute();
 
-  const visitorAudience = Screen === undefined ? "users" : "everybody";
+  // The audience selects the problems to show. "everybody" is for screens that any passer-by can
+  // see, and "users" for people who have opened the dashboard.
+  const visitorAudience = FullScreenView === undefined ? "users" : "everybody";
   const user = useUser();
   const isAdministrator = may(user, "administer");
   // A wall screen never shows the problems meant for administrators, even if one is signed in.
-  const isFullScreen = Screen !== undefined && route.view === "office";
+  const isFullScreen = FullScreenView !== undefined && route.view === "office";
   const audience = isAdministrator && !isFullScreen ? "administrators" : visitorAudience;
   const problems = useProblemsFor(audience, office);
 
   const servingPiName = office?.self.name ?? location.host;
-  useEffect(() => window.scrollTo(0, 0), [route.view, route.view === "settings" && route.page]);
+
+  // Each view, and each page of the settings, starts at the top.
+  const settingsPage = route.view === "settings" && route.page;
+  useEffect(() => window.scrollTo(0, 0), [route.view, settingsPage]);
   useReturnToWall(route);
 
+  // A recording only exists in a demo that replays readings from a file.
   const [recording] = office?.recordings.values() ?? [];
   const mayHavePeople = Boolean(office?.people.size || user?.hides_people);
-  const isClosed = user?.you.role === "none";
-  const hasContent = office !== undefined || isClosed;
+  const isAccessDenied = user?.you.role === "none";
+  const hasContent = office !== undefined || isAccessDenied;
   // Only load the font once there is content, so that it doesn't delay the first readings.
   useLayoutEffect(() => {
     document.documentElement.classList.toggle("with-font", hasContent);
   }, [hasContent]);
 
-  if (isFullScreen && office !== undefined && !isClosed) {
+  if (isFullScreen && office !== undefined && !isAccessDenied) {
     return (
       <LocaleContext.Provider value={locale}>
         <ProblemsContext.Provider value={problems}>
-          <Screen office={office} connection={connection} />
+          <FullScreenView office={office} connection={connection} />
         </ProblemsContext.Provider>
         <AccessOverlays />
         <AutomaticReload />
@@ -108,27 +114,27 @@ export function App() {
         {t("skipToContent")}
       </button>
       <ProblemsContext.Provider value={problems}>
-        {!isClosed && <Header office={office} connection={connection} route={route} />}
-        {office !== undefined && !isClosed && <Search office={office} />}
+        {!isAccessDenied && <Header office={office} connection={connection} route={route} />}
+        {office !== undefined && !isAccessDenied && <Search office={office} />}
         <div class="content">
-          {!isClosed && <ConnectionNotice office={office} connection={connection} />}
+          {!isAccessDenied && <ConnectionNotice office={office} connection={connection} />}
           <main
             id="main"
             data-view={route.view}
             tabindex={-1}
-            class={connection.state === "lost" && !isClosed ? "outdated" : undefined}
+            class={connection.state === "lost" && !isAccessDenied ? "outdated" : undefined}
           >
             {recording && <RecordingNote recording={recording} />}
             {office && <TimeZoneNote />}
-            {isClosed && (
+            {isAccessDenied && (
               <ClosedOffice user={user}>
                 {user.you.kind === "visitor" && <RemoveOwnPhone />}
               </ClosedOffice>
             )}
-            {!isClosed && office === undefined && <NoOfficeYet connection={connection} />}
-            {!isClosed && office !== undefined && <View office={office} route={route} />}
+            {!isAccessDenied && office === undefined && <NoOfficeYet connection={connection} />}
+            {!isAccessDenied && office !== undefined && <View office={office} route={route} />}
           </main>
-          {/* These plain links carry no token. */}
+          {/* These links send no token, so they only work if visitors have access. */}
           <footer hidden={user?.visitor.role === "none"}>
             <p>
               {t("footer", { name: servingPiName })}{" "}
@@ -148,7 +154,7 @@ export function App() {
           </footer>
         </div>
       </ProblemsContext.Provider>
-      {Screen === undefined && !isClosed && mayHavePeople && <StayRegistered />}
+      {FullScreenView === undefined && !isAccessDenied && mayHavePeople && <StayRegistered />}
       <AccessOverlays />
       {isFullScreen ? <AutomaticReload /> : <ReloadOffer />}
       <p class="visually-hidden" aria-live="polite">
@@ -223,9 +229,9 @@ function useLocaleFor(office: LiveOffice | undefined) {
     saveChoices(choices);
   }, [locale, choices]);
 
-  const isShown = useRef(false);
-  isShown.current ||= office !== undefined && !isLoading;
-  return { locale, office: isShown.current ? office : undefined };
+  const isReady = useRef(false);
+  isReady.current ||= office !== undefined && !isLoading;
+  return { locale, office: isReady.current ? office : undefined };
 }
 
 /** Returns an idle wall screen to its overview, in case someone opens a room and walks away. */

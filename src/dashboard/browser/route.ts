@@ -25,7 +25,14 @@ export type PageRoute =
   | { readonly view: "report"; readonly period: string; readonly floor: string }
   | { readonly view: "room"; readonly room: string };
 
-const VIEWS = ["compare", "pis", "add-pi", "devices", "problems", "network"] as const;
+const VIEWS_WITHOUT_PARAMETERS = [
+  "compare",
+  "pis",
+  "add-pi",
+  "devices",
+  "problems",
+  "network",
+] as const;
 
 export const HOST_FILTERS = ["all", "here", "new", "unknown"] as const;
 export type HostFilter = (typeof HOST_FILTERS)[number];
@@ -33,6 +40,10 @@ export type HostFilter = (typeof HOST_FILTERS)[number];
 export const PROBLEMS_HREF = "#/problems";
 export const ADD_PI_HREF = "#/add-pi";
 
+/**
+ * Parses a path such as `#/room/lab`, `#/settings/hours/week` or `#/devices/new/plug/wifi/lab`. An
+ * unknown path leads to the start page.
+ */
 function parseRoute(hash: string): PageRoute {
   const [, first = "", second = "", third = "", fourth = "", fifth = ""] = hash.split("/");
 
@@ -48,7 +59,7 @@ function parseRoute(hash: string): PageRoute {
   if (first === "devices" && second === "new")
     return { view: "add-device", kind: third, way: fourth, room: decode(fifth) };
   if (first === "devices" && second !== "") return { view: "device", id: second };
-  return { view: VIEWS.find((view) => view === first) ?? "office" };
+  return { view: VIEWS_WITHOUT_PARAMETERS.find((view) => view === first) ?? "office" };
 }
 
 export function roomHref(room: string): string {
@@ -57,7 +68,8 @@ export function roomHref(room: string): string {
 
 /** Returns a link to a settings page. `part` is the section to open or scroll to. */
 export function settingsHref(page: SettingsPage, part = ""): string {
-  return `#/${page === "access" ? page : `settings/${page}`}${part && `/${part}`}`;
+  const path = page === "access" ? "#/access" : `#/settings/${page}`;
+  return part === "" ? path : `${path}/${part}`;
 }
 
 export function networkHref(filter: HostFilter, text = ""): string {
@@ -70,6 +82,7 @@ export function piHref(id: string): string {
 
 /** Returns a link to the next step of adding a device, given these choices. `room` is a key. */
 export function addDeviceHref({ kind = "", way = "", room = "" } = {}): string {
+  // Remove the trailing slashes that unanswered steps leave behind.
   return `#/devices/new/${kind}/${way}/${encodeURIComponent(room)}`.replace(/\/+$/, "");
 }
 

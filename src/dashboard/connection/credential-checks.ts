@@ -39,6 +39,7 @@ export function watchCredentials(): Promise<void> {
 }
 
 async function takeSecretFromAddress(): Promise<void> {
+  // A share link ends in "#token=wct_…", and a setup link in "#setup=CODE".
   const [, kind, secret = ""] = /^#(token|setup)=(.*)/.exec(location.hash) ?? [];
   if (kind === undefined) return;
 

@@ -13,10 +13,10 @@ export interface StoredToken {
   readonly staysSignedIn?: boolean;
 }
 
-const kept = { session: readCredential("session"), token: readCredential("token") };
+const storedByKind = { session: readCredential("session"), token: readCredential("token") };
 
 /** The credential in use. A session takes precedence over a share link. */
-export const credential = new Shared(kept.session ?? kept.token);
+export const credential = new Shared(storedByKind.session ?? storedByKind.token);
 
 /** The credentials that a Pi has refused. They stay stored, as that Pi's data may be outdated. */
 export const refused = new Shared<readonly StoredToken[]>([]);
@@ -29,7 +29,7 @@ export const signInRequest = new Shared<{ readonly setupCode?: string } | undefi
 window.addEventListener("storage", ({ key }) => {
   if (key !== storageKey("session")) return;
 
-  kept.session = readCredential("session");
+  storedByKind.session = readCredential("session");
   refused.set(refused.value.filter(({ kind }) => kind !== "session"));
   if (isSignedIn()) signInRequest.set(undefined);
 });
@@ -54,14 +54,14 @@ export function askToSignIn(): Promise<void> {
 export function keepCredential(accepted: StoredToken): void {
   const { kind } = accepted;
   store(storageKey(kind), accepted);
-  kept[kind] = accepted;
+  storedByKind[kind] = accepted;
   refused.set(refused.value.filter((stored) => stored.kind !== kind));
 }
 
 /** Deletes a credential from this browser, but keeps a newer one that another tab has stored. */
 export function forgetCredential(old: StoredToken): void {
   if (readCredential(old.kind)?.token === old.token) store(storageKey(old.kind), undefined);
-  if (kept[old.kind] === old) kept[old.kind] = undefined;
+  if (storedByKind[old.kind] === old) storedByKind[old.kind] = undefined;
   refused.set(refused.value.filter((stored) => stored !== old));
 }
 
@@ -71,7 +71,7 @@ export function noteRefusal(old: StoredToken): void {
 }
 
 function chooseCredential(): void {
-  const next = [kept.session, kept.token].find(
+  const next = [storedByKind.session, storedByKind.token].find(
     (stored) => stored && !refused.value.includes(stored),
   );
   if (next !== credential.value) credential.set(next);

@@ -56,6 +56,7 @@ const OTHERS_MAX = 4;
 const SHOW_MS = 200;
 /** A Pi closes the socket if it receives a message that is longer than this. */
 const SHOW_BYTES_MAX = 1_024;
+/** The message that asks for the readings of all rooms, which a new socket gets by default. */
 const SHOW_ALL = JSON.stringify({ type: "show" } satisfies LiveShow);
 
 interface Listener {
@@ -203,6 +204,7 @@ export class LiveClient {
   private adoptSocket(socket: WebSocket, origin: string, snapshot: LiveSnapshot): void {
     this.attempts.delete(socket);
     this.cancelAttempts();
+    // A live socket only exists here if we reconnected to its Pi with another credential.
     const isSamePi = this.socket !== undefined;
     discard(this.socket);
     this.socket = socket;
@@ -245,6 +247,7 @@ export class LiveClient {
     if (this.connection.state === "lost") return;
 
     this.clearTimers();
+    // Vary the pause by a random fraction between -JITTER and +JITTER.
     const waitMs = this.pauseMs * (1 + JITTER * (2 * Math.random() - 1));
     this.pauseMs = Math.min(PAUSE_MS_MAX, this.pauseMs * PAUSE_GROWTH);
     this.setState({

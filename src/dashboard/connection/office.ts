@@ -27,7 +27,8 @@ export function applyMessage(
   rememberRoomNames(message.rooms ?? []);
 
   // A change builds on the previous data, whereas a snapshot replaces all of it.
-  const [office, gone] = message.type === "change" ? [before, message.gone] : [];
+  const office = message.type === "change" ? before : undefined;
+  const gone = message.type === "change" ? message.gone : undefined;
   const { mesh = office?.mesh, self = office?.self } = message;
   if (mesh === undefined || self === undefined) return before;
 

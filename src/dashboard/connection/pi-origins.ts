@@ -1,6 +1,7 @@
 // Guesses which of a Pi's addresses this browser can reach, based on the address of the page. For
 // example, someone who works from home can only reach the Pi's VPN address.
 
+/** Matches origins such as "http://localhost:8080", "http://127.0.0.1" and "http://[::1]". */
 const LOOPBACK = /\/\/(?:localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/;
 /** Matches Tailscale's range, 100.64.0.0/10. Our subnet library is too large for the dashboard. */
 const TAILNET = /\/\/100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./;
@@ -21,13 +22,15 @@ export function originsFor(api: readonly string[], page: Page): readonly string[
   const [closest] = [...urls].sort(
     (left, right) => commonPrefixLength(right, page) - commonPrefixLength(left, page),
   );
-  // A name without a domain can come from the office's router or from MagicDNS.
+  // A name without a domain can come from the office's router or from Tailscale's MagicDNS.
   const isShortName = !/[.:]/.test(page.hostname);
-  return [...new Set([closest, isShortName ? inTailnet : undefined])].flatMap((url) => url ?? []);
+  const candidates = isShortName ? [closest, inTailnet] : [closest];
+  return [...new Set(candidates)].filter((url) => url !== undefined);
 }
 
 /** Counts the leading parts that a URL's address has in common with the page's address. */
 function commonPrefixLength(url: string, { origin }: Page): number {
+  // For example, "http://10.0.0.5:80" has the parts 10, 0, 0, 5 and 80.
   const partsOf = (text: string) => text.replace(/^\w+:\/\//, "").split(/[.:]/);
   const pageParts = partsOf(origin);
   const firstDifference = partsOf(url).findIndex((part, index) => part !== pageParts[index]);

@@ -57,6 +57,7 @@ export function noteOnlinePis({ nodes, self }: LiveOffice): void {
 
   for (const { id, state, api } of nodes.values()) {
     const isOnline = state === "online" || id === self.id;
+    // If several Pis list the same origin, one online Pi is enough.
     for (const origin of api) onlineOrigins.set(origin, isOnline || !!onlineOrigins.get(origin));
   }
 }
@@ -79,7 +80,10 @@ export function officeAt(origin: string): Promise<string | undefined> {
     .then((access) => access.office)
     .catch(() => undefined);
   offices.set(origin, { askedMs: Date.now(), office });
-  void office.then((id) => id === undefined && offices.delete(origin));
+  // Don't cache a failure.
+  void office.then((id) => {
+    if (id === undefined) offices.delete(origin);
+  });
   return office;
 }
 
@@ -116,7 +120,7 @@ export function setAnsweringPi(origin: string): void {
 /** Returns the origins of all Pis in random order, but with the online Pis first. */
 export function originsToTry(office: LiveOffice | undefined): readonly string[] {
   return [...(office?.nodes.values() ?? [])]
-    .map((pi) => ({ pi, rank: Math.random() + Number(pi.state !== "online") }))
+    .map((pi) => ({ pi, rank: Math.random() + (pi.state === "online" ? 0 : 1) }))
     .sort((left, right) => left.rank - right.rank)
     .flatMap(({ pi }) => originsFor(pi.api, location));
 }

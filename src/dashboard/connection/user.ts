@@ -65,7 +65,10 @@ export function may(user: User | undefined, right: Right, room?: string): boolea
   if (user === undefined) return false;
 
   const { you, visitor } = user;
-  if (you.role === "admin" || (right === "use" && visitor.role === "use")) return true;
+  if (you.role === "admin") return true;
+  if (right === "use" && visitor.role === "use") return true;
+
+  // A token with the role "use" grants both "use" and "switch", but only in the rooms it covers.
   if (right === "administer" || you.kind !== "token" || you.role !== "use") return false;
   if (room === undefined) return true;
   return reachesPlace(you, { ...placeOfRoom(room), room });

@@ -1,5 +1,8 @@
 // Shows a room's actuators, as buttons on its card and as a detailed panel on its page. Both
 // explain why each actuator is on or off, and let permitted users override it manually.
+//
+// An actuator has three states, each of which can be null: `desired` is what Watercooler wants,
+// `sent` is the last command, and `state` is what the device has confirmed.
 
 import type { TFunction } from "i18next";
 import { useState } from "preact/hooks";
@@ -31,15 +34,17 @@ import { type Locale, useLocale, useTexts } from "../texts/locale.ts";
 /** The most actuators that fit on a room's card. The room's page shows all of them. */
 const ON_CARD_MAX = 2;
 /** The durations that the user can choose for a manual override, in seconds. */
-const SPANS_S = [1_800, 3_600, 7_200, 14_400] as const;
-const SPAN_DEFAULT_S = 3_600;
-const SWITCH_EVENTS_MS = 5_000;
+const OVERRIDE_DURATIONS_S = [1_800, 3_600, 7_200, 14_400] as const;
+const OVERRIDE_DEFAULT_S = 3_600;
+const EVENTS_POLL_MS = 5_000;
 
 const RulePreview = lazy(async () => (await import("./rule-preview.tsx")).RulePreview);
 
 type Actuators = readonly ActuatorDocument[];
 
+/** Caches the actuators by room, for each version of the live list. */
 const byRoom = new WeakMap<LiveOffice["actuators"], ReadonlyMap<string, Actuators>>();
+/** The latest grouping, whose arrays are reused for the rooms that haven't changed. */
 let latestByRoom: ReadonlyMap<string, Actuators> = new Map();
 
 /**
@@ -93,8 +98,8 @@ function titleOf(
   roomActuators: Actuators,
   { t }: Locale,
 ): string {
-  const isOnly = roomActuators.filter((other) => other.kind === kind).length === 1;
-  return kind !== "switch" && isOnly ? t(`actuators.${kind}`) : name;
+  const isOnlyOfKind = roomActuators.filter((other) => other.kind === kind).length === 1;
+  return kind !== "switch" && isOnlyOfKind ? t(`actuators.${kind}`) : name;
 }
 
 /** Describes the state that the device has confirmed, or else the last command as unconfirmed. */
@@ -273,7 +278,7 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
     setpoint && format.temperature(setpoint),
   ];
 
-  const [spanS, setSpanS] = useState<number>(SPAN_DEFAULT_S);
+  const [spanS, setSpanS] = useState<number>(OVERRIDE_DEFAULT_S);
   const { switchTo, error } = useSwitch(actuator);
   const title = titleOf(actuator, all, locale);
   const manualState = WAITS_TO_RUN.includes(reason.type) ? "on" : (desired ?? "off");
@@ -311,7 +316,10 @@ function RoomActuator({ actuator, all, explanation }: ActuatorProps) {
           <Select
             aria-label={t("switchFor")}
             value={spanS}
-            options={SPANS_S.map((value) => [value, t("forSpan", { span: format.span(value) })])}
+            options={OVERRIDE_DURATIONS_S.map((value) => [
+              value,
+              t("forSpan", { span: format.span(value) }),
+            ])}
             choose={(chosenS) => {
               setSpanS(chosenS);
               if (mode === "manual") void switchTo(manualState, chosenS);
@@ -356,7 +364,7 @@ function SwitchEvents({
 }) {
   const locale = useLocale();
   const path = `${actuatorPath(room, actuator)}/events`;
-  const read = useRead<SwitchEventDocument[]>(path, { everyMs: SWITCH_EVENTS_MS });
+  const read = useRead<SwitchEventDocument[]>(path, { everyMs: EVENTS_POLL_MS });
   const switchEvents = read.data ?? [];
 
   return (

@@ -43,6 +43,7 @@ export function RulePreview({ room, actuators }: Props) {
   }, [chosenKind, numbers, isOccupied]);
   if (chosenKind === undefined) return null;
 
+  // Ventilation is controlled by a rule, whereas heating and cooling have a thermostat.
   const isRule = chosenKind === "ventilation";
   const rule = {
     ...FAN_RULE,
@@ -122,6 +123,7 @@ function resultText(
   { from, to, on_s: onS, empty_s: emptyS, unknown_s: unknownS }: RulePreviewDocument,
   { t }: Locale,
 ): string {
+  // Only count the time for which the room has readings.
   const days = (Date.parse(to) - Date.parse(from)) / 86_400_000 - unknownS / 86_400;
   const hours = (seconds: number) => Math.round(seconds / 3_600);
   const empty = hours(emptyS ?? 0);
@@ -136,29 +138,34 @@ function resultText(
 function PreviewChart({ preview }: { readonly preview: RulePreviewDocument }) {
   const { format } = useLocale();
   const t = useTexts("common");
-  const { kind, points: shown } = preview;
-  const values = shown.flatMap(([, value]) => value ?? []);
+  const { kind, points } = preview;
+  const values = points.flatMap(([, value]) => value ?? []);
   if (kind === null || values.length < 2) return null;
 
   const low = Math.min(...values);
   const high = Math.max(...values);
-  const x = (index: number) => (index / shown.length) * WIDTH;
+  const x = (index: number) => (index / points.length) * WIDTH;
   const y = (value: number) =>
     HEIGHT - MARGIN - ((value - low) / (high - low || 1)) * (HEIGHT - 2 * MARGIN);
 
   let linePath = "";
   let onPath = "";
-  for (const [index, [, value, share]] of shown.entries()) {
+  for (const [index, [, value, share]] of points.entries()) {
+    const [, previousValue = null, previousShare = 0] = points[index - 1] ?? [];
+
     // `share` is the fraction of this step in which the rule applied. Draw it at the start of the
     // step if it continues the previous period, and otherwise at the end.
-    const start = shown[index - 1]?.[2] ? index : index + 1 - share;
+    const start = previousShare ? index : index + 1 - share;
     if (share > 0) onPath += `M${x(start).toFixed(2)} 0V${HEIGHT}h${x(share).toFixed(2)}V0Z`;
-    const isGap = (shown[index - 1]?.[1] ?? null) === null;
+
+    const isGap = previousValue === null;
     if (value !== null)
       linePath += `${isGap ? "M" : "L"}${x(index).toFixed(1)} ${y(value).toFixed(1)}`;
   }
 
-  const ends = [shown[0]?.[0], shown.at(-1)?.[0]].map((time) => format.date(time ?? preview.to));
+  const firstAndLastDate = [points[0]?.[0], points.at(-1)?.[0]].map((time) =>
+    format.date(time ?? preview.to),
+  );
   const range = [high, low].map((value) => format.quantity(kind, value));
   return (
     <figure>
@@ -176,9 +183,9 @@ function PreviewChart({ preview }: { readonly preview: RulePreviewDocument }) {
         <path class="line" d={linePath} />
       </svg>
       <figcaption>
-        <span>{ends[0]}</span>
+        <span>{firstAndLastDate[0]}</span>
         <span class="preview-key">{t("ruleApplied")}</span>
-        <span>{ends[1]}</span>
+        <span>{firstAndLastDate[1]}</span>
       </figcaption>
     </figure>
   );

@@ -54,6 +54,7 @@ export function AddDevice({ office, ...answers }: Props) {
   const { ways, ifNotFound = [] } = DEVICE_KINDS[kind];
   const title = t(`kinds.${kind}.title`);
   const href = addDeviceHref({ kind, room });
+  // If this kind of device can only be connected in one way, skip the question.
   const hasChoice = ways.length > 1;
   const way = hasChoice
     ? [...ways, ...ifNotFound].find((candidate) => candidate === answers.way)
@@ -130,8 +131,8 @@ interface ConnectProps {
 function Connect({ office, way, room }: ConnectProps) {
   const t = useTexts("add-device");
   const tDevices = useTexts("devices");
-  const guided = WAYS_WITH_STEPS.find((candidate) => candidate === way);
-  if (guided === undefined) {
+  const wayWithSteps = WAYS_WITH_STEPS.find((candidate) => candidate === way);
+  if (wayWithSteps === undefined) {
     return (
       <Allowed to="administer">
         <div class="panel">
@@ -146,7 +147,7 @@ function Connect({ office, way, room }: ConnectProps) {
     <>
       <section class="panel">
         <ol>
-          {t(`steps.${guided}`, { returnObjects: true }).map((step) => (
+          {t(`steps.${wayWithSteps}`, { returnObjects: true }).map((step) => (
             <li key={step}>{step}</li>
           ))}
         </ol>

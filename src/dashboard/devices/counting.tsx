@@ -1,4 +1,5 @@
-// Lets administrators decide whether a sensor counts for its room.
+// Lets administrators decide whether a sensor counts for its room, which means that its readings
+// contribute to the room's values. A channel is one value that a device measures.
 
 import type { DeviceDocument } from "#office/devices/schemas";
 import { unconfirmedChannels, withCounting } from "#office/devices/shared/counting";
@@ -39,7 +40,7 @@ interface CountingFormProps {
   readonly channels: readonly string[];
 }
 
-/** Rules out one channel of a device, or lets it count again. */
+/** Leaves one channel of a device out of its room's values, or lets it count again. */
 export function CountingForm({ reading, channels }: CountingFormProps) {
   const t = useTexts("devices");
   const { room, counts_for_room: counts } = reading;

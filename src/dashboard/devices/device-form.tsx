@@ -2,6 +2,7 @@
 // from the JSON Schema of the device's platform. Required and common fields are always visible, and
 // the others are in a collapsed section.
 
+import { trueLast } from "../browser/sorting.ts";
 import "../forms/settings-form.css";
 import { useEffect, useState } from "preact/hooks";
 import { optionalText } from "#base/language/optional-text";
@@ -55,12 +56,13 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   const tAddDevice = useTexts("add-device");
   const t = useTexts("devices");
   const locale = useLocale();
-  const common = settingsTexts(locale);
+  const formTexts = settingsTexts(locale);
+  // Translates an option of a drop-down list, with the first catalogue that has it.
   const titleOf = (word: string) =>
     optionalText(locale.t, "actuators", word) ??
     optionalText(locale.t, "contacts", word) ??
     optionalText(tAddDevice, "sends", word) ??
-    (word === "switch" ? t("otherKind") : common.word(word));
+    (word === "switch" ? t("otherKind") : formTexts.word(word));
 
   const read = useRead<Platform[]>("/v1/platforms", { everyMs: MINUTE_MS });
   const platforms = read.data ?? [];
@@ -70,23 +72,27 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
   // The stored settings that the edits are based on. They stop following the Pi's changes at the
   // first edit, so that saving can detect a conflict with someone else's change.
-  const [seen, setSeen] = useState(settings);
+  const [baseSettings, setBaseSettings] = useState(settings);
   useEffect(() => {
-    if (Object.keys(edits).length === 0) setSeen(settings);
+    if (Object.keys(edits).length === 0) setBaseSettings(settings);
   }, [JSON.stringify(settings)]);
 
-  const values: Values = { ...seen, password: settings.password, ...edits };
+  const values: Values = { ...baseSettings, password: settings.password, ...edits };
   const platform = platforms.find(({ name }) => name === values.platform);
   if (platform === undefined) return <ReadStatus read={read} what="platforms" />;
 
   const schema = platform.settings;
   const hasKey = HAS_KEY.test(platform.name);
+  const hasPassword = schema.properties?.username || schema.properties?.on_url || hasKey;
   const pi = office.nodes.get(String(values.node));
   const nameOf = (value: unknown) =>
     office.nodes.get(String(value))?.name ?? titleOf(String(value));
   const i2cPlatforms = platforms.filter((candidate) => candidate.settings.properties?.i2c_bus);
   const rooms = [...office.rooms.keys()].sort().map((key) => ({ key, name: roomName(key) }));
   const suggestions = rooms.map(({ name }) => name);
+
+  // Besides the platform's own settings, the form asks for the Pi (`node`) and any password. For a
+  // new device, it also asks for the room (`place`), the name and, on an I2C bus, the chip.
   const fields: Readonly<Record<string, FormSchema>> = {
     ...(!id &&
       i2cPlatforms.includes(platform) && {
@@ -95,15 +101,17 @@ export function DeviceForm({ office, id, settings, room }: Props) {
     node: { enum: [...office.nodes.keys()].sort((a, b) => nameOf(a).localeCompare(nameOf(b))) },
     ...(!id && { place: { default: pi && roomName(pi.room), suggestions }, name: {} }),
     ...schema.properties,
-    ...((schema.properties?.username || schema.properties?.on_url || hasKey) && { password: {} }),
+    ...(hasPassword && { password: {} }),
   };
 
   const mqttFields = findMqttFields(values);
   const required = ["platform", "node", "name", ...(schema.required ?? []), ...mqttFields.required];
   const pathOf = (name: string) => `${platform.name}.${name}`;
 
+  // Returns the label and help text for a path such as "relay.pin".
   const field: SettingsTexts["field"] = (path, description) => {
     const name = path.slice(path.indexOf(".") + 1);
+    // The help for the safe state says whether the device reaches that state without a Pi.
     if (name === "safe" && platform.fail_safe !== undefined) {
       const help = failsSafely(platform.fail_safe, values) ? "reached" : "notReached";
       return { title: tAddDevice("fields.safe.title"), help: tAddDevice(`safeState.${help}`) };
@@ -115,7 +123,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       const title = text("title");
       if (title !== undefined) return { title, help: text("help") ?? "" };
     }
-    return common.field(name, description);
+    return formTexts.field(name, description);
   };
 
   const renderField = (name: string) => {
@@ -131,6 +139,7 @@ export function DeviceForm({ office, id, settings, room }: Props) {
       setMistakes(new Map());
     };
 
+    // A pin is chosen on a diagram of the Pi's header, unless the settings name a GPIO chip.
     const isOnHeader = isPin(name) && values.chip === undefined;
     const Control = isOnHeader ? PinChoice : Field;
     if (isOnHeader && pi === undefined) return null;
@@ -156,22 +165,24 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   };
 
   const update = async () => {
-    const base = { ...seen, password: settings.password };
+    const base = { ...baseSettings, password: settings.password };
     const result = await saveEdit<DeviceDetailsDocument>(`/v1/devices/${id}`, {
       base,
       edited: { ...values, password: values.password || undefined },
       // The document lacks the settings if the session has expired.
       valuesOf: (latest) => ({
-        ...(latest.settings ?? seen),
+        ...(latest.settings ?? baseSettings),
         password: latest.has_password ? "(set)" : undefined,
       }),
       defaultAt: ([name = ""]) => fields[name]?.default,
       labelOf: (path) => field(pathOf(path.join(".")), "").title,
       textOf: ([name = ""], value) =>
-        fields[name]?.enum ? nameOf(value) : common.value(fields[name] ?? {}, pathOf(name), value),
+        fields[name]?.enum
+          ? nameOf(value)
+          : formTexts.value(fields[name] ?? {}, pathOf(name), value),
     });
     if (result.ok) {
-      setSeen(result.document.settings ?? seen);
+      setBaseSettings(result.document.settings ?? baseSettings);
       setEdits({});
     }
     return result;
@@ -183,12 +194,13 @@ export function DeviceForm({ office, id, settings, room }: Props) {
 
     // Show the Pi's error next to the invalid field, and reveal and focus that field.
     const mistake = result.errors?.find(({ place }) => place[0] === "device");
+    // The error's `place` is ["device", ID, FIELD].
     const name = mistake?.place[2] ?? "";
     setMistakes(new Map(mistake && [[pathOf(name), mistake]]));
     const control = document.getElementById(`setting-${pathOf(name)}`);
     control?.closest("details")?.setAttribute("open", "");
     control?.focus();
-    return name in fields ? failure(common.t("mistakes")) : result;
+    return name in fields ? failure(formTexts.t("mistakes")) : result;
   };
 
   // For a new device, don't ask again for the values that the wizard has already filled in.
@@ -199,20 +211,20 @@ export function DeviceForm({ office, id, settings, room }: Props) {
   // The pin diagram comes last, because its warnings depend on the other fields.
   const names = Object.keys(fields)
     .filter((name) => !mqttFields.hidden.includes(name))
-    .sort((a, b) => Number(isPin(a)) - Number(isPin(b)));
+    .sort((a, b) => trueLast(isPin(a), isPin(b)));
 
   return (
     <FormContext.Provider
-      value={{ texts: { ...common, field, word: nameOf }, mistakes, office, rooms }}
+      value={{ texts: { ...formTexts, field, word: nameOf }, mistakes, office, rooms }}
     >
-      <Form button={common.t("save")} success={common.t("saved")} submit={submit}>
+      <Form button={formTexts.t("save")} success={formTexts.t("saved")} submit={submit}>
         <div class="office-settings">
           {names.filter(isAlwaysVisible).map(renderField)}
           {mqttFields.required.includes("topic") && Boolean(values.topic) && (
             <TopicPreview settings={values} />
           )}
           <details class="more">
-            <summary class="small">{common.t("more")}</summary>
+            <summary class="small">{formTexts.t("more")}</summary>
             {names.filter((name) => !isAlwaysVisible(name)).map(renderField)}
           </details>
         </div>

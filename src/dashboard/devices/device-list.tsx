@@ -1,6 +1,7 @@
 // The table of devices, which appears on the Devices page and on the pages of rooms and Pis. Other
 // views reuse its helpers for a device's status, values, battery and signal.
 
+import { trueFirst } from "../browser/sorting.ts";
 import "./devices.css";
 import type { TFunction } from "i18next";
 import type { ComponentChildren } from "preact";
@@ -79,7 +80,7 @@ export function useDeviceRows({ office, room, pi }: Props): Read<readonly Device
   const rows = useMemo(
     () =>
       devices
-        ?.filter((device) => device.room === (room ?? device.room) || readings.has(device.id))
+        ?.filter((device) => room === undefined || device.room === room || readings.has(device.id))
         .filter((device) => pi === undefined || device.node === pi || device.served_by === pi)
         .map((device) => ({
           device,
@@ -88,7 +89,7 @@ export function useDeviceRows({ office, room, pi }: Props): Read<readonly Device
         }))
         .sort(
           (left, right) =>
-            Number(needsAttention(right)) - Number(needsAttention(left)) ||
+            trueFirst(needsAttention(left), needsAttention(right)) ||
             compareNames(roomName(left.device.room), roomName(right.device.room)) ||
             compareNames(left.device.name, right.device.name),
         ),
@@ -102,6 +103,7 @@ interface TableProps {
   readonly read: Read<readonly DeviceRow[]>;
   /** The column to leave out, because it would be the same in all rows. */
   readonly without?: "room" | "pi";
+  /** The filter options of the tiles above the table, if it has any. */
   readonly counted?: RowFilter<DeviceRow>["options"];
   readonly queryPrefix?: string;
 }
@@ -207,6 +209,7 @@ function LatestValue({ office, row }: { office: LiveOffice; row: DeviceRow }) {
   const t = useTexts("devices");
   const actuator = office.actuators.get(row.device.id);
   const fresh = row.readings.filter(({ stale, kind }) => !stale && kind !== "relay");
+  // Readings that don't contribute to their room's values are listed last, with a note.
   const counting = fresh.filter(({ counts_for_room }) => counts_for_room);
   const ruledOut = fresh.filter(({ counts_for_room }) => !counts_for_room);
 
@@ -288,10 +291,10 @@ export function valuesText(values: readonly Measured[], { t, format }: Locale): 
     return kind === "relay" ? text : `${title}:\u00a0${text}`;
   };
 
-  const isTemperature = ({ kind }: Measured) => Number(kind === "temperature");
+  const isTemperature = ({ kind }: Measured) => kind === "temperature";
   const shown = values.slice(0, VALUES_MAX);
   return shown
-    .sort((left, right) => isTemperature(right) - isTemperature(left))
+    .sort((left, right) => trueFirst(isTemperature(left), isTemperature(right)))
     .map(textOf)
     .join(" · ");
 }

@@ -58,7 +58,9 @@ export function DevicePage({ office, id }: { office: LiveOffice; id: string }) {
 
   const actuator = office.actuators.get(id);
   const room = office.rooms.get(device.room);
+  // After a failover, `served_by` differs from the Pi that the device was added to.
   const pi = device.served_by ?? device.node;
+  // A wireless sensor can be received by several Pis.
   const heardByNames = device.heard_by?.map((piId) => piName(piId, office)).join(", ");
   const facts = [
     [

@@ -14,6 +14,7 @@ import { canBeRuledOut } from "#office/devices/shared/counting";
 import type { ReadingDocument } from "#office/rooms/schemas";
 import { sensorName } from "#office/rooms/shared/sensor-name";
 import { lastingUrl } from "#office/status/shared/lasting-url";
+import { trueFirst } from "../browser/sorting.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { ReadFailure } from "../connection/read-status.tsx";
 import { send } from "../connection/requests.ts";
@@ -165,10 +166,12 @@ export function channelTitle(
   { kind, channel }: ReadingDocument,
   tCommon: TFunction<"common">,
 ): string {
-  return (
-    tCommon(`${kind}.title`, { ns: "kinds" }) +
-    (channel === kind ? "" : ` (${channel.slice(0, -kind.length - 1)})`)
-  );
+  const title = tCommon(`${kind}.title`, { ns: "kinds" });
+  if (channel === kind) return title;
+
+  const suffix = `.${kind}`;
+  const part = channel.slice(0, -suffix.length);
+  return `${title} (${part})`;
 }
 
 interface ChannelFormProps {
@@ -245,10 +248,12 @@ function Calibrate({ reading }: { readonly reading: ReadingDocument }) {
 
   const others = sameKind
     .filter((candidate) => !candidate.stale && sensorOf(candidate) !== sensorOf(reading))
-    .sort((left, right) => Number(right.room === room) - Number(left.room === room));
+    .sort((left, right) => trueFirst(left.room === room, right.room === room));
   const referenceReading = others.find((candidate) => sensorOf(candidate) === chosen);
-  const textOf = (candidate: ReadingDocument) =>
-    `${roomName(candidate.room)}, ${sensorName(candidate.sensor)}: ${valuesText([candidate], locale)}`;
+  const textOf = (candidate: ReadingDocument) => {
+    const sensor = `${roomName(candidate.room)}, ${sensorName(candidate.sensor)}`;
+    return `${sensor}: ${valuesText([candidate], locale)}`;
+  };
   const options: Option[] = [
     ["", t("ownValue")],
     ...others.map((candidate): Option => [sensorOf(candidate), textOf(candidate)]),

@@ -36,6 +36,8 @@ import { type AllSettings, REFRESH_MS, SETTINGS_PATH } from "./use-devices.ts";
 
 /** How many devices to show at first. More would push the added devices out of view. */
 const SHOWN_FIRST = 5;
+/** Matches the location of a chip on an I2C bus, such as "i2c-1 0x76". */
+const I2C_LOCATION = /^i2c-\d+ 0x/;
 
 interface Props {
   readonly office: LiveOffice;
@@ -71,6 +73,7 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
   });
   const found = read.data ?? [];
   const usable = useStableList(found);
+  // A device has no suggested settings if the Pi can't use it.
   const unusable = found.filter(({ settings }) => settings === null);
   const noValuesText = (device: DiscoveredDeviceDocument) =>
     device.needs_password ? t("locked") : (climateNoun(device.settings, t) ?? t("noValues"));
@@ -91,7 +94,7 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
       <ProblemNotes problems={brokerProblems} />
       <ReadStatus read={read} what="discovered" />
       {read.data && usable.length === 0 && whenNone && <p class="muted">{whenNone}</p>}
-      {usable.slice(0, shownCount).map(({ one: device, settings, isGone }) => (
+      {usable.slice(0, shownCount).map(({ device, settings, isGone }) => (
         <details
           key={device.id}
           class="new-device"
@@ -131,7 +134,7 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
               <li key={id}>
                 {diagnosisIn(locale.settings.language, withCodes(what, diagnosis))}{" "}
                 <span class="muted">{`${piName(node, office)} · ${where}`}</span>{" "}
-                {/^i2c-\d+ 0x/.test(where) && (
+                {I2C_LOCATION.test(where) && (
                   <a href={helpHref("chips")} target="_blank" rel="noreferrer">
                     {t("lookUpChip")}
                   </a>
@@ -145,8 +148,8 @@ function ScannedDevices({ office, room, whenNone }: ListProps) {
   );
 }
 
-interface Listed {
-  readonly one: DiscoveredDeviceDocument;
+interface ListedDevice {
+  readonly device: DiscoveredDeviceDocument;
   readonly settings: DeviceSettings;
   readonly isGone: boolean;
 }
@@ -155,8 +158,8 @@ interface Listed {
  * Returns the usable discovered devices in a stable order. A device keeps its row even after it has
  * disappeared, so that the rows don't shift just as the user taps one.
  */
-function useStableList(found: readonly DiscoveredDeviceDocument[]): readonly Listed[] {
-  const listed = useRef(new Map<string, Listed>()).current;
+function useStableList(found: readonly DiscoveredDeviceDocument[]): readonly ListedDevice[] {
+  const listed = useRef(new Map<string, ListedDevice>()).current;
   return useMemo(() => {
     for (const [id, old] of listed) listed.set(id, { ...old, isGone: true });
     // List strong signals first, because weak ones often come from the neighbours' devices.
@@ -164,13 +167,13 @@ function useStableList(found: readonly DiscoveredDeviceDocument[]): readonly Lis
       (left, right) => (right.signal ?? 0) - (left.signal ?? 0),
     )) {
       if (device.settings)
-        listed.set(device.id, { one: device, settings: device.settings, isGone: false });
+        listed.set(device.id, { device, settings: device.settings, isGone: false });
     }
     return [...listed.values()];
   }, [found]);
 }
 
-interface AdoptProps extends Props {
+interface AddFormProps extends Props {
   readonly found: DiscoveredDeviceDocument;
   readonly settings: DeviceSettings;
 }
@@ -181,7 +184,7 @@ const TECHNICAL_NAME = /[a-z]\d|\d[a-z]|\d{4}/i;
 const NAMING_KINDS = ["leak", "co2", "pm25", "motion", "temperature", "power"] as const;
 
 /** Asks only for the details that discovery can't provide. Tapping a room adds the device. */
-function AddDiscoveredForm({ office, room: chosen, found, settings }: AdoptProps) {
+function AddDiscoveredForm({ office, room: chosen, found, settings }: AddFormProps) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   // Keep the first suggestion, so that the buttons don't move if another Pi becomes the nearest.
@@ -193,6 +196,8 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AdoptProps
     if (!existing.ok) return existing;
 
     const room = roomOfName(typed, office);
+
+    // Replace a technical name with a word for the device's purpose, such as "Thermometer".
     const purpose = answers.mounted_on ?? answers.kind ?? settings.kind;
     const noun =
       climateNoun(settings, t) ??
@@ -239,7 +244,7 @@ function AddDiscoveredForm({ office, room: chosen, found, settings }: AdoptProps
 }
 
 /** Asks what a plug switches, and warns if the plug is a poor choice for a heater. */
-function KindChoice({ settings }: Pick<AdoptProps, "settings">) {
+function KindChoice({ settings }: Pick<AddFormProps, "settings">) {
   const tCommon = useTexts("common");
   const t = useTexts("devices");
   const [chosen, setChosen] = useState("");
@@ -273,9 +278,9 @@ function climateNoun(settings: DeviceSettings | null, t: TFunction<"devices">) {
 
 /** Returns a name such as "Thermometer", or "Thermometer 2" if the room already has one. */
 function findUnusedName(noun: string, room: string, devices: AllSettings): string {
-  const taken = Object.values(devices).flatMap((device) =>
-    device.room === room ? device.name : [],
-  );
+  const taken = Object.values(devices)
+    .filter((device) => device.room === room)
+    .map((device) => device.name);
   let name = noun;
   for (let count = 2; taken.includes(name); count++) name = `${noun} ${count}`;
   return name;

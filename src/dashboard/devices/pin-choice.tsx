@@ -16,7 +16,10 @@ import { REFRESH_MS } from "./use-devices.ts";
 /** `device` is the ID of the device being edited, whose own pins count as free. */
 type Props = FieldProps & { readonly device: string | undefined };
 
-/** Draws the 40 pins as they are on the board, with the odd numbers on the left. */
+/**
+ * Draws the 40 pins as they are on the board, with the odd numbers on the left. `around` holds the
+ * device's other settings.
+ */
 export function PinChoice({ device, path, value, around, change }: Props) {
   const t = useTexts("add-device");
   const { title } = useForm().texts.field(path, "");
@@ -24,9 +27,12 @@ export function PinChoice({ device, path, value, around, change }: Props) {
   const pins = read.data ?? [];
   const [isOpen] = useState(value === undefined);
 
+  // A relay switches on during boot if its pin starts at the level that means on.
   const onLevel = isYes(around.inverted) ? "low" : "high";
   const mustBeOff = around.platform === "relay" && around.safe !== "on";
-  const marked = pins.map((pin) => {
+
+  // `taken` explains why a pin can't be chosen, and `warning` why it is a poor choice.
+  const annotatedPins = pins.map((pin) => {
     const usedBy = pin.used_by?.id === device ? undefined : pin.used_by?.name;
     const bus = pin.bus === null ? undefined : t("neededFor", { bus: pin.bus });
     const warning = mustBeOff && pin.at_start === onLevel ? t("onAtStart") : bus;
@@ -34,7 +40,7 @@ export function PinChoice({ device, path, value, around, change }: Props) {
     const taken = usedBy === undefined ? reserved : t("usedBy", { device: usedBy });
     return { ...pin, taken, warning };
   });
-  const chosen = marked.find(({ gpio }) => gpio === value);
+  const chosen = annotatedPins.find(({ gpio }) => gpio === value);
 
   return (
     <div class="pin-choice">
@@ -46,7 +52,7 @@ export function PinChoice({ device, path, value, around, change }: Props) {
         </summary>
         <p class="note">{t("headerHelp")}</p>
         <fieldset aria-label={title}>
-          {marked.map(({ position, gpio, label, taken, warning }) => (
+          {annotatedPins.map(({ position, gpio, label, taken, warning }) => (
             <label key={position} data-pin={choosePinStyle(label, taken, warning)}>
               <input
                 type="radio"

@@ -17,8 +17,9 @@ const BUTTONS_MAX = 12;
 export function roomOfName(name: string, { rooms }: LiveOffice): string {
   const keys = [...rooms.keys()];
   const exact = keys.find((key) => roomName(key) === name);
-  // Match "sales" to the room named "Sales" here. The Pi would treat it as a key, which may belong
-  // to a room that has since been renamed.
+  // Also accept a name in the form of a key, such as "sales" for "Sales". If we sent that text
+  // unchanged, the Pi could choose another room that was once called "Sales" and still has that
+  // key.
   return exact ?? keys.find((key) => roomKey(roomName(key)) === name) ?? name;
 }
 

@@ -4,6 +4,7 @@ import type { TFunction } from "i18next";
 import { groupBy } from "#base/group-by";
 import type { RoomDocument } from "#office/rooms/schemas";
 import { floorKey } from "#office/rooms/shared/floor-key";
+import { trueLast } from "../browser/sorting.ts";
 import type { Received } from "../connection/office.ts";
 import type { RowFilter } from "../table/columns.ts";
 import { compareNames, roomName } from "../texts/format.ts";
@@ -27,9 +28,7 @@ export function floorsOf(allRooms: Iterable<Room>, t: TFunction<"common">): read
   const byName = (left: Room, right: Room) =>
     compareNames(roomName(left.room), roomName(right.room));
   return [...floors]
-    .sort(
-      ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
-    )
+    .sort(([left], [right]) => trueLast(left === "", right === "") || compareNames(left, right))
     .map(([key, rooms]) => ({
       key,
       title: key === "" && floors.size > 1 ? t("noFloor") : floorTitle(rooms[0], t),

@@ -61,7 +61,8 @@ export function controlFor(schema: FormSchema, name: string, value: unknown): Co
   if (properties !== undefined) return "group";
   if (SECRET_NAME.test(name) || secretHint(value) !== undefined) return "secret";
 
-  // Durations and times are strings in the schema, so recognise them by their patterns.
+  // Durations and times are strings in the schema, so recognise them by their patterns. A pattern
+  // that accepts an arbitrary letter is for free text.
   if (pattern.endsWith("(ms|s|sec|m|min|h|d|y)$")) return "span";
   if (pattern === "" || accepts(pattern, "x")) return "text";
   if (accepts(pattern, "22:00-07:00")) return "hours";

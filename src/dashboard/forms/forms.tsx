@@ -117,6 +117,7 @@ export function QrCode({ text }: { readonly text: string }) {
   useEffect(() => {
     void import("uqr").then(({ encode }) => {
       const { data, size } = encode(text, { border: 2, ecc: "L" });
+      // Draw each dark cell as a square of 1 × 1 units.
       const dark = data.flatMap((row, y) =>
         row.flatMap((isDark, x) => (isDark ? [`M${x} ${y}h1v1h-1z`] : [])),
       );

@@ -15,7 +15,9 @@ import { type controlFor, type FormSchema, isYes } from "./form-schema.ts";
 
 export interface FieldProps {
   readonly schema: FormSchema;
+  /** The setting's own key, such as `url`. */
   readonly name: string;
+  /** The setting's full key, such as `mqtt.url`. */
   readonly path: string;
   readonly isRequired: boolean;
   readonly value: unknown;
@@ -133,6 +135,7 @@ export function Control(props: ControlProps) {
   }
 }
 
+/** Splits a duration such as "15min" or "1.5 h" into its amount and its unit. */
 const DURATION = /^([\d.]+) ?([a-z]+)$/;
 const UNITS = ["s", "min", "h", "d", "y"];
 
@@ -204,13 +207,14 @@ export function Amount({ common, schema, name, path, around, value, change }: Am
   const [typed, setTyped] = useState("");
 
   const isDegrees = kind === "temperature";
-  const zero = isDegrees && DIFFERENCES.includes(name) ? format.toUserUnit(kind, 0) : 0;
+  // This is 32 for a difference in °F, and otherwise 0.
+  const unitOffset = isDegrees && DIFFERENCES.includes(name) ? format.toUserUnit(kind, 0) : 0;
   const toDisplayed = (stored: unknown) =>
     isDegrees && typeof stored === "number"
-      ? rounded(format.toUserUnit(kind, stored) - zero, 1)
+      ? rounded(format.toUserUnit(kind, stored) - unitOffset, 1)
       : stored;
   const toStored = (text: string) =>
-    isDegrees ? format.toCelsius(Number(text) + zero) : Number(text);
+    isDegrees ? format.toCelsius(Number(text) + unitOffset) : Number(text);
 
   // Keep the text as typed while it matches the value, so that "1.0" doesn't turn into "1".
   const shown =
@@ -243,6 +247,7 @@ function rounded(value: number, decimals: number): number {
 function Secret({ common, title, value, change }: InputProps) {
   const { texts } = useForm();
   const [isOpen, setOpen] = useState(false);
+  // For a stored secret, the Pi only sends a placeholder, which may contain a hint.
   const hint = secretHint(value);
 
   const button = (text: string, press: () => void) => (
@@ -301,8 +306,8 @@ function Words({ schema, name, path, id, value, change }: ControlProps) {
   const [typed, setTyped] = useState("");
   const shown = value ?? schema.default;
   const chosen = Array.isArray(shown) ? shown.map(String) : [];
-  const known = schema.items?.enum?.map((word) => ({ key: word, name: texts.word(word) }));
-  const options = name.endsWith("rooms") ? rooms : known;
+  const enumOptions = schema.items?.enum?.map((word) => ({ key: word, name: texts.word(word) }));
+  const options = name.endsWith("rooms") ? rooms : enumOptions;
   const changeWords = (words: readonly string[]) => change(words.length === 0 ? undefined : words);
 
   if (options === undefined) {

@@ -34,6 +34,7 @@ interface FieldsProps {
 
 export function Fields({ schema, path, values, isOptional, change }: FieldsProps) {
   const { texts, mistakes } = useForm();
+  // Constant values, such as `to: slack`, can't be edited and get no field.
   const fields = Object.entries(schema.properties ?? {}).filter(
     ([, { const: constant }]) => constant === undefined,
   );
@@ -76,6 +77,7 @@ export function Fields({ schema, path, values, isOptional, change }: FieldsProps
 export function Field(props: FieldProps) {
   const { schema, name, path, value, around, change } = props;
   const form = useForm();
+  // In a notification destination, the help depends on its type, which is stored in `to`.
   const { title, help } = form.texts.field(path, schema.description, around.to?.toString());
 
   const control = controlFor(schema, name, value);
@@ -149,6 +151,7 @@ export function List({ schema, path, value, change }: ListProps) {
         const item = mappingOf(values);
         const itemPath = `${path}.${id}`;
         const type = typeOfItem(schema, item);
+        // A new item only has the constant values of its type.
         const isNew = Object.keys(item).length === Object.keys(fixedValues(type)).length;
         const title = texts.value(type, itemPath, item) || texts.t("newItem");
         const remove = () => change(withValue(items, [id], undefined));
@@ -196,11 +199,11 @@ export function Item({ path, title, isNew, children, remove }: ItemProps) {
   const { texts, mistakes } = useForm();
   const [wasNew] = useState(isNew);
   const [isOpen, setOpen] = useState(isNew);
-  const isWrong = [...mistakes.keys()].some((key) => `${key}.`.startsWith(`${path}.`));
+  const hasError = [...mistakes.keys()].some((key) => `${key}.`.startsWith(`${path}.`));
   return (
     <details
       class="item"
-      open={isOpen || isWrong}
+      open={isOpen || hasError}
       onToggle={({ currentTarget }) => setOpen(currentTarget.open)}
     >
       <summary ref={wasNew ? focusOnOpen : null}>{title}</summary>

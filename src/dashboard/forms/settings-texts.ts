@@ -67,6 +67,7 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
 
     const kind = kindOfSetting(path);
     if (kind && typeof value === "number") return format.mean(kind, format.toUserUnit(kind, value));
+    // This matches a time such as "8:00", or a range such as "22:00-07:00".
     if (/^\d\d?:\d\d(-\d\d?:\d\d)?$/.test(String(value))) return format.hours(String(value));
 
     switch (controlFor(schema, name, value)) {
@@ -75,6 +76,7 @@ export function settingsTexts({ settings, format }: Locale): SettingsTexts {
       case "secret":
         return secretHint(value) || t("secretSet");
       case "span":
+        // Turn "15min" into "15 min", with a no-break space.
         return String(value).replace(/([a-z]+)$/, "\u00a0$1");
       default:
         return word(value);

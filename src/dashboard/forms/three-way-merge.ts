@@ -26,7 +26,9 @@ export interface MergeRules {
   defaultAt?(path: FieldPath): unknown;
 }
 
-/** The fields that decide where the Pis send the secret beside them. */
+/**
+ * Matches the fields that decide where or how a secret in the same mapping is sent, such as `url`.
+ */
 const HOST_FIELD = /^(?:\w*url|server|encryption|address)$/;
 
 /**
@@ -47,7 +49,8 @@ export function mergeEdits(all: Versions<Values>, rules: MergeRules = {}) {
     if (isSameJson(mine, base)) return theirs;
     if (!hasRivalChange(versions)) return mine;
 
-    // A section disappears with its last field. A deeper mapping is a thing that someone deleted.
+    // A missing top-level section counts as empty, because a section disappears with its last
+    // field. A missing mapping further down, such as a rule, was deleted and can't be merged.
     const hasFields = (value: unknown) =>
       isMapping(value) || (value === undefined && path.length === 1);
     if (hasFields(mine) && hasFields(theirs) && !rules.isAtomic?.(path)) {
@@ -78,6 +81,7 @@ export function mergeEdits(all: Versions<Values>, rules: MergeRules = {}) {
   return { values: mergeFields([], all), conflicts };
 }
 
+/** Whether someone else has changed the value to something other than the user's version. */
 function hasRivalChange({ base, mine, theirs }: Versions): boolean {
   return !isSameJson(theirs, base) && !isSameJson(theirs, mine);
 }

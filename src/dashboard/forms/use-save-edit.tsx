@@ -24,6 +24,8 @@ interface Edit<T> extends MergeRules, FieldTexts {
 export function useSaveEdit() {
   const [question, setQuestion] = useState<ConflictQuestion>();
 
+  // Opens the dialog. Resolves to the fields for which the user has conceded to the other person's
+  // value, or to undefined if the user cancels.
   const ask = async (conflicts: readonly FieldConflict[], texts: FieldTexts) => {
     const conceded = await new Promise<readonly FieldConflict[] | undefined>((answer) =>
       setQuestion({ conflicts, texts, answer }),

@@ -15,7 +15,10 @@ const BANDS = ["heating", "cooling", "use"] as const;
 
 /** Missing data is only mentioned if it makes up more than this fraction of a period. */
 const GAP_SHARE_MAX = 0.05;
+/** A band also ignores up to ten minutes of missing data, however short its period is. */
+const GAP_S_MAX = HOUR_S / 6;
 
+/** The periods in which something was `on`, and those for which there is data (`measured`). */
 type Times = NonNullable<ActivityDocument["heating"]>;
 type Period = Times["on"][number];
 
@@ -68,6 +71,7 @@ interface BandsProps {
 export function Bands({ activity, span, isLive }: BandsProps) {
   const t = useTexts("chart");
   const [fromS, toS] = span;
+  // Draws a rectangle for each period. One horizontal SVG unit is one second.
   const path = (periods: readonly Period[]) =>
     clipToSpan(periods, span)
       .map((part) => `M${part.fromS - fromS} 0H${part.toS - fromS}V1H${part.fromS - fromS}Z`)
@@ -81,7 +85,7 @@ export function Bands({ activity, span, isLive }: BandsProps) {
 
         const measuredS = secondsIn(times.measured, span);
         const gapS = toS - fromS - measuredS;
-        const hasGap = gapS > Math.max(HOUR_S / 6, GAP_SHARE_MAX * (toS - fromS));
+        const hasGap = gapS > Math.max(GAP_S_MAX, GAP_SHARE_MAX * (toS - fromS));
         return (
           <li key={band} class={`band-${band}`}>
             <p>

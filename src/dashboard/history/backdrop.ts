@@ -14,6 +14,8 @@ export const TARGET_DASH = [5, 4];
 const MARKED_DAYS_MAX = 32;
 const LABEL_PX = 12;
 const LABEL_GAP_PX = 6;
+/** The opacity of the comfort range (9 %), as the last two digits of a hex colour. */
+const COMFORT_ALPHA = "17";
 
 /** The comfort ranges and targets over time, in Unix seconds and in the user's unit. */
 export interface Backdrop {
@@ -22,6 +24,7 @@ export interface Backdrop {
   readonly targets: readonly { fromS: number; toS: number; value: number }[];
 }
 
+/** Everything that the drawing functions need to know about a chart. */
 export interface Canvas {
   readonly backdrop: Backdrop;
   readonly kind: ReadingKind;
@@ -75,7 +78,7 @@ export function drawBackdrop(plot: uPlot, canvas: Canvas): void {
   const bottom = bbox.top + bbox.height;
   ctx.save();
 
-  ctx.fillStyle = `${colour("--good")}17`;
+  ctx.fillStyle = `${colour("--good")}${COMFORT_ALPHA}`;
   for (const { fromS, toS, low, high } of backdrop.comfort) {
     const height = (low === undefined ? bottom : y(low)) - y(high);
     ctx.fillRect(x(fromS), y(high), x(toS) - x(fromS), height);
@@ -87,6 +90,7 @@ export function drawBackdrop(plot: uPlot, canvas: Canvas): void {
     ctx.fillRect(x(atS), bbox.top, Math.round(devicePixelRatio), bbox.height);
   }
 
+  // Draw the targets as a dashed line, which is interrupted wherever there was no target.
   ctx.beginPath();
   for (const [index, { fromS, toS, value }] of backdrop.targets.entries()) {
     if (backdrop.targets[index - 1]?.toS === fromS) ctx.lineTo(x(fromS), y(value));
@@ -120,16 +124,20 @@ export function drawComfortLabel(plot: uPlot, canvas: Canvas): void {
   const top = y(comfort.high) + gap;
   const bottom = top + height + gap;
   const rightmost = x(comfort.toS) - gap - width;
-  const places = [rightmost];
-  for (let left = plot.bbox.left + gap; left < rightmost; left += width / 2) places.push(left);
+  const candidateLefts = [rightmost];
+  for (let left = plot.bbox.left + gap; left < rightmost; left += width / 2)
+    candidateLefts.push(left);
 
   // Choose a position along the edge that hides neither a peak nor, if possible, the target.
-  const clear = places.filter((left) => !crossesLine(plot, left, left + width, bottom));
+  const clearOfLine = candidateLefts.filter(
+    (left) => !crossesLine(plot, left, left + width, bottom),
+  );
   const hidesTarget = (left: number) =>
     backdrop.targets.some(
       ({ fromS, toS, value }) => x(fromS) <= left + width && x(toS) >= left && y(value) < bottom,
     );
-  const left = clear.find((candidate) => !hidesTarget(candidate)) ?? clear[0] ?? rightmost;
+  const left =
+    clearOfLine.find((candidate) => !hidesTarget(candidate)) ?? clearOfLine[0] ?? rightmost;
 
   ctx.fillStyle = colour("--surface");
   ctx.fillRect(left - gap / 2, top - gap / 3, width + gap, height + gap / 2);

@@ -46,7 +46,10 @@ const END_PX = 20;
 const LABEL_PX = { short: 50, long: 66 };
 /** A drag that is shorter than this counts as a click, and doesn't zoom. */
 const DRAG_PX_MIN = 8;
+/** The opacity of the shaded range (19 %), as the last two digits of a hex colour. */
 const BAND_ALPHA = "30";
+/** Each line has a column for its average, its lowest and its highest values. */
+const COLUMNS_PER_LINE = 3;
 /** The space above and below the values, as a fraction of their range. */
 const MARGIN = 0.08;
 
@@ -136,7 +139,7 @@ function buildSeries(
   const value = (_: uPlot, raw: number | null) => text(raw);
 
   // Unless the user is pointing at the chart, the legend shows the extremes of the whole period.
-  const extreme =
+  const formatExtreme =
     (pick: typeof Math.min) => (plot: uPlot, raw: number | null, seriesIndex: number) => {
       const values = [...(plot.data[seriesIndex] ?? [])].flatMap((point) => point ?? []);
       return text(isPointedAt(plot) || values.length === 0 ? raw : pick(...values));
@@ -153,7 +156,7 @@ function buildSeries(
   for (const [index, { name }] of lines.entries()) {
     const { stroke, dash } = STROKES[index % STROKES.length] ?? STROKES[0];
     const line = { label: name, stroke: colour(stroke), value };
-    const [means = [], lowest = [], highest = []] = columns.slice(3 * index);
+    const [means = [], lowest = [], highest = []] = columns.slice(COLUMNS_PER_LINE * index);
     data.push(means);
     if (bars !== undefined) {
       series.push({ ...line, ...noPoints, fill: line.stroke, width: 0, paths: bars });
@@ -165,8 +168,9 @@ function buildSeries(
 
     const edge = { ...noPoints, width: 0, class: "unmarked" };
     data.push(lowest, highest);
-    series.push({ ...edge, label: t("lowest"), value: extreme(Math.min) });
-    series.push({ ...edge, label: t("highest"), value: extreme(Math.max) });
+    series.push({ ...edge, label: t("lowest"), value: formatExtreme(Math.min) });
+    series.push({ ...edge, label: t("highest"), value: formatExtreme(Math.max) });
+    // Shade between series 3 (highest) and 2 (lowest). Series 0 is the time, and 1 the average.
     bands.push({ series: [3, 2], fill: `${line.stroke}${BAND_ALPHA}` });
   }
 
@@ -261,7 +265,9 @@ function timeLabel(atS: number, stepS: number, { formats, inOffice }: LocaleForm
   const local = inOffice(atS * 1_000);
   if (stepS > DAY_S) return formats.date(local);
   if (local.getTime() % (DAY_S * 1_000) !== 0) return formats.time(local);
-  return `${formats.weekday((local.getUTCDay() + 6) % 7, "short")} ${local.getUTCDate()}`;
+
+  const daysSinceMonday = (local.getUTCDay() + 6) % 7;
+  return `${formats.weekday(daysSinceMonday, "short")} ${local.getUTCDate()}`;
 }
 
 /** Shows the latest values in the legend, unless the user is pointing at the chart. */
@@ -286,7 +292,9 @@ function chartColumns(lines: readonly ChartLine[], convert: (value: number) => n
 
   const columns: Column[] = [times];
   for (const { series } of lines) {
-    const values: Column[] = [1, 2, 3].map(() => new Array<number | null>(times.length).fill(null));
+    const values: Column[] = Array.from({ length: COLUMNS_PER_LINE }, () =>
+      new Array<number | null>(times.length).fill(null),
+    );
     for (const [atS, ...point] of series.points) {
       const row = rows.get(atS);
       if (row === undefined) continue;

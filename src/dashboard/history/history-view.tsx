@@ -37,7 +37,8 @@ const REFRESH_MS = 60_000;
 
 /** A room or a device, and the name of its line. */
 type Source = Pick<ChartQuery, "of" | "key" | "channel"> & { readonly name: string };
-type Steps = Omit<ChartQuery, keyof Source>;
+/** The part of a query that all lines share: the measurement, the period and the step. */
+type CommonQuery = Omit<ChartQuery, keyof Source>;
 
 /** A measurement that the chart can show. */
 export interface ChartSubject {
@@ -236,7 +237,7 @@ function ChartOptions({ choices, others }: OptionsProps) {
 }
 
 /** Loads the lines and the time span to draw, and keeps them up to date. */
-function useLines(sources: readonly Source[], query: Steps): Read<LoadedLines> {
+function useLines(sources: readonly Source[], query: CommonQuery): Read<LoadedLines> {
   const key = sources.map((source) => `${historyHref({ ...query, ...source })} ${source.name}`);
   const read = useRead<LoadedLines>(key.join(), {
     everyMs: REFRESH_MS,
@@ -254,8 +255,11 @@ function useLines(sources: readonly Source[], query: Steps): Read<LoadedLines> {
   return read.data?.kind === query.kind ? read : { ...read, data: undefined };
 }
 
-/** If the chart ends now, its span doesn't start much earlier than the data. */
-function findSpan(lines: readonly ChartLine[], { spanS, endS }: Steps): ChartSpan {
+/**
+ * Returns the time span to draw. A chart that ends now is shortened to begin at its first reading,
+ * but covers at least a minute.
+ */
+function findSpan(lines: readonly ChartLine[], { spanS, endS }: CommonQuery): ChartSpan {
   if (endS !== undefined) return [endS - spanS, endS];
 
   const nowS = Math.ceil(nodeNowMs() / 1_000);
@@ -267,7 +271,7 @@ function findSpan(lines: readonly ChartLine[], { spanS, endS }: Steps): ChartSpa
 /** Loads one line for each source, all with the same steps. */
 async function loadLines(
   sources: readonly Source[],
-  query: Steps,
+  query: CommonQuery,
   signal: AbortSignal,
 ): Promise<WriteResult<readonly ChartLine[]>> {
   const requests = sources.map((source) => loadSeries({ ...query, ...source }, signal));

@@ -26,13 +26,16 @@ const FIRST_MONDAY_S = 4 * DAY_S;
 
 /** Converts an instant to the time that the office's clocks show, counted as if it were UTC. */
 function toLocalTime(atS: number, { inOffice }: Clock): number {
+  // `inOffice` drops the seconds, so add them back.
   return inOffice(atS * 1_000).getTime() / 1_000 + (atS % 60);
 }
 
 /** The inverse of `toLocalTime`. The second pass corrects the result near a clock change. */
 function toInstant(localS: number, clock: Clock): number {
-  const nearS = 2 * localS - toLocalTime(localS, clock);
-  return nearS + localS - toLocalTime(nearS, clock);
+  const guessedOffsetS = toLocalTime(localS, clock) - localS;
+  const guessS = localS - guessedOffsetS;
+  const offsetS = toLocalTime(guessS, clock) - guessS;
+  return localS - offsetS;
 }
 
 /** Returns the instants in a span at which the office's clocks show a multiple of `stepS`. */

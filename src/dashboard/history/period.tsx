@@ -50,8 +50,9 @@ export function PeriodChoice({ period, onChange }: Props) {
   const nowS = nodeNowMs() / 1_000;
   const endS = period.endS ?? Math.ceil(nowS / stepS) * stepS;
   const endAt = (atS: number) => onChange({ ...period, endS: atS < nowS ? atS : undefined });
+  // The end is exclusive, so a period that ends at midnight shows the day before.
   const lastMs = Math.min(nowS, endS - 1) * 1_000;
-  const lastDay = format.inOffice(lastMs).toISOString().slice(0, FIRST_DAY.length);
+  const lastDay = format.inOffice(lastMs).toISOString().slice(0, "YYYY-MM-DD".length);
 
   // Memoise the field, as each new reading re-renders the page and would reset a half-typed date.
   const dateField = useMemo(

@@ -21,6 +21,7 @@ import {
 import { type TimeMark, timeMarks } from "./time-marks.ts";
 
 const FIGURES = ["lowest", "average", "highest"] as const;
+/** "outside" sorts by the time that a room has spent outside its comfort range. */
 const ORDERS = ["name", ...FIGURES, "outside"] as const;
 type Order = (typeof ORDERS)[number];
 
@@ -63,8 +64,8 @@ export function RoomStrips({ history }: Props) {
   );
 
   const { read, hoursIn } = useHoursOutOfRange(history);
-  const hasRange = hoursIn !== undefined;
-  const [order, setOrder] = useQueryChoice("sort", ORDERS, hasRange ? "outside" : "name");
+  const hasHoursOutside = hoursIn !== undefined;
+  const [order, setOrder] = useQueryChoice("sort", ORDERS, hasHoursOutside ? "outside" : "name");
   const rank = RANKS[order];
   const sorted = strips
     .map((strip) => ({ ...strip, hours: hoursIn?.(strip.room) }))
@@ -81,7 +82,7 @@ export function RoomStrips({ history }: Props) {
     if (key === "name") return tCommon("roomColumn");
     return key === "outside" ? t("outside") : tCommon(key);
   };
-  const orders = ORDERS.filter((key) => hasRange || key !== "outside").map(
+  const orders = ORDERS.filter((key) => hasHoursOutside || key !== "outside").map(
     (key): Option<Order> => [key, titleOf(key)],
   );
 
@@ -106,7 +107,10 @@ export function RoomStrips({ history }: Props) {
       <label class="strip-order">
         {tCommon("sortBy")} <Select options={orders} value={order} choose={setOrder} />
       </label>
-      <table class={hasRange ? "with-range" : undefined} aria-label={tCommon("compareRooms")}>
+      <table
+        class={hasHoursOutside ? "with-range" : undefined}
+        aria-label={tCommon("compareRooms")}
+      >
         <thead>
           <tr>
             {heading("name")}
@@ -119,7 +123,7 @@ export function RoomStrips({ history }: Props) {
               )}
             </th>
             {FIGURES.map(heading)}
-            {hasRange && heading("outside")}
+            {hasHoursOutside && heading("outside")}
           </tr>
         </thead>
         <tbody onPointerLeave={() => setPointedStep(undefined)}>
@@ -149,7 +153,7 @@ export function RoomStrips({ history }: Props) {
                     )}
                   </td>
                 ))}
-                {hasRange && (
+                {hasHoursOutside && (
                   <td data-label={t("outside")}>
                     <TimeOutside hours={hours} />
                   </td>
@@ -172,8 +176,9 @@ function MarkLabel({ mark: { atMs, share, names } }: { readonly mark: TimeMark }
   if (share > LABEL_SHARE_MAX[names]) return null;
 
   const local = inOffice(atMs);
+  const daysSinceMonday = (local.getUTCDay() + 6) % 7;
   // Truncate the name, because some languages have no short names for weekdays.
-  const weekday = formats.weekday((local.getUTCDay() + 6) % 7, "short").slice(0, 3);
+  const weekday = formats.weekday(daysSinceMonday, "short").slice(0, 3);
   return (
     <span class="mark" style={{ left: percent(share) }}>
       {names === "weekday" && <b>{weekday} </b>}

@@ -17,12 +17,15 @@ export function SpaceNote() {
   if (!space) return <ReadFailure read={read} what="space" />;
 
   const dateOf = (time: string) => formats.date(inOffice(time), "dayAndYear");
-  const { since, minutes_since: minutes, outlook } = space;
+  // The history begins at `since`, but only has a value for each minute from `minutesSince`.
+  const { since, minutes_since: minutesSince, outlook } = space;
   const count = space.days_left ?? 0;
   const sentences = [
     since === null ? t("empty") : t("since", { date: dateOf(since) }),
-    minutes === null || minutes === since ? [] : t("minutes", { date: dateOf(minutes) }),
+    minutesSince === null || minutesSince === since
+      ? undefined
+      : t("minutes", { date: dateOf(minutesSince) }),
     outlook === "filling" && count < 2 ? t("soonFull") : t(outlook, { count }),
   ];
-  return <p class="note">{sentences.flat().join(" ")}</p>;
+  return <p class="note">{sentences.filter((sentence) => sentence !== undefined).join(" ")}</p>;
 }

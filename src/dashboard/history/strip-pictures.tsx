@@ -57,6 +57,8 @@ export function drawStrips(history: OfficeHistoryDocument) {
       const found = byStep.get(step);
       return found && summarisePoints(found);
     };
+    // Returns an SVG path with a rectangle for each point, one step wide and rising from the
+    // bottom.
     const bars = (barPoints: typeof points, height: (mean: number) => number) =>
       barPoints
         .map(([time, mean]) => `M${stepOf(time)} ${HEIGHT}v-${height(mean)}h1V${HEIGHT}z`)

@@ -22,6 +22,7 @@ export function timeMarks(fromMs: number, toMs: number, format: LocaleFormat): T
     names,
   });
 
+  // Mark every quarter of an hour for up to two hours, and every six hours for up to two days.
   if (spanMs <= 2 * DAY_MS) {
     const everyMs = spanMs <= 2 * HOUR_MS ? QUARTER_HOUR_MS : 6 * HOUR_MS;
     return multiples(QUARTER_HOUR_MS, fromMs, toMs).flatMap((atMs) => {
@@ -42,6 +43,7 @@ export function timeMarks(fromMs: number, toMs: number, format: LocaleFormat): T
   return multiples(DAY_MS, format.inOffice(fromMs).getTime(), format.inOffice(toMs).getTime())
     .filter((localMs) => isMarked(new Date(localMs)))
     .map((localMs) => {
+      // Convert the local midnight to an instant, which is the end of the previous day.
       const [dayBefore = ""] = new Date(localMs - DAY_MS).toISOString().split("T");
       return markAt(format.endOfDay(dayBefore), isWeek ? "weekday" : "date");
     });

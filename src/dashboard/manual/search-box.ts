@@ -57,14 +57,14 @@ export function startSearch(): void {
   input.addEventListener("input", update);
 
   box.addEventListener("keydown", (event) => {
-    const stops = [input, ...list.querySelectorAll("a")];
+    const focusable = [input, ...list.querySelectorAll("a")];
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (event.key === "Enter" && event.target === input) stops[1]?.click();
+    if (event.key === "Enter" && event.target === input) focusable[1]?.click();
     if (event.key === "Escape") results.hidden = true;
     if (step === undefined) return;
 
     event.preventDefault();
-    stops[stops.indexOf(event.target as HTMLAnchorElement) + step]?.focus();
+    focusable[focusable.indexOf(event.target as HTMLAnchorElement) + step]?.focus();
   });
   document.addEventListener("click", ({ target }) => {
     if (target === input) return;

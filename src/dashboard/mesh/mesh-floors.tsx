@@ -4,6 +4,7 @@ import type { ComponentChildren, RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { groupBy } from "#base/group-by";
 import type { NodeDocument } from "#office/nodes/schemas";
+import { trueLast } from "../browser/sorting.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { compareNames, roomName } from "../texts/format.ts";
@@ -28,21 +29,21 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   const tMesh = useTexts("mesh");
   const [chosenId, choose] = useState("");
   const chosen = pis.find(({ pi }) => pi.id === chosenId) ?? pis.find(({ isServing }) => isServing);
-  const from = chosen?.pi.id ?? "";
+  const selectedId = chosen?.pi.id ?? "";
   const neighbours = connections
-    .filter((connection) => connection.includes(from))
-    .map(([first, second]) => (first === from ? second : first));
-  const field = useRef<HTMLDivElement>(null);
-  const paths = useConnectionPaths(field, from, neighbours);
+    .filter((connection) => connection.includes(selectedId))
+    .map(([first, second]) => (first === selectedId ? second : first));
+  const container = useRef<HTMLDivElement>(null);
+  const paths = useConnectionPaths(container, selectedId, neighbours);
 
   const floors = [...groupBy(pis, ({ pi }) => floorTitle(rooms.get(pi.room), t))].sort(
-    ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
+    ([left], [right]) => trueLast(left === "", right === "") || compareNames(left, right),
   );
 
   const dot = (pictured: PicturedPi) => {
     const { id, name, room } = pictured.pi;
     const label = `${name}, ${roomName(room)}, ${tMesh(`looks.${pictured.look}`)}`;
-    const role = neighbours.includes(id) ? " is-neighbour" : "";
+    const neighbourClass = neighbours.includes(id) ? " is-neighbour" : "";
     return (
       <span key={id} class="pi-dot">
         <input
@@ -51,10 +52,10 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
           value={id}
           title={label}
           aria-label={label}
-          checked={id === from}
+          checked={id === selectedId}
           onChange={() => choose(id)}
         />
-        <span class={`pi-disc ${lookClass(pictured)}${role}`}>
+        <span class={`pi-disc ${lookClass(pictured)}${neighbourClass}`}>
           {pictured.look !== "working" && <PiSign look={pictured.look} />}
         </span>
       </span>
@@ -64,7 +65,7 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
   return (
     <>
       <p class="note mesh-hint">{tMesh("choosePi")}</p>
-      <div class="mesh-floors" ref={field}>
+      <div class="mesh-floors" ref={container}>
         {floors.map(([title, onFloor]) => (
           <fieldset key={title}>
             {floors.length > 1 && <legend>{title || t("noFloor")}</legend>}
@@ -95,20 +96,20 @@ export function MeshFloors({ pis, connections, rooms, actionOf }: Props) {
  * dots, so they have to be measured after each render and resize.
  */
 function useConnectionPaths(
-  field: RefObject<HTMLElement | null>,
-  from: string,
+  container: RefObject<HTMLElement | null>,
+  selectedId: string,
   others: readonly string[],
 ) {
   const [paths, setPaths] = useState<readonly string[]>([]);
   const measure = () => {
-    const frame = field.current?.getBoundingClientRect();
+    const frame = container.current?.getBoundingClientRect();
     const centreOf = (id: string) => {
-      const box = field.current?.querySelector(`[value="${id}"]`)?.getBoundingClientRect();
+      const box = container.current?.querySelector(`[value="${id}"]`)?.getBoundingClientRect();
       if (frame === undefined || box === undefined) return undefined;
       return { x: box.x + box.width / 2 - frame.x, y: box.y + box.height / 2 - frame.y };
     };
 
-    const start = centreOf(from);
+    const start = centreOf(selectedId);
     const next = others.map(centreOf).flatMap((end) => (start && end ? arcPath(start, end) : []));
     if (next.join() !== paths.join()) setPaths(next);
   };
@@ -117,7 +118,7 @@ function useConnectionPaths(
   useEffect(() => {
     // A new observer always fires once, so a resize between two renders can't be missed.
     const observer = new ResizeObserver(measure);
-    if (field.current !== null) observer.observe(field.current);
+    if (container.current !== null) observer.observe(container.current);
     return () => observer.disconnect();
   });
   return paths;

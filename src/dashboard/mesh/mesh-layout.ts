@@ -30,6 +30,11 @@ export interface RingLayout {
 }
 
 const CENTRE = 50;
+/** With five Pis, the two side seats are a little above the centre, as in a pentagon. */
+const PENTAGON_SIDE_Y = 42;
+/** How far a bent path's control point moves towards the ring's centre, from 0 to 1. */
+const RING_BEND = 0.7;
+/** How far an arc's control point is from the straight line, as a share of that line's length. */
 const ARC_BEND = 0.12;
 /** The line that marks a partition is extended at each end by this share of its length. */
 const PARTITION_OVERHANG = 0.2;
@@ -38,10 +43,13 @@ const PAIR_OFFSETS = [50, 31, 25, 22];
 
 /** Arranges `count` seats on a ring. `count` must be between 0 and `RING_PIS_MAX`. */
 export function ringLayout(count: number): RingLayout {
-  const pairs = Math.max(0, Math.floor((count - 2) / 2));
-  const rows = Math.max(1, pairs);
-  const right = Array.from({ length: pairs }, (_, index): RingSeat => {
-    const y = count === 5 ? 42 : (100 * (index + 0.5)) / pairs;
+  // One seat is at the top, and one or two are at the bottom. The rest are shared between the
+  // sides.
+  const seatsPerSide = Math.max(0, Math.floor((count - 2) / 2));
+  const rows = Math.max(1, seatsPerSide);
+  const right = Array.from({ length: seatsPerSide }, (_, index): RingSeat => {
+    const y = count === 5 ? PENTAGON_SIDE_Y : (100 * (index + 0.5)) / seatsPerSide;
+    // Find the point of the circle at this height. Its radius equals `CENTRE`.
     const x = CENTRE + Math.sqrt(CENTRE ** 2 - (y - CENTRE) ** 2);
     return { x, y, side: "right", row: index + 1 };
   });
@@ -49,7 +57,7 @@ export function ringLayout(count: number): RingLayout {
 
   const top: RingSeat = { x: CENTRE, y: 0, side: "top", row: 0 };
   const below = { y: 100, row: rows + 1 };
-  const offset = PAIR_OFFSETS[pairs] ?? 0;
+  const offset = PAIR_OFFSETS[seatsPerSide] ?? 0;
   const bottomLeft: RingSeat = { ...below, x: CENTRE - offset, side: "bottom-left" };
   const bottomRight: RingSeat = { ...below, x: CENTRE + offset, side: "bottom-right" };
   if (count === 2) return { seats: [bottomLeft, bottomRight], rows };
@@ -69,7 +77,9 @@ export function ringPath({ seats }: RingLayout, from: number, to: number): strin
   if (start === undefined || end === undefined) return "";
 
   const steps = Math.min(Math.abs(from - to), seats.length - Math.abs(from - to));
-  const bend = steps > 1 && seats.length > 5 ? 0.7 : 0;
+  const passesOtherSeats = steps > 1;
+  const isCrowded = seats.length > 5;
+  const bend = passesOtherSeats && isCrowded ? RING_BEND : 0;
   const control = (first: number, second: number) =>
     ((first + second) / 2) * (1 - bend) + CENTRE * bend;
   const through = `${control(start.x, end.x)} ${control(start.y, end.y)}`;
@@ -81,6 +91,7 @@ export function ringPath({ seats }: RingLayout, from: number, to: number): strin
  * each seat is in. Returns undefined if no single line separates them.
  */
 export function partitionLine({ seats }: RingLayout, halves: readonly (number | undefined)[]) {
+  // Find the midpoints between neighbouring seats that are in different halves.
   const [start, end, ...more] = seats.flatMap((seat, index) => {
     const nextIndex = (index + 1) % seats.length;
     const next = seats[nextIndex] ?? seat;
@@ -136,6 +147,7 @@ export function workingConnections(
   for (const from of reached) {
     for (const to of new Set(neighboursOf(from))) {
       reached.add(to);
+      // Add each connection once. Most are visited from both ends, but our own only from `self`.
       if (from < to) connections.push([from, to]);
       else if (from === self) connections.push([to, from]);
     }

@@ -54,7 +54,7 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
   const highlighted = connections.filter((connection) =>
     newConnections.some((added) => added.join() === connection.join()),
   );
-  const ends = groupBy(
+  const connectionsByPi = groupBy(
     connections.flatMap(([first, second]) => [
       { from: first, to: second },
       { from: second, to: first },
@@ -74,7 +74,9 @@ export function MeshPicture({ office, actionOf, partitioned, newConnections }: P
       look: lookOf(pi),
       half: inPartition.get(pi.id)?.half,
       isServing: !isLost && pi.id === mesh.self,
-      neighbours: (ends.get(pi.id) ?? []).flatMap(({ to }) => nodes.get(to)?.name ?? []).sort(),
+      neighbours: (connectionsByPi.get(pi.id) ?? [])
+        .flatMap(({ to }) => nodes.get(to)?.name ?? [])
+        .sort(),
     }),
   );
 

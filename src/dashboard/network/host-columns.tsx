@@ -1,4 +1,7 @@
 // The columns and cells of the table of hosts on the Network page.
+//
+// A host's `found` field holds a name that was detected automatically. A host is `shared` if
+// several machines may be using its address, and `watched` if its absence raises an alert.
 
 import type { HostDocument } from "#office/network/schemas";
 import { Status } from "../parts/layout.tsx";

@@ -64,12 +64,12 @@ interface DialogProps {
 export function HostDialog({ host, action, people, close }: DialogProps) {
   const t = useTexts("network");
   const { mac, person } = host;
-  const closing = async (request: Promise<WriteResult>) => {
+  const closeOnSuccess = async (request: Promise<WriteResult>) => {
     const result = await request;
     if (result.ok) close();
     return result;
   };
-  const formProps = { host, people, close, closing };
+  const formProps = { host, people, close, closeOnSuccess };
 
   return (
     <Dialog title={useHostTitle(host)} close={close}>
@@ -79,7 +79,7 @@ export function HostDialog({ host, action, people, close }: DialogProps) {
       {action === "take" && person !== undefined && (
         <Form
           button={t("takeFrom", { name: person })}
-          submit={() => closing(send("DELETE", phonePath(person, mac)))}
+          submit={() => closeOnSuccess(send("DELETE", phonePath(person, mac)))}
           cancel={close}
         >
           <p>{t("confirmTaking", { name: person })}</p>
@@ -124,11 +124,11 @@ function HostDetails({ host, close }: Pick<DialogProps, "host" | "close">) {
 
 interface FormProps extends Omit<DialogProps, "action"> {
   /** Closes the dialog if the request succeeds. */
-  closing(request: Promise<WriteResult>): Promise<WriteResult>;
+  closeOnSuccess(request: Promise<WriteResult>): Promise<WriteResult>;
 }
 
 /** Edits a host's name, and whether the host is watched. A person's host can't be watched. */
-function LabelForm({ host, close, closing }: FormProps) {
+function LabelForm({ host, close, closeOnSuccess }: FormProps) {
   const tCommon = useTexts("common");
   const t = useTexts("network");
   const { mac, person } = host;
@@ -141,7 +141,9 @@ function LabelForm({ host, close, closing }: FormProps) {
     const edited = { name: name.trim() || undefined, watched: isWatched && person === undefined };
     // Two people can't change a checkbox in different ways, so only the name can conflict.
     const labelOf = () => t("hostName");
-    return closing(saveEdit(`/v1/network/${mac}`, { base, edited, valuesOf: hostLabel, labelOf }));
+    return closeOnSuccess(
+      saveEdit(`/v1/network/${mac}`, { base, edited, valuesOf: hostLabel, labelOf }),
+    );
   };
   return (
     <>
@@ -181,10 +183,11 @@ function hostLabel({ name, watched }: HostDocument) {
 }
 
 /** Assigns a host to a registered person, or to a new one. */
-function OwnerForm({ host, people, close, closing }: FormProps) {
+function OwnerForm({ host, people, close, closeOnSuccess }: FormProps) {
   const t = useTexts("network");
   const listId = useId();
-  const give = ({ owner = "" }) => closing(assignHost(host.mac, knownName(owner, people) ?? owner));
+  const give = ({ owner = "" }) =>
+    closeOnSuccess(assignHost(host.mac, knownName(owner, people) ?? owner));
   return (
     <Form button={t("give")} submit={give} cancel={close}>
       <label>

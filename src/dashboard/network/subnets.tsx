@@ -11,6 +11,7 @@ export function Subnets({ subnets }: { subnets: readonly SubnetDocument[] }) {
   if (subnets.length === 0) return null;
 
   const sorted = [...subnets].sort((left, right) => compareNames(left.subnet, right.subnet));
+  // A "listed" subnet is named in the settings, but contains no Pi.
   const withPi = sorted.filter(({ state }) => state !== "listed");
   const covered = withPi.filter(isCovered).length;
   const isComplete = withPi.every(({ state, partly }) => state === "scanned" && !partly);

@@ -1,6 +1,7 @@
 // The Pis page, which shows all Pis in a table and in a picture of the mesh, followed by the
 // settings for updates.
 
+import { trueFirst } from "../browser/sorting.ts";
 import "./pis.css";
 import type { NodeDocument } from "#office/nodes/schemas";
 import { useQuery } from "../browser/address.ts";
@@ -43,8 +44,7 @@ export function PiList({ office }: { office: LiveOffice }) {
   const needsAttention = (pi: Pi) => isOffline(pi) || problems.about("pi", pi.id).length > 0;
   const pis = [...office.nodes.values()].sort(
     (left, right) =>
-      Number(needsAttention(right)) - Number(needsAttention(left)) ||
-      compareNames(left.name, right.name),
+      trueFirst(needsAttention(left), needsAttention(right)) || compareNames(left.name, right.name),
   );
   const count = pis.filter(needsAttention).length;
   const summary = count > 0 ? t("list.troubled", { count }) : t("list.allWell");
@@ -67,7 +67,7 @@ export function PiList({ office }: { office: LiveOffice }) {
     },
   ];
 
-  const isFiltered = options.slice(1).some(({ value }) => value === show);
+  const isFiltered = show === "offline" || show === "problems";
   const picture = !isFiltered && <BreakableMesh office={office} />;
   // The picture normally comes last, because it would push the table off the screen. In the demo it
   // comes first, because it contains the demo's controls.

@@ -127,6 +127,7 @@ function RenamePi({ office, pi, close }: Props & { close(): void }) {
   const t = useTexts("common");
   const texts = useNameAndRoomTexts();
   const { saveEdit, conflictDialog } = useSaveEdit();
+  // `pending` holds a new name or room that the Pi hasn't applied yet.
   const valuesOf = ({ name, room, pending }: NodeDocument) => ({ name, room, ...pending });
   const [base] = useState(valuesOf(pi));
   const [shownRoom] = useState(roomName(base.room));

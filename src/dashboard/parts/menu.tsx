@@ -100,7 +100,8 @@ function placeAt(opener: HTMLElement, panel: HTMLElement): void {
   const { clientWidth, clientHeight } = document.documentElement;
   const { offsetWidth: width, offsetHeight: height } = panel;
 
-  const isInLeftHalf = anchor.left + anchor.right < clientWidth;
+  const anchorCentre = (anchor.left + anchor.right) / 2;
+  const isInLeftHalf = anchorCentre < clientWidth / 2;
   const left = isInLeftHalf ? anchor.left : anchor.right - width;
   const fitsBelow = anchor.bottom + GAP_PX + height <= clientHeight;
   const top = fitsBelow ? anchor.bottom + GAP_PX : anchor.top - GAP_PX - height;
@@ -117,6 +118,7 @@ function moveFocus(event: KeyboardEvent, panel: HTMLElement): void {
 
   event.preventDefault();
   const index = items.indexOf(document.activeElement as HTMLElement);
+  // If no item has the focus, Down starts at the first item (0), and Up at the last (-1).
   const next = index < 0 ? Math.min(step, 0) : index + step;
   items.at(next % items.length)?.focus();
 }

@@ -2,6 +2,7 @@
 
 import type { TFunction } from "i18next";
 import type { HostDocument } from "#office/network/schemas";
+import { trueFirst, trueLast } from "../browser/sorting.ts";
 import { plainText } from "../parts/plain-text.ts";
 
 /**
@@ -29,7 +30,7 @@ export function makerOf(host: HostDocument, t: TFunction<"common">): string {
 export function sortedHosts<T extends HostDocument>(hosts: Iterable<T>): readonly T[] {
   return [...hosts].sort(
     (left, right) =>
-      Number(left.ip === null) - Number(right.ip === null) ||
+      trueLast(left.ip === null, right.ip === null) ||
       compareAddresses(left.ip ?? left.mac, right.ip ?? right.mac),
   );
 }
@@ -54,12 +55,12 @@ export function findHosts<T extends HostDocument>(
     return words.every((word) => searchable.includes(word) || isPartOfMac(word, host.mac));
   });
 
-  const isExact = (host: T) => Number(host.ips.includes(wanted));
-  const hasOnlyDetectedName = (host: T) =>
-    Number(host.found !== undefined && !host.person && !host.router);
+  const isExact = (host: T) => host.ips.includes(wanted);
+  const hasOnlyDetectedName = (host: T) => host.found !== undefined && !host.person && !host.router;
   return found.sort(
     (left, right) =>
-      isExact(right) - isExact(left) || hasOnlyDetectedName(left) - hasOnlyDetectedName(right),
+      trueFirst(isExact(left), isExact(right)) ||
+      trueLast(hasOnlyDetectedName(left), hasOnlyDetectedName(right)),
   );
 }
 

@@ -41,9 +41,9 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
   const tCommon = useTexts("common");
   const t = useTexts("people");
   const isHidden = useHidesPeople();
-  const found = useShared(ownDevice);
+  const lookup = useShared(ownDevice);
   const [message, setMessage] = useState("");
-  const device = found?.ok ? found.document : undefined;
+  const device = lookup?.ok ? lookup.document : undefined;
 
   const tryAgain = () => {
     ownDevice.set(undefined);
@@ -54,7 +54,8 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
     const result = await request;
     await findOwnDevice();
     if (result.ok) setMessage(success);
-    else setMessage((result.status === CONFLICT && conflict) || errorText(result, tCommon));
+    else if (result.status === CONFLICT && conflict) setMessage(conflict);
+    else setMessage(errorText(result, tCommon));
   };
 
   const describeFailure = (failed: FailedRequest) => {
@@ -81,10 +82,10 @@ export function MyPhone({ office, isWanted, close }: Props & { close(): void }) 
       </p>
       {!isRegistered && <p class="muted">{t(isHidden ? "whyRegisterHidden" : "whyRegister")}</p>}
       <p class="muted">{t("onlyCarried")}</p>
-      {found === undefined && <p class="muted">{t("findingDevice")}</p>}
-      {found?.ok === false && (
+      {lookup === undefined && <p class="muted">{t("findingDevice")}</p>}
+      {lookup?.ok === false && (
         <>
-          <p role="alert">{describeFailure(found)}</p>
+          <p role="alert">{describeFailure(lookup)}</p>
           <button type="button" onClick={tryAgain}>
             {tCommon("tryAgain")}
           </button>
@@ -122,18 +123,19 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
   const t = useTexts("people");
   const [typedName, setName] = useState("");
   const [typedCode, setCode] = useState("");
+  // `former` is an earlier registration that this browser's cookie remembers.
   const { mac, former } = device;
   // While people are hidden, we only learn about names and requests from the Pi's responses.
   const isHidden = useHidesPeople();
   const [takenNames, setTakenNames] = useState<readonly string[]>([]);
   const [askedFor, setAskedFor] = useState<string>();
-  const known = knownName(typedName, isHidden ? takenNames : [...office.people.keys()]);
-  const name = known ?? typedName.trim();
-  const requested = isHidden ? askedFor : office.network.get(mac)?.requested_for;
+  const existingName = knownName(typedName, isHidden ? takenNames : [...office.people.keys()]);
+  const name = existingName ?? typedName.trim();
+  const requestedName = isHidden ? askedFor : office.network.get(mac)?.requested_for;
 
   const register = async () => {
-    const code = known === undefined ? newCode() : typedCode.replace(/\s/g, "");
-    const conflict = known && t("wrongCode", { name: known });
+    const code = existingName === undefined ? newCode() : typedCode.replace(/\s/g, "");
+    const conflict = existingName && t("wrongCode", { name: existingName });
     const sent = send("PUT", phonePath(name, mac, code));
     await report(sent, t("registered", { name }), conflict);
 
@@ -178,9 +180,9 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
           autocomplete="name"
           onInput={(event) => setName(event.currentTarget.value)}
         />
-        {known !== undefined && (
+        {existingName !== undefined && (
           <>
-            <p class="note">{t("nameKnown", { name: known })}</p>
+            <p class="note">{t("nameKnown", { name: existingName })}</p>
             <label for="my-code">{t("deviceCode")}</label>
             <input
               id="my-code"
@@ -195,12 +197,12 @@ function NewDevice({ device, office, isWanted, report }: Props & DeviceProps) {
           </>
         )}
         <button type="submit">{t("register")}</button>
-        {known !== undefined && known !== requested && (
+        {existingName !== undefined && existingName !== requestedName && (
           <SecondaryButton onClick={() => void request()}>{t("askAdministrator")}</SecondaryButton>
         )}
       </form>
       <p class="message state" role="status">
-        {requested !== undefined && t("waiting", { name: requested })}
+        {requestedName !== undefined && t("waiting", { name: requestedName })}
       </p>
     </>
   );

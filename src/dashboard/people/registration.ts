@@ -26,7 +26,7 @@ type FormerRegistration = NonNullable<CallerDocument["former"]>;
 let refusedCode: string | undefined;
 let latestAttempt = 0;
 let isChecking = false;
-let retry: ReturnType<typeof setTimeout> | undefined;
+let retryTimer: ReturnType<typeof setTimeout> | undefined;
 
 /** Generates a random registration code. */
 export function newCode(): string {
@@ -53,9 +53,9 @@ export function knownName(typed: string, names: readonly string[]): string | und
 export async function findOwnDevice(): Promise<WriteResult<CallerDocument>> {
   const attempt = ++latestAttempt;
   const answer = (await fetchWithCookie("/v1/me")) as WriteResult<CallerDocument>;
-  const found = answer.ok ? { ...answer, document: withoutRefusedCode(answer.document) } : answer;
-  if (attempt === latestAttempt) ownDevice.set(found);
-  return found;
+  const lookup = answer.ok ? { ...answer, document: withoutRefusedCode(answer.document) } : answer;
+  if (attempt === latestAttempt) ownDevice.set(lookup);
+  return lookup;
 }
 
 function withoutRefusedCode(device: CallerDocument): CallerDocument {
@@ -77,8 +77,8 @@ export async function registerAgain(
 
 /** Removes old MAC addresses, which would pile up for a phone that rotates its address. */
 async function dropOldestAddresses(person: string): Promise<void> {
-  const found = await findOwnDevice();
-  const others = (found.ok && found.document.other_addresses) || [];
+  const lookup = await findOwnDevice();
+  const others = (lookup.ok && lookup.document.other_addresses) || [];
   for (const mac of others.slice(OTHER_ADDRESSES_MAX)) {
     await sendIfAllowed("DELETE", phonePath(person, mac));
   }
@@ -104,28 +104,28 @@ export function keepRegistration(pausesMs: readonly number[] = RETRY_PAUSES_MS):
   if (isChecking) return;
 
   isChecking = true;
-  clearTimeout(retry);
+  clearTimeout(retryTimer);
 
   void restoreName().finally(() => {
     isChecking = false;
     const [pauseMs, ...laterMs] = pausesMs;
-    const found = ownDevice.value;
-    const isSettled = found?.ok && (found.document.person || !found.document.private_address);
+    const lookup = ownDevice.value;
+    const isSettled = lookup?.ok && (lookup.document.person || !lookup.document.private_address);
     if (isSettled || pauseMs === undefined) return;
-    retry = setTimeout(() => keepRegistration(laterMs), pauseMs);
+    retryTimer = setTimeout(() => keepRegistration(laterMs), pauseMs);
   });
 }
 
 async function restoreName(): Promise<void> {
-  const found = await findOwnDevice();
+  const lookup = await findOwnDevice();
   // Skip this for an administrator, because the Pi wouldn't check the code in their request.
-  if (!found.ok || !found.document.private_address || isSignedIn()) return;
+  if (!lookup.ok || !lookup.document.private_address || isSignedIn()) return;
 
   // If the former address is no longer registered, someone removed the phone on purpose.
-  const { former } = found.document;
+  const { former } = lookup.document;
   if (former?.mac === undefined) return;
 
-  const result = await registerAgain(found.document, former);
+  const result = await registerAgain(lookup.document, former);
   await findOwnDevice();
   if (result.ok) restoredName.set(former.person);
 }

@@ -8,6 +8,7 @@ import type { PersonDocument } from "#office/people/schemas";
 import { withQuery } from "../browser/address.ts";
 import { networkHref } from "../browser/route.ts";
 import { useShared } from "../browser/shared.ts";
+import { trueLast } from "../browser/sorting.ts";
 import type { LiveOffice } from "../connection/office.ts";
 import { useHidesPeople } from "../connection/user.ts";
 import { compareNames } from "../texts/format.ts";
@@ -39,7 +40,7 @@ export function sortedPeople(office: LiveOffice): readonly PersonDocument[] {
  */
 export function byBuilding(people: readonly PersonDocument[]) {
   return [...groupBy(people, ({ building = "" }) => building)].sort(
-    ([left], [right]) => Number(left === "") - Number(right === "") || compareNames(left, right),
+    ([left], [right]) => trueLast(left === "", right === "") || compareNames(left, right),
   );
 }
 

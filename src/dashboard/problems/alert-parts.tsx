@@ -22,6 +22,7 @@ export function ChartLink({ alert }: { readonly alert: TimedAlert }) {
   return href === undefined ? null : <a href={href}>{t("alerts.showChart")}</a>;
 }
 
+/** Describes a problem in full sentences, in the user's language and units. */
 export function sentenceOf(problem: Problem, { settings, format }: Locale): string {
   const sentence = problemSentence(problem, settings.language, {
     formats: format.formats,
@@ -29,18 +30,19 @@ export function sentenceOf(problem: Problem, { settings, format }: Locale): stri
   });
   if (problem.figures.detail === undefined) return sentence;
 
-  // A driver's error is only a clause. Other sentences may begin with a name, such as "lab-pi".
+  // `detail` is a driver's error, which needs a capital letter and a full stop. Other sentences
+  // aren't capitalised, because they may begin with a name such as "lab-pi".
   return `${sentence.charAt(0).toUpperCase()}${withoutFullStop(sentence.slice(1))}.`;
 }
 
 /** Keeps each value or range, such as "19–25 °C", on one line with its unit. */
 export function withUnbrokenUnits(sentence: string) {
   // Splitting by a group leaves the values at the odd positions.
-  return sentence.split(/(\d[\d.,–]*\s(?:°[CF]|ppm|%))/).map((part, at) =>
-    at % 2 === 0 ? (
+  return sentence.split(/(\d[\d.,–]*\s(?:°[CF]|ppm|%))/).map((part, index) =>
+    index % 2 === 0 ? (
       part
     ) : (
-      <span key={at} class="unbroken">
+      <span key={index} class="unbroken">
         {part}
       </span>
     ),

@@ -22,20 +22,20 @@ export function AlertStatus({ alerts }: { readonly alerts: ProblemList }) {
   const { t, format } = useLocale();
   const isAdministrator = may(useUser(), "administer");
   const [start] = alerts.map((alert) => alert.started_at).sort();
-  const [until] = alerts.flatMap((alert) => alert.silenced_until ?? []).sort();
-  const only = alerts.length === 1 ? alerts[0] : undefined;
-  const thermometer = only?.figures.kind === "temperature" && findSensor(only);
+  const [silencedUntil] = alerts.flatMap((alert) => alert.silenced_until ?? []).sort();
+  const singleAlert = alerts.length === 1 ? alerts[0] : undefined;
+  const thermometer = singleAlert?.figures.kind === "temperature" && findSensor(singleAlert);
 
   return (
     <div class="alert-status">
       {start && <time dateTime={start}>{t("alerts.since", { time: format.dateTime(start) })}</time>}
-      {until && (
+      {silencedUntil && (
         <b>
-          <Icon name="silenced" /> {t("silences.mark", { time: format.dateTime(until) })}
+          <Icon name="silenced" /> {t("silences.mark", { time: format.dateTime(silencedUntil) })}
         </b>
       )}
-      {only && <ChartLink alert={only} />}
-      {isAdministrator && !until && <SilenceButton alerts={alerts} />}
+      {singleAlert && <ChartLink alert={singleAlert} />}
+      {isAdministrator && !silencedUntil && <SilenceButton alerts={alerts} />}
       {isAdministrator && thermometer && <StopCounting {...thermometer} />}
     </div>
   );

@@ -24,6 +24,7 @@ export interface SensorChannel {
 
 /** Returns the sensor behind an alert, unless its rule checks the value of the whole room. */
 export function findSensor({ type, figures }: Problem): SensorChannel | undefined {
+  // `figures` holds the alert's details. For one sensor, `figures.rule` has the form "RULE:SENSOR".
   const key = String(figures.sensor);
   if (type !== "rule" || !String(figures.rule).endsWith(`:${key}`)) return undefined;
 

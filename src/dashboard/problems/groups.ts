@@ -29,6 +29,7 @@ export function groupByCause(problems: readonly AlertDocument[]): readonly Cause
   const byId = new Map(problems.map((problem) => [problem.id, problem]));
   const rootOf = (problem: AlertDocument): AlertDocument => {
     const cause = byId.get(problem.cause);
+    // A problem that nothing else has caused has its own ID in `cause`.
     const isRoot = cause !== undefined && (cause.cause === cause.id || !byId.has(cause.cause));
     return isRoot ? cause : problem;
   };
@@ -59,6 +60,7 @@ export function groupSimilar(causes: readonly Cause[]): readonly ProblemGroup[] 
 function findGroupKey({ id, type, severity, figures, silenced_until }: AlertDocument): string {
   if (severity === "critical") return id;
 
+  // `figures.rule` is "RULE" or "RULE:SENSOR". All sensors of one rule share a group.
   const [rule] = type === "rule" ? String(figures.rule).split(":") : [];
   return [type, rule, severity, silenced_until !== null].join("/");
 }

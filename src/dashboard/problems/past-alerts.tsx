@@ -25,7 +25,9 @@ export function PastAlerts() {
   const alerts = read.data;
   // An alert that leaves the current list should appear here without waiting for the next poll.
   const currentCount = useProblems().all.length;
-  useEffect(() => void (alerts && read.reload()), [currentCount]);
+  useEffect(() => {
+    if (alerts !== undefined) void read.reload();
+  }, [currentCount]);
   const status = <ReadStatus read={read} what="pastAlerts" />;
   if (alerts === undefined) return status;
 

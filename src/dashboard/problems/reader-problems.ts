@@ -91,13 +91,14 @@ function writeMessage(alert: Problem, { settings, format }: Locale): string {
  * share a title, such as "2 Pis are offline".
  */
 export function titlesOf(problems: ProblemList, locale: Locale): readonly string[] {
+  // A problem that nothing else has caused has its own ID in `cause`.
   const causes = problems.filter(({ id, cause }) => id === cause);
   const effects = problems.filter(({ id, cause }) => id !== cause);
   const titles = [...groupBy([...causes, ...effects], ({ type }) => type)].flatMap(
     ([type, similar]) => {
       const count = similar.length;
-      const several = count > 1 && optionalText(locale.t, "severalProblems", type, { count });
-      return several || similar.map((problem) => titleOf(problem, locale));
+      const sharedTitle = count > 1 && optionalText(locale.t, "severalProblems", type, { count });
+      return sharedTitle || similar.map((problem) => titleOf(problem, locale));
     },
   );
   return [...new Set(titles)];

@@ -19,7 +19,7 @@ const PATH = "/v1/silences";
 const REFRESH_MS = 10_000;
 const DURATIONS = ["1h", "4h", "1d", "3d", "7d", "30d"] as const;
 
-function locateSilence(alert: string): string {
+function silencePath(alert: string): string {
   return `${PATH}/${encodeURIComponent(alert)}`;
 }
 
@@ -34,7 +34,7 @@ export function SilenceButton({ alerts }: { readonly alerts: readonly Problem[] 
   const close = () => setOpen(false);
   const silence = async (fields: Fields): Promise<WriteResult> => {
     for (const { id } of alerts) {
-      const result = await send("PUT", locateSilence(id), fields);
+      const result = await send("PUT", silencePath(id), fields);
       if (!result.ok) return result;
     }
 
@@ -54,7 +54,7 @@ export function SilenceButton({ alerts }: { readonly alerts: readonly Problem[] 
             <Choice
               label={t("silences.duration")}
               name="for"
-              options={DURATIONS.map((one) => [one, t(`silences.durations.${one}`)])}
+              options={DURATIONS.map((duration) => [duration, t(`silences.durations.${duration}`)])}
             />
             <label>
               {t("silences.optionalNote")}
@@ -106,7 +106,7 @@ export function Silences() {
       cell: ({ alert }) => (
         <Form
           button={t("silences.end")}
-          submit={() => send("DELETE", locateSilence(alert))}
+          submit={() => send("DELETE", silencePath(alert))}
           isMinor
         />
       ),

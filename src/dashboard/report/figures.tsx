@@ -5,6 +5,7 @@ import type { ReportDocument, ReportFigures } from "#office/report/schemas";
 import { hasSeveralFloors } from "#office/rooms/shared/floor-key";
 import { useQueryChoice } from "../browser/address.ts";
 import { roomHref } from "../browser/route.ts";
+import { trueLast } from "../browser/sorting.ts";
 import { floorTitle } from "../floors/floors.tsx";
 import { type Option, Select } from "../parts/controls.tsx";
 import { compareNames, roomText } from "../texts/format.ts";
@@ -12,6 +13,7 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 import { HeatMap, shownHours, WeekChart } from "./heat-map.tsx";
 import { fieldOf, ORDERS, type ReportOrder, ROOMS_ID, RoomsLink, rankOf } from "./room-order.tsx";
 
+/** "use" is the share of the time that a room was in use, and "data" the share with readings. */
 const COLUMNS = [
   "use",
   "temperature_mean_degc",
@@ -66,8 +68,8 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
   // Only group by floor when sorting by name, because a ranking should compare all rooms.
   const hasFloors = order === "name" && hasSeveralFloors(rooms);
   const byFloor = groupBy(rooms, (room) => (hasFloors ? floorTitle(room, tCommon) : ""));
-  const sums = new Map(report.floors.map((floor) => [floorTitle(floor, tCommon), floor]));
-  const titles = [...byFloor.keys()].sort((a, b) => Number(!a) - Number(!b) || compareNames(a, b));
+  const floorTotals = new Map(report.floors.map((floor) => [floorTitle(floor, tCommon), floor]));
+  const titles = [...byFloor.keys()].sort((a, b) => trueLast(!a, !b) || compareNames(a, b));
 
   const cells = (figures?: ReportFigures) => (
     <>
@@ -118,7 +120,7 @@ export function Figures({ report }: { readonly report: ReportDocument }) {
               {titles.length > 1 && (
                 <tr class="sum">
                   <th scope="rowgroup">{title || tCommon("noFloor")}</th>
-                  {cells(sums.get(title))}
+                  {cells(floorTotals.get(title))}
                 </tr>
               )}
               {byFloor.get(title)?.map((room) => (
@@ -158,13 +160,14 @@ function Figure({ figures, column }: { figures: ReportFigures; column: Column })
   }
 
   const unit = column === "energy_kwh" ? "kWh" : "h";
-  const text = (amount: number) => `${format.number(amount, amount % 1 ? 1 : 0)}\u00a0${unit}`;
-  const part = EMPTY_PARTS[column];
-  const whole = rounded(value);
-  const empty = rounded((part && figures[part]) ?? 0);
+  const text = (amount: number) =>
+    `${format.number(amount, Number.isInteger(amount) ? 0 : 1)}\u00a0${unit}`;
+  const emptyField = EMPTY_PARTS[column];
+  const total = rounded(value);
+  const empty = rounded((emptyField && figures[emptyField]) ?? 0);
   return (
-    <span class={whole === 0 ? "zero" : DISCOMFORT_TONES[column]}>
-      {text(whole)} {empty > 0 && <small>{t("empty", { hours: text(empty) })}</small>}
+    <span class={total === 0 ? "zero" : DISCOMFORT_TONES[column]}>
+      {text(total)} {empty > 0 && <small>{t("empty", { hours: text(empty) })}</small>}
     </span>
   );
 }

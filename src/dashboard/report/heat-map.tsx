@@ -7,6 +7,11 @@ import { useLocale, useTexts } from "../texts/locale.ts";
 
 /** The number of shades, not counting the shade for an unused hour. */
 const SHADES = 5;
+/** Takes the place of a shade for an hour without readings. */
+const NO_DATA = -1;
+/** The shapes within a cell of 1 × 1 units, as SVG paths that start at its top left corner. */
+const SLASH_PATH = "m.2 .8l.6-.6";
+const SQUARE_PATH = "m.05 .07h.9v.86h-.9z";
 /** The heat map always shows these hours, and others if they were in use. */
 const DAYTIME = { first: 7, last: 19 };
 
@@ -34,10 +39,13 @@ interface HeatMapProps {
 export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
   const { formats } = useLocale().format;
   const t = useTexts("report");
+  // `share` is the fraction of that hour in which the room was in use.
   const cells = figures.heat_map.flatMap((day, y) =>
     hours.map((hour, x) => ({ x, y, share: day[hour] ?? null })),
   );
-  const shades = groupBy(cells, ({ share }) => (share === null ? -1 : Math.ceil(share * SHADES)));
+  const shades = groupBy(cells, ({ share }) =>
+    share === null ? NO_DATA : Math.ceil(share * SHADES),
+  );
 
   const [busiest] = cells
     .filter(({ share }) => share)
@@ -52,9 +60,9 @@ export function HeatMap({ figures, hours, weekdays }: HeatMapProps) {
   return (
     <svg class="heat-map" viewBox={size} preserveAspectRatio="none" role="img" aria-label={label}>
       {[...shades].map(([shade, shadeCells]) => {
-        const shape = shade < 0 ? "m.2 .8l.6-.6" : "m.05 .07h.9v.86h-.9z";
+        const shape = shade === NO_DATA ? SLASH_PATH : SQUARE_PATH;
         const path = shadeCells.map(({ x, y }) => `M${x} ${y}${shape}`).join("");
-        return <path key={shade} class={shade < 0 ? "gap" : `shade-${shade}`} d={path} />;
+        return <path key={shade} class={shade === NO_DATA ? "gap" : `shade-${shade}`} d={path} />;
       })}
     </svg>
   );

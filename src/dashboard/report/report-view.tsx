@@ -1,4 +1,7 @@
 // The Report page, which shows the report of a week or a month. It is also designed for printing.
+//
+// A period has a name such as "2026-W51", "2026-12", "last-week" or "this-month". A report's
+// `progress` is null once the Pi has finished preparing it.
 
 import "./report.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
@@ -51,35 +54,35 @@ export function ReportView({ office, period, floor }: Props) {
     everyMs: ({ progress }) => (progress === null ? undefined : POLL_MS),
   });
   const report = read.data;
-  const opensEmpty = period === "" && report?.progress === null && !report.office.data;
+  const isDefaultPeriodEmpty = period === "" && report?.progress === null && !report.office.data;
   useEffect(() => {
-    if (opensEmpty) setDefaultPeriod("this-week");
-  }, [opensEmpty]);
+    if (isDefaultPeriodEmpty) setDefaultPeriod("this-week");
+  }, [isDefaultPeriodEmpty]);
 
-  const length = /^$|W|week/.test(period) ? "week" : "month";
+  const isWeek = period === "" || period.includes("W") || period.includes("week");
+  const length = isWeek ? "week" : "month";
   // Only dates matter here, so the office's local time can be treated as if it were UTC.
   const nowMs = localDate(report?.time_zone ?? "UTC", nodeNowMs()).getTime();
   const findPeriod = (name = "") => parsePeriod(name, "UTC", nowMs);
-  const shown = findPeriod(report?.period ?? query.get("period") ?? "");
+  const shownPeriod = findPeriod(report?.period ?? query.get("period") ?? "");
   const newest = findPeriod(`this-${length}`);
-  const isRunning = shown?.name === newest?.name;
+  const isCurrentPeriod = shownPeriod?.name === newest?.name;
 
   const titleOf = useMemo(() => periodTitles(formats), [formats]);
   const periods = useMemo(() => {
     const options: Option[] = [];
-    for (
-      let listed = newest;
-      listed && options.length < PERIODS[length];
-      listed = findPeriod(listed.previous)
-    )
+    let listed = newest;
+    while (listed && options.length < PERIODS[length]) {
       options.push([listed.name, titleOf(listed)]);
+      listed = findPeriod(listed.previous);
+    }
     return options;
   }, [newest?.name, titleOf]);
 
   const rooms = [...office.rooms.values()];
   const floors = floorsOf(rooms, t).filter(({ key }) => key !== "");
-  const keys = floorsCalled(floor, rooms);
-  const shownFloor = floors.find(({ key }) => keys.length === 1 && key === keys[0]);
+  const floorKeys = floorsCalled(floor, rooms);
+  const shownFloor = floors.find(({ key }) => floorKeys.length === 1 && key === floorKeys[0]);
 
   const open = (next: string, nextFloor = floor) => {
     location.hash = `#/report/${next}/${encodeURIComponent(nextFloor)}`;
@@ -96,9 +99,9 @@ export function ReportView({ office, period, floor }: Props) {
   );
 
   const summary = [
-    shown && titleOf(shown),
+    shownPeriod && titleOf(shownPeriod),
     floor === "" ? t("allRooms") : shownFloor?.title,
-    isRunning && tReport("soFar"),
+    isCurrentPeriod && tReport("soFar"),
   ];
   // `office` changes every second, so avoid rendering the unchanged report each time.
   const body = useMemo(() => report && <Contents report={report} />, [report]);
@@ -116,14 +119,14 @@ export function ReportView({ office, period, floor }: Props) {
           onSelect={(other) => open(`last-${other}`)}
         />
         <div class="steps">
-          {stepButton(shown?.previous, t("earlier"), "previous")}
+          {stepButton(shownPeriod?.previous, t("earlier"), "previous")}
           <Select
             aria-label={tReport(`lengths.${length}`)}
             options={periods}
-            value={shown?.name}
+            value={shownPeriod?.name}
             choose={open}
           />
-          {stepButton(isRunning ? undefined : shown?.next, t("later"), "next")}
+          {stepButton(isCurrentPeriod ? undefined : shownPeriod?.next, t("later"), "next")}
         </div>
         {(floors.length > 1 || floor !== "") && (
           <Select

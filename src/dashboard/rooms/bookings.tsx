@@ -50,16 +50,20 @@ export function useFreeUntil(room: RoomDocument, calendar: BookingsDocument | un
 export function BookingList({ calendar }: Props) {
   const { format } = useLocale();
   const t = useTexts("common");
-  const present = bookedUntil(calendar) === undefined ? undefined : calendar.bookings[0];
+  const currentBooking = bookedUntil(calendar) === undefined ? undefined : calendar.bookings[0];
   const today = calendar.bookings.filter(
-    (booking) => booking === present || format.isOfficeToday(booking.from),
+    (booking) => booking === currentBooking || format.isOfficeToday(booking.from),
   );
-  const note = today.length > 0 ? undefined : t("bookings.noMore");
+  const noMoreTodayNote = today.length > 0 ? undefined : t("bookings.noMore");
   return (
     <ul class="bookings">
-      {isOutdated(calendar) ? <li>{t("bookings.outdated")}</li> : note && <li>{note}</li>}
-      {(note ? calendar.bookings.slice(0, 1) : today).map((booking) => (
-        <li key={booking.from + booking.to} aria-current={booking === present}>
+      {isOutdated(calendar) ? (
+        <li>{t("bookings.outdated")}</li>
+      ) : (
+        noMoreTodayNote && <li>{noMoreTodayNote}</li>
+      )}
+      {(noMoreTodayNote ? calendar.bookings.slice(0, 1) : today).map((booking) => (
+        <li key={booking.from + booking.to} aria-current={booking === currentBooking}>
           <b>
             {format.officeClock(booking.from)}–{format.officeClock(booking.to, booking.from)}
           </b>{" "}

@@ -84,7 +84,8 @@ function troubleParts(office: LiveOffice, problems: ProblemList, locale: Locale)
   ];
 
   const titles = parts.map(({ text }) => text);
-  const namedMin = Math.min(critical.length, CRITICAL_TITLES_MAX) || 1;
+  // Always name the first part and the first few critical alerts, and then as many as fit.
+  const namedMin = Math.max(1, Math.min(critical.length, CRITICAL_TITLES_MAX));
   const named = parts.filter(
     (_, index) =>
       index < namedMin || titles.slice(0, index + 1).join("").length <= TITLES_LENGTH_MAX,
@@ -152,9 +153,11 @@ export function knowsFreeRooms({ rooms }: LiveOffice): boolean {
 export function countPeopleIn(office: LiveOffice): number | undefined {
   const people = [...office.people.values()];
   const inside = people.filter((person) => person.in).length;
+  if (inside > 0) return inside;
+
   // Don't claim that no one is in while a room is occupied, because not everyone has registered a
   // phone.
   const isAnybodySeen = [...office.rooms.values()].some(({ occupancy }) => occupancy.occupied);
   const areAllAway = people.length > 0 && people.every((person) => person.in === false);
-  return inside > 0 || (areAllAway && !isAnybodySeen) ? inside : undefined;
+  return areAllAway && !isAnybodySeen ? 0 : undefined;
 }

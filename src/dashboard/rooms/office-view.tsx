@@ -100,13 +100,13 @@ export function OfficeView({ office }: { office: LiveOffice }) {
 function WallMenu({ office }: { office: LiveOffice }) {
   const t = useTexts("common");
   const floor = useQuery().get("floor");
-  const isFloor = [...office.rooms.values()].some((room) => floor && floorKey(room) === floor);
+  const isKnownFloor = [...office.rooms.values()].some((room) => floor && floorKey(room) === floor);
   return (
     <Menu label={t("roomList.more")}>
       <a href="/wall" target="_blank" rel="noreferrer">
         {t("showWall")}
       </a>
-      {floor && isFloor && (
+      {floor && isKnownFloor && (
         <a href={`/wall?floor=${encodeURIComponent(floor)}`} target="_blank" rel="noreferrer">
           {t("showFloorWall")}
         </a>
@@ -142,7 +142,7 @@ function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }
   // Rooms are only rendered gradually in the default order, because sorting and filtering need all
   // of them at once.
   const count = useGrowingCount(rows.length);
-  const isPlain = view !== "plan" && [...query.keys()].every((key) => key === "view");
+  const rendersGradually = view !== "plan" && [...query.keys()].every((key) => key === "view");
   const layouts = {
     list: undefined,
     cards: (shownRows: readonly RoomRow[]) => (
@@ -163,7 +163,7 @@ function Rooms({ office, size }: { office: LiveOffice; size: "small" | "large" }
       )}
       <DataTable
         label={t("rooms")}
-        rows={isPlain ? rows.slice(0, count) : rows}
+        rows={rendersGradually ? rows.slice(0, count) : rows}
         keyOf={({ room }) => room.room}
         columns={view === "plan" ? [] : roomColumns(rows, t)}
         searchText={searchText}

@@ -25,6 +25,8 @@ const CONFLICT = 409;
 
 /** How far an arrow key moves a room, as a share of the plan's size. */
 const KEY_STEP = 0.02;
+/** How far a room stays from the edges, as a share of the plan's size. */
+const EDGE_MARGIN = 0.02;
 /** An uploaded picture is scaled to each of these widths in turn, until it is small enough. */
 const WIDTHS_PX = [1_600, 1_200, 800, 500] as const;
 const PICTURE_QUALITY = 0.8;
@@ -210,6 +212,7 @@ function spreadLabels(plan: HTMLElement, mode: PlanMode): void {
 
         moved += 1;
         const axis = overlapX < overlapY ? "x" : "y";
+        // Each label moves by half of the overlap, plus half a pixel.
         const push = Math.min(overlapX, overlapY) / 2 + 0.5;
         const direction = label[axis] <= other[axis] ? -1 : 1;
         label[axis] += push * direction;
@@ -253,6 +256,7 @@ function classifyTrouble(room: RoomDocument, problems: ProblemList) {
   const look = decideRoomLook(room, problems);
   if (look !== "other") return look;
 
+  // The room has some other serious alert. The only kind that can wait is a low battery.
   const urgent = problems.find((problem) => isSerious(problem) && !canWait(problem));
   if (urgent === undefined) return "battery";
 
@@ -340,7 +344,7 @@ function gridPlace(index: number, count: number): PlanPlace {
 
 /** Keeps a position inside the plan. */
 function clamp({ x, y }: PlanPlace): PlanPlace {
-  const inside = (share: number) => Math.min(0.98, Math.max(0.02, share));
+  const inside = (share: number) => Math.min(1 - EDGE_MARGIN, Math.max(EDGE_MARGIN, share));
   return { x: inside(x), y: inside(y) };
 }
 

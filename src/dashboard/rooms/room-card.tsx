@@ -65,6 +65,7 @@ export const RoomCard = memo(function Card(props: RoomRow) {
   const { room, place, problems, people, actuators = [], calendar, thermostat } = props;
   const { t } = useLocale();
   const [main, ...others] = shownReadings(room, problems);
+  // The look is the main reason to highlight the room. "silent" means that no readings arrive.
   const look = decideRoomLook(room, problems);
   const isStale = look === "silent";
 
@@ -72,17 +73,22 @@ export const RoomCard = memo(function Card(props: RoomRow) {
   const targetC = appliedTarget(room, thermostat);
   const temperature = currentTemperature(room.readings.temperature);
   const undo = useRecentUndo(target);
+  // A thermostat that is off, saving energy or protecting against frost shows a badge instead of a
+  // target.
   const isPaused = thermostat !== undefined && targetC === undefined;
   const hasTarget = !isPaused && room.followed_targets.includes("temperature");
 
   const isSimulated = Object.values(room.readings).some(({ simulated }) => simulated);
   const isEmpty = Object.keys(room.readings).length + actuators.length + problems.length === 0;
   const stuffyAir = look === "stuffy" ? room.readings.co2 : undefined;
-  const critical = problems.some(isCritical) ? " critical" : "";
+  const criticalClass = problems.some(isCritical) ? " critical" : "";
   const element = useShownRoom(room.room);
 
   return (
-    <li ref={element} class={`room${isStale ? " stale" : ""}${look ? " trouble" : ""}${critical}`}>
+    <li
+      ref={element}
+      class={`room${isStale ? " stale" : ""}${look ? " trouble" : ""}${criticalClass}`}
+    >
       <div class="card-head">
         <h3>
           <a href={roomHref(room.room)}>{roomName(room.room)}</a>

@@ -40,10 +40,10 @@ interface Edited {
   readonly comfort_range?: Partial<ComfortSettings>;
 }
 
-export function RoomPanel({ office, room: given, close }: Props) {
+export function RoomPanel({ office, room: existingRoom, close }: Props) {
   // If a new room is saved but its calendar isn't, the panel goes on to edit that room.
   const [created, setCreated] = useState<RoomDocument>();
-  const room = given ?? (created && (office.rooms.get(created.room) ?? created));
+  const room = existingRoom ?? (created && (office.rooms.get(created.room) ?? created));
 
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
@@ -72,8 +72,8 @@ export function RoomPanel({ office, room: given, close }: Props) {
   const edit = (fields: Edited) => {
     // Untouched fields keep following the live data. For an edited field, remember the value that
     // the user started from, so that a conflicting change can be detected.
-    const frozen = Object.entries(original ?? {}).filter(([field]) => field in edited);
-    setOriginal(room && { comfort_range: {}, ...room, ...Object.fromEntries(frozen) });
+    const startingValues = Object.entries(original ?? {}).filter(([field]) => field in edited);
+    setOriginal(room && { comfort_range: {}, ...room, ...Object.fromEntries(startingValues) });
     setEdited({ ...edited, ...fields });
   };
 
@@ -82,8 +82,8 @@ export function RoomPanel({ office, room: given, close }: Props) {
     setStatus("");
     if (isTaken) return setError(t("nameTaken", { name: name.trim() }));
 
-    const crossed = failed.errors?.find(({ type }) => type === "crossed-limits");
-    setError(crossed ? texts.mistake(crossed) : errorText(failed, tCommon));
+    const crossedLimits = failed.errors?.find(({ type }) => type === "crossed-limits");
+    setError(crossedLimits ? texts.mistake(crossedLimits) : errorText(failed, tCommon));
   };
 
   const saveRoom = (before: RoomDocument | undefined) => {
@@ -105,14 +105,14 @@ export function RoomPanel({ office, room: given, close }: Props) {
     });
   };
 
-  const store = async () => {
+  const saveRoomAndCalendar = async () => {
     if (!isRoomName(name.trim())) return setError(t("badName"));
 
     // Let the Pi test the calendar's address before saving it, because it's never shown again.
-    const feed = address.trim();
-    setStatus(feed && t("reading"));
-    const feedCheck = feed
-      ? await send("POST", "/v1/calendars/preview", { address: feed })
+    const calendarUrl = address.trim();
+    setStatus(calendarUrl && t("reading"));
+    const feedCheck = calendarUrl
+      ? await send("POST", "/v1/calendars/preview", { address: calendarUrl })
       : undefined;
     if (feedCheck?.ok === false) return fail(feedCheck);
 
@@ -123,14 +123,17 @@ export function RoomPanel({ office, room: given, close }: Props) {
     setEdited({});
 
     const calendarPath = `/v1/calendars/${saved.document.room}`;
-    const result = feed ? await send("PUT", calendarPath, { address: feed }) : undefined;
+    const result = calendarUrl
+      ? await send("PUT", calendarPath, { address: calendarUrl })
+      : undefined;
     if (result?.ok === false) {
       setCreated(saved.document);
       return fail(result);
     }
 
-    if (feedCheck === undefined || given === undefined) return close();
+    if (feedCheck === undefined || existingRoom === undefined) return close();
 
+    // The panel of an existing room stays open, to show what was found in its new calendar.
     const { bookings, skipped } = feedCheck.document as FeedCheckDocument;
     setStatus(
       `${t("found", { count: bookings })} ${skipped > 0 ? t("skipped", { count: skipped }) : ""}`,
@@ -143,7 +146,7 @@ export function RoomPanel({ office, room: given, close }: Props) {
 
     setError("");
     setBusy(true);
-    await store();
+    await saveRoomAndCalendar();
     setBusy(false);
   };
 
@@ -222,7 +225,7 @@ export function RoomPanel({ office, room: given, close }: Props) {
             <span role="status">{status}</span>
           </p>
         </form>
-        {given && <DeleteRoom room={given.room} />}
+        {existingRoom && <DeleteRoom room={existingRoom.room} />}
       </section>
       {conflictDialog}
     </>
@@ -281,6 +284,7 @@ function DeleteRoom({ room }: { readonly room: string }) {
   const tCommon = useTexts("common");
   const t = useTexts("room-panel");
   const [failed, setFailed] = useState<FailedRequest>();
+  // The Pis and devices that are still in the room, and so prevent its deletion.
   const blockers = (failed?.status === CONFLICT && failed.errors) || [];
 
   const remove = async () => {

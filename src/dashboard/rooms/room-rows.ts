@@ -50,17 +50,18 @@ export function roomRows(
   return rows.sort((left, right) => rateUrgency(right) - rateUrgency(left));
 }
 
-/** Rates a room from 0 (fine) to 3 (has a critical alert). */
+const URGENCY = { fine: 0, canWait: 1, warning: 2, critical: 3 };
+
 function rateUrgency({ room, problems }: RoomRow): number {
   const serious = problems.filter(isSerious);
-  if (serious.some(isCritical)) return 3;
-  if (room.out_of_range.length > 0) return 2;
-  if (serious.length === 0) return 0;
-  return serious.every(canWait) ? 1 : 2;
+  if (serious.some(isCritical)) return URGENCY.critical;
+  if (room.out_of_range.length > 0) return URGENCY.warning;
+  if (serious.length === 0) return URGENCY.fine;
+  return serious.every(canWait) ? URGENCY.canWait : URGENCY.warning;
 }
 
 export function needsAttention(row: RoomRow): boolean {
-  return rateUrgency(row) > 0;
+  return rateUrgency(row) > URGENCY.fine;
 }
 
 export function isFree({ room }: Pick<RoomRow, "room">): boolean {

@@ -1,6 +1,9 @@
 // The editor for rules in the settings. Each rule is shown as a sentence, which expands into a
 // control for each of its parts. A rule's "cause" is what triggers it, such as a kind of reading or
 // an open window.
+//
+// A rule is stored as in `{ kind: "co2", above: 1000, say: "Open a window" }`. `say` is the message
+// of its alert, and `switch` names the actuators that it switches on.
 
 import { SEVERITIES } from "#base/problems/order";
 import { messageIn } from "#base/problems/rule-message";
@@ -39,7 +42,7 @@ const CAUSE_FIELDS = [
   "hysteresis",
   ...LIMITS,
 ];
-/** The limits that stand for yes and no in a kind such as motion. */
+/** A reading such as motion is 0 or 1, so "above 0" means yes, and "below 1" means no. */
 const BOOLEAN_LIMITS = { above: 0, below: 1 } as const;
 /** The option for `each_sensor` in the list of sensors. No sensor can have this key. */
 const EACH_SENSOR = "*";
@@ -82,7 +85,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
 
   // A ready-made rule that only switches a device is only offered if the office has such a device.
   const kinds = actuatorsForRules(office).map(({ kind }) => kind);
-  const ready = Object.entries(READY_RULES)
+  const readyMadeRules = Object.entries(READY_RULES)
     .filter(([name, rule]) => !(name in rules) && ("say" in rule || kinds.includes(rule.switch)))
     .map(([name, rule]): [string, WrittenRule] => {
       const required = REQUIRED_FIELDS.get(name);
@@ -115,7 +118,7 @@ export function Rules({ schema, path, value, change }: ListProps) {
         </Item>
       ))}
       <h4>{texts.t("rules.add")}</h4>
-      {ready.map(([name, rule]) => (
+      {readyMadeRules.map(([name, rule]) => (
         <button type="button" class="ready" key={name} onClick={() => add(name, rule)}>
           {sentence(rule)}
         </button>
@@ -262,13 +265,13 @@ function SensorLine({ draft }: PartProps) {
   const chosen = sensors.find(({ key }) => key === rule.sensor);
   const needsSensor = isRequired(draft, "sensor");
 
-  const general: Option[] = needsSensor
+  const generalOptions: Option[] = needsSensor
     ? [["", t("rules.chooseSensor")]]
     : [
         ["", t("rules.wholeRoom")],
         [EACH_SENSOR, t("rules.eachSensor")],
       ];
-  const single = sensors
+  const sensorOptions = sensors
     .map(({ key, name, room }): Option => [key, `${roomName(room)}: ${name}`])
     .sort(([, left], [, right]) => compareNames(left, right));
   const choose = (next: string) => {
@@ -283,7 +286,7 @@ function SensorLine({ draft }: PartProps) {
       <Choice
         draft={draft}
         name="sensor"
-        options={[...general, ...single]}
+        options={[...generalOptions, ...sensorOptions]}
         chosen={rule.sensor ?? (rule.each_sensor ? EACH_SENSOR : "")}
         choose={choose}
       />
@@ -320,6 +323,7 @@ function ConditionLine({ draft }: PartProps) {
   const { t, word } = texts;
   const { rule } = draft;
   const changeHours = fieldOf(draft, "hours").change;
+  // `hours` is "working", "closed", or a period such as "08:00-18:00".
   const period = rule.hours?.includes("-") ? rule.hours : DEFAULT_PERIOD;
 
   const occupancies: Option[] = [

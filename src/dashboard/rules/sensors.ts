@@ -27,6 +27,7 @@ export function useSensors() {
       const name = names.get(device) ?? device;
       if (channel === kind) return { ...reading, key: device, name };
 
+      // A channel such as "desk.temperature" belongs to the part "desk" of its device.
       const part = channel.slice(0, channel.lastIndexOf("."));
       return { ...reading, key: `${device}.${part}`, name: `${name} (${part})` };
     });

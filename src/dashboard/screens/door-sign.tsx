@@ -36,6 +36,7 @@ const SHAPES = {
 
 interface SignState {
   readonly state: keyof typeof SHAPES;
+  /** The large text, such as "Free". */
   readonly word: string;
   readonly until?: string | undefined;
   readonly note?: string | undefined;
@@ -101,6 +102,7 @@ function decideSignState(
     at && t("doorSign.until", { time: format.officeClock(at) });
 
   if (state === "unknown") return { state, word: t("presences.unknown"), note: text };
+  // An unoccupied room that can't be booked is "empty" instead of "free".
   if (state === "empty") return { state: "free", word: text };
   if (state === "free") {
     const next = calendar?.bookings[0]?.from;

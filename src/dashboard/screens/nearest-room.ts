@@ -2,6 +2,7 @@
 
 import type { BookingsDocument } from "#office/calendars/schemas";
 import type { PlanDocument, RoomDocument } from "#office/rooms/schemas";
+import { trueLast } from "../browser/sorting.ts";
 
 /** A room is only worth walking to if it stays free for at least this long. */
 const FREE_MS_MIN = 10 * 60_000;
@@ -9,6 +10,8 @@ const FREE_MS_MIN = 10 * 60_000;
 const PLAN_RATIO = 1.6;
 /** The distance to assume when the floor plan or the names of the floors don't reveal it. */
 const FAR = 1_000;
+/** Another building is further away than any floor of this one. */
+const OTHER_BUILDING = 2 * FAR;
 
 export interface FreeRoom {
   readonly room: RoomDocument;
@@ -27,8 +30,10 @@ export function nearestRoom(
   nowMs: number,
 ): FreeRoom | undefined {
   const floorDistance = ({ room: { building, floor } }: FreeRoom) => {
-    if (building !== from.building) return 2 * FAR;
+    if (building !== from.building) return OTHER_BUILDING;
     if (floor === from.floor) return 0;
+
+    // The difference is NaN if a floor is missing, or has a name such as "Ground".
     return Math.abs(Number(floor ?? Number.NaN) - Number(from.floor ?? Number.NaN)) || FAR;
   };
 
@@ -47,7 +52,7 @@ export function nearestRoom(
     .sort(
       (left, right) =>
         floorDistance(left) - floorDistance(right) ||
-        Number(!left.calendar) - Number(!right.calendar) ||
+        trueLast(!left.calendar, !right.calendar) ||
         planDistance(left) - planDistance(right) ||
         left.room.room.localeCompare(right.room.room),
     )[0];

@@ -11,6 +11,8 @@ import { piFetch } from "../connection/serving-pi.ts";
 
 /** How often to check that the page can still be loaded. This is longer than a Pi's restart. */
 const CHECK_MS = 180_000;
+/** The page only moves to another Pi after this many failed checks in a row. */
+const FAILED_CHECKS_MIN = 2;
 
 export interface ScreenProps {
   readonly office: LiveOffice;
@@ -44,20 +46,24 @@ async function wakeUp(): Promise<void> {
  * wouldn't be available at the other address.
  */
 function useWorkingAddress(connection: LiveConnection): void {
-  const via = useRef<string | undefined>(undefined);
-  if (connection.state === "live") via.current = connection.via;
-  if (connection.state === "lost") via.current = undefined;
+  const otherOrigin = useRef<string | undefined>(undefined);
+  if (connection.state === "live") otherOrigin.current = connection.via;
+  if (connection.state === "lost") otherOrigin.current = undefined;
 
   useEffect(() => {
-    let misses = 0;
+    let failedChecks = 0;
     const check = async () => {
       const reply = await fetch("/", { method: "HEAD", cache: "no-store" }).catch(() => undefined);
-      misses = reply === undefined ? misses + 1 : 0;
-      if (misses > 1 && via.current !== undefined && credential.value === undefined) {
+      failedChecks = reply === undefined ? failedChecks + 1 : 0;
+      if (
+        failedChecks >= FAILED_CHECKS_MIN &&
+        otherOrigin.current !== undefined &&
+        credential.value === undefined
+      ) {
         // Pass the user's preferences in the URL, because another origin can't read our storage.
         const query = new URLSearchParams(location.search);
         for (const [name, value] of Object.entries(loadChoices())) query.set(name, value);
-        location.replace(`${via.current}${location.pathname}?${query}`);
+        location.replace(`${otherOrigin.current}${location.pathname}?${query}`);
       }
     };
 

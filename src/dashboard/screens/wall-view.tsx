@@ -63,19 +63,20 @@ const FLOOR = new URLSearchParams(location.search).get("floor");
 export function WallView({ office, connection }: ScreenProps) {
   const t = useTexts("common");
   const floors = floorsOf(office.rooms.values(), t);
+  // The URL can contain a floor's full key, or its name without the building.
   const floor =
     floors.find(({ key }) => key === FLOOR) ??
     floors.find(({ rooms }) => FLOOR !== null && rooms[0]?.floor === FLOOR);
   const rooms = FLOOR === null ? floors.flatMap(({ rooms }) => rooms) : (floor?.rooms ?? []);
 
   const { width, height } = useScreen();
-  const capacity =
+  const tilesPerPage =
     Math.max(1, Math.floor(width / TILE_WIDTH_MIN)) *
     Math.max(1, Math.floor((height * TILES_SHARE) / TILE_HEIGHT_MIN));
-  const isPaged = rooms.length > capacity;
-  const pages = isPaged ? paginate(floor ? [floor] : floors, capacity) : [];
+  const isPaged = rooms.length > tilesPerPage;
+  const pages = isPaged ? paginate(floor ? [floor] : floors, tilesPerPage) : [];
   const page = useTimedText((nowMs) => String(Math.floor(nowMs / PAGE_MS) % (pages.length || 1)));
-  const { title, rooms: shown } = pages[Number(page)] ?? { title: "", rooms };
+  const { title, rooms: visibleRooms } = pages[Number(page)] ?? { title: "", rooms };
   const longestName = Math.max(...rooms.map(({ room }) => roomName(room).length));
 
   const names = peopleIn(office);
@@ -83,10 +84,12 @@ export function WallView({ office, connection }: ScreenProps) {
   const pageHost = new URL(lastingUrl(location.origin, office.self)).host;
   const hint = useHidesPeople() ? t("peopleHidden") : t("registerAt", { host: pageHost });
 
-  const tiles = isPaged ? capacity : rooms.length + 1;
+  // If all rooms fit on one page, an extra tile shows who is in.
+  const tiles = isPaged ? tilesPerPage : rooms.length + 1;
   const columns = columnsFor(tiles, width / (height * TILES_SHARE));
 
   const shownOffice = FLOOR === null ? office : limitedTo(office, rooms);
+  // A floor's screen shows its own problems, those of the whole office, and all critical alerts.
   const problems = useProblems().all.filter(
     (problem) =>
       FLOOR === null ||
@@ -112,13 +115,13 @@ export function WallView({ office, connection }: ScreenProps) {
         <WallClock />
       </div>
       <ul class="wall-tiles" style={{ "--columns": columns, "--rows": Math.ceil(tiles / columns) }}>
-        {shown.map((room) => (
+        {visibleRooms.map((room) => (
           <WallTile key={room.room} room={room} office={office} longestName={longestName} />
         ))}
         {!isPaged && (
           <li
             class="wall-people"
-            style={{ gridColumnEnd: `span ${columns - (shown.length % columns)}` }}
+            style={{ gridColumnEnd: `span ${columns - (visibleRooms.length % columns)}` }}
           >
             <h2>{t("whosIn")}</h2>
             {names.length > 0 && <p>{names.join(", ")}</p>}
@@ -139,9 +142,9 @@ export function WallView({ office, connection }: ScreenProps) {
 }
 
 /** Gives each floor its own pages, and spreads its rooms evenly over them. */
-function paginate(floors: readonly Floor[], capacity: number): readonly Floor[] {
+function paginate(floors: readonly Floor[], tilesPerPage: number): readonly Floor[] {
   return floors.flatMap((floor) => {
-    const length = Math.ceil(floor.rooms.length / capacity);
+    const length = Math.ceil(floor.rooms.length / tilesPerPage);
     const size = Math.ceil(floor.rooms.length / length);
     return Array.from({ length }, (_, index) => ({
       ...floor,
@@ -151,8 +154,11 @@ function paginate(floors: readonly Floor[], capacity: number): readonly Floor[] 
 }
 
 /** Returns a copy of the office that only contains these rooms. */
-function limitedTo(office: LiveOffice, shown: readonly Received<RoomDocument>[]): LiveOffice {
-  return { ...office, rooms: new Map(shown.map((room) => [room.room, room])) };
+function limitedTo(
+  office: LiveOffice,
+  visibleRooms: readonly Received<RoomDocument>[],
+): LiveOffice {
+  return { ...office, rooms: new Map(visibleRooms.map((room) => [room.room, room])) };
 }
 
 interface TileProps {
@@ -226,10 +232,10 @@ function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
   const presence = presenceText(room, t);
   const look = decideRoomLook(room, problems);
   const isStale = look === "silent";
-  const air = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
+  const discomfort = look === "stuffy" || look === "warm" || look === "cold" ? t(look) : "";
   const until = !isStale && room.state === "booked" && calendar && bookedUntil(calendar);
   const state = until ? t("bookings.until", { time: format.officeClock(until) }) : (presence ?? "");
-  const separator = state !== "" && air !== "" ? " · " : "";
+  const separator = state !== "" && discomfort !== "" ? " · " : "";
 
   return (
     <>
@@ -237,9 +243,9 @@ function TileState({ room, office }: Pick<TileProps, "room" | "office">) {
         {isStale ? (
           <SilentFor room={room} />
         ) : (
-          <span style={shrinkToFit((state + separator + air).length, STATE_LENGTH)}>
+          <span style={shrinkToFit((state + separator + discomfort).length, STATE_LENGTH)}>
             {state}
-            <b class={look}>{separator + air}</b>
+            <b class={look}>{separator + discomfort}</b>
           </span>
         )}
       </p>

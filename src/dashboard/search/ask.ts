@@ -41,38 +41,38 @@ export function useQuestions(locale: Locale) {
   const [{ answer, suggestions = [], link, offer }, setReply] = useState(NO_REPLY);
   const user = useUser();
   // Requests are numbered, so that a late reply to an earlier one can be ignored.
-  const latest = useRef(0);
+  const latestRequestId = useRef(0);
 
   /** If `otherwise` is given, it runs instead of saying that the question wasn't understood. */
   const ask = async (text: string, otherwise?: () => void) => {
-    latest.current += 1;
-    const requestId = latest.current;
+    latestRequestId.current += 1;
+    const requestId = latestRequestId.current;
     const reply = await fetchAnswer(text, locale, user);
-    if (requestId !== latest.current) return;
+    if (requestId !== latestRequestId.current) return;
 
     if (otherwise && !reply.isUnderstood) otherwise();
     else setReply(reply);
   };
 
   const complete = (text: string) => {
-    latest.current += 1;
-    const requestId = latest.current;
+    latestRequestId.current += 1;
+    const requestId = latestRequestId.current;
     setReply(NO_REPLY);
     if (text.trim() === "") return;
 
     setTimeout(async () => {
-      if (requestId !== latest.current) return;
+      if (requestId !== latestRequestId.current) return;
       const found = await fetchDocument<Reply>(`/v1/ask/suggestions?${queryOf(text, locale)}`);
-      if (requestId === latest.current)
+      if (requestId === latestRequestId.current)
         setReply({ answer: "", suggestions: found?.suggestions ?? [] });
     }, TYPING_PAUSE_MS);
   };
 
   const accept = async ({ run }: Offer) => {
-    const requestId = latest.current;
+    const requestId = latestRequestId.current;
     setReply(NO_REPLY);
     const result = await run();
-    if (requestId === latest.current) setReply({ answer: result });
+    if (requestId === latestRequestId.current) setReply({ answer: result });
   };
 
   return { answer, suggestions, link, offer, ask, complete, accept };
@@ -108,6 +108,7 @@ async function fetchAnswer(question: string, locale: Locale, user?: User): Promi
 
 /** Whether an answer proposes a change that a visitor can't make. */
 async function needsSignIn({ switch: desired, thermostat }: AnswerDocument): Promise<boolean> {
+  // A visitor can neither switch an actuator nor change a thermostat's mode.
   if (thermostat === undefined) return desired !== undefined;
   return thermostat.mode !== (await fetchThermostat(thermostat.room))?.mode;
 }

@@ -97,13 +97,15 @@ export function findAll(
   hosts: readonly HostDocument[],
   t: TFunction<"common">,
 ): { readonly found: readonly Findable[]; readonly isCertain: boolean } {
-  const named = search(text, items);
-  const addressed = searchHosts(text, hosts, t);
-  const isName = named[0] !== undefined && rankMatch(wordsOf(text), named[0]) >= RANK_OF_NAME;
-  if (!isName && addressed.length > 0 && /[\d:]/.test(text)) {
-    return { found: [...addressed, ...named], isCertain: true };
+  const itemMatches = search(text, items);
+  const hostMatches = searchHosts(text, hosts, t);
+  const isName =
+    itemMatches[0] !== undefined && rankMatch(wordsOf(text), itemMatches[0]) >= RANK_OF_NAME;
+  const mayBeAddress = /[\d:]/.test(text);
+  if (!isName && hostMatches.length > 0 && mayBeAddress) {
+    return { found: [...hostMatches, ...itemMatches], isCertain: true };
   }
-  return { found: [...named, ...addressed], isCertain: isName };
+  return { found: [...itemMatches, ...hostMatches], isCertain: isName };
 }
 
 /** Returns the matching hosts. An empty text matches none, because they'd crowd out all else. */
@@ -134,10 +136,10 @@ function search<T extends Searchable>(text: string, items: readonly T[]): readon
   if (wanted.length === 0) return items;
 
   const ranked = items
-    .map((one) => ({ one, rank: rankMatch(wanted, one) }))
+    .map((item) => ({ item, rank: rankMatch(wanted, item) }))
     .filter(({ rank }) => rank > 0)
     .sort((left, right) => right.rank - left.rank);
-  if (ranked.length > 0) return ranked.map(({ one }) => one);
+  if (ranked.length > 0) return ranked.map(({ item }) => item);
 
   return items.filter(({ name }) => {
     const words = wordsOf(name);
@@ -164,6 +166,10 @@ function rankMatch(wanted: readonly string[], { name, note, key = "" }: Searchab
   return begins(allWords) || nameWords.join("").includes(wanted.join("")) ? 1 : 0;
 }
 
+/**
+ * Whether a typed word is within one edit of the beginning of a known word, or within two edits of
+ * the whole word. A short word must match the beginning exactly.
+ */
 function isTypo(word: string, known: string): boolean {
   if (word.length < TYPO_LENGTH_MIN) return known.startsWith(word);
   return editDistance(word, known.slice(0, word.length + 1)) <= 1 || editDistance(word, known) <= 2;

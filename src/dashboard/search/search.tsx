@@ -17,6 +17,7 @@ import { type Findable, findAll, listFindables } from "./find.ts";
 
 /** The number of results that a small laptop shows without scrolling. */
 const SHOWN_MAX = 8;
+const NO_SELECTION = -1;
 
 const isSearching = new Shared(false);
 
@@ -81,25 +82,28 @@ function SearchPanel({ office }: { office: LiveOffice }) {
   const items = useMemo(() => listFindables(office, locale, problems, devices), [read.data]);
   const hosts = useMemo(() => sortedHosts(office.network.values()), []);
   const { found, isCertain } = useMemo(() => findAll(text, items, hosts, t), [text, items]);
-  const shown = answer === "" || isCertain ? found.slice(0, SHOWN_MAX) : [];
-  const chosen = selectedIndex ?? (isCertain ? 0 : -1);
+
+  // `isCertain` means that the text matches the first result's name or address. That result is then
+  // preselected, and the results stay visible next to an answer.
+  const results = answer === "" || isCertain ? found.slice(0, SHOWN_MAX) : [];
+  const activeIndex = selectedIndex ?? (isCertain ? 0 : NO_SELECTION);
   const isEmpty = text.trim() === "";
 
   // Focus the field before the panel is painted, or a fast typist would lose their first letter.
   useLayoutEffect(() => input.current?.focus(), []);
 
   const onEnter = () => {
-    if (shown[chosen] !== undefined) return open(shown[chosen]);
+    if (results[activeIndex] !== undefined) return open(results[activeIndex]);
 
     // Try the text as a question before opening a similar result. For example, "help" is a
     // question, although it could also be a misspelling of "hall".
-    const [similar] = shown;
+    const [similar] = results;
     if (!isEmpty) void ask(text, similar && (() => open(similar)));
   };
 
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key === "ArrowDown") setSelectedIndex(Math.min(chosen + 1, shown.length - 1));
-    else if (event.key === "ArrowUp") setSelectedIndex(Math.max(chosen - 1, 0));
+    if (event.key === "ArrowDown") setSelectedIndex(Math.min(activeIndex + 1, results.length - 1));
+    else if (event.key === "ArrowUp") setSelectedIndex(Math.max(activeIndex - 1, 0));
     else if (event.key === "Enter" && !event.isComposing) onEnter();
     else return;
     event.preventDefault();
@@ -107,7 +111,7 @@ function SearchPanel({ office }: { office: LiveOffice }) {
 
   const askNow = (question: string) => {
     setText(question);
-    setSelectedIndex(-1);
+    setSelectedIndex(NO_SELECTION);
     // Move the focus to the field, because the button may disappear when the answer arrives.
     input.current?.focus();
     void ask(question);
@@ -148,9 +152,9 @@ function SearchPanel({ office }: { office: LiveOffice }) {
             ref={input}
             type="text"
             role="combobox"
-            aria-expanded={shown.length > 0}
+            aria-expanded={results.length > 0}
             aria-controls="search-results"
-            aria-activedescendant={shown[chosen] && `found-${chosen}`}
+            aria-activedescendant={results[activeIndex] && `found-${activeIndex}`}
             aria-label={t("searchHelp")}
             placeholder={t("searchHelp")}
             autocomplete="off"
@@ -172,13 +176,13 @@ function SearchPanel({ office }: { office: LiveOffice }) {
         </p>
         <ReadFailure read={read} what="devices" />
         {isEmpty && questions}
-        <div id="search-results" role="listbox" aria-label={t("search")} hidden={!shown.length}>
-          {shown.map(({ type, name, note, href, isFaulty }, index) => (
+        <div id="search-results" role="listbox" aria-label={t("search")} hidden={!results.length}>
+          {results.map(({ type, name, note, href, isFaulty }, index) => (
             <a
               key={`${type} ${href} ${name}`}
               id={`found-${index}`}
               role="option"
-              aria-selected={index === chosen}
+              aria-selected={index === activeIndex}
               class={isFaulty ? "faulty" : undefined}
               href={href}
               onClick={close}
@@ -189,8 +193,8 @@ function SearchPanel({ office }: { office: LiveOffice }) {
             </a>
           ))}
         </div>
-        {shown.length > 0 && found.length > shown.length && (
-          <p class="muted">{t("moreFound", { count: found.length - shown.length })}</p>
+        {results.length > 0 && found.length > results.length && (
+          <p class="muted">{t("moreFound", { count: found.length - results.length })}</p>
         )}
         {found.length === 0 && answer === "" && !isEmpty && <p class="muted">{t("enterAsks")}</p>}
         {/* Below the list, so that a late suggestion moves nothing. */}

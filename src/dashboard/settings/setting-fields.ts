@@ -25,6 +25,8 @@ export function settingFields(
   const texts = settingsTexts(locale);
   const days = dayTexts(locale);
   const schemaAt = (path: FieldPath) => {
+    // For a path such as ["notifications", ID, "url"], the first two keys lead to the list item,
+    // whose type determines its schema.
     const item = mappingOf(
       versions.map((version) => valueAt(version, path.slice(0, 2))).find(Boolean),
     );

@@ -45,19 +45,23 @@ interface Props {
 
 export function Section({ section, isWanted, schema: rootSchema, values, change }: Props) {
   const { texts, mistakes } = useForm();
+  // A group of settings, such as `access`, can be divided into several sections, such as
+  // `access.visitors`. `name` is the key of the group.
   const [name = ""] = section.split(".");
-  const whole = rootSchema.properties?.[name] ?? {};
-  const isHere = (key: string) => sectionOf(`${name}.${key}`) === section;
-  const sectionFields = Object.entries(whole.properties ?? {}).filter(([key]) => isHere(key));
+  const groupSchema = rootSchema.properties?.[name] ?? {};
+  const isInSection = (key: string) => sectionOf(`${name}.${key}`) === section;
+  const sectionFields = Object.entries(groupSchema.properties ?? {}).filter(([key]) =>
+    isInSection(key),
+  );
   const value = mappingOf(values[name]);
 
-  const isWrong = [...mistakes.keys()].some((path) => sectionOf(path) === section);
-  const isOpen = useRef(COMMON_SECTIONS.includes(section) || Object.keys(value).some(isHere));
+  const hasError = [...mistakes.keys()].some((path) => sectionOf(path) === section);
+  const isOpen = useRef(COMMON_SECTIONS.includes(section) || Object.keys(value).some(isInSection));
   // Once opened, the section stays open, so that it doesn't collapse as the user fixes an error.
-  isOpen.current ||= isWanted || isWrong;
+  isOpen.current ||= isWanted || hasError;
 
-  const { title, help } = texts.field(section, whole.description);
-  const schema = { ...whole, properties: Object.fromEntries(sectionFields) };
+  const { title, help } = texts.field(section, groupSchema.description);
+  const schema = { ...groupSchema, properties: Object.fromEntries(sectionFields) };
   const isAdministrator = may(useUser(), "administer");
   const hasStatus = isAdministrator && CONNECTED.includes(section) && Object.keys(value).length > 0;
   return (

@@ -158,8 +158,8 @@ function SaveBar({ page, settings }: PageProps) {
   const problems = useProblems().all.filter(
     ({ type }) => page !== "access" && rulesOf(type).settingsPage === page,
   );
-  const isWrong = wrongPages.length > 0;
-  const pages = isWrong ? wrongPages : changedPages;
+  const hasErrors = wrongPages.length > 0;
+  const pages = hasErrors ? wrongPages : changedPages;
   const undo = message?.undo;
 
   const saveDraft = () => {
@@ -175,7 +175,7 @@ function SaveBar({ page, settings }: PageProps) {
         <p>{message?.text ?? (hasDraft ? texts.t("unsaved") : "")}</p>
         {pages.some((other) => other !== page) && (
           <p class="places">
-            {isWrong ? texts.t("mistakesUnder") : texts.t("changesUnder")}
+            {hasErrors ? texts.t("mistakesUnder") : texts.t("changesUnder")}
             {pages.map((linked) => (
               <a key={linked} href={settingsHref(linked)}>
                 {texts.t(`pages.${linked}.title`)}
@@ -198,7 +198,7 @@ function SaveBar({ page, settings }: PageProps) {
       )}
       {hasDraft && (
         <>
-          {/* It belongs to the form, so that Enter in a field saves. A page can have no form. */}
+          {/* `form` lets Enter in a field save, and `onClick` covers pages without a form. */}
           <button type="submit" form="settings" onClick={submitting(saveDraft)}>
             {texts.t("save")}
           </button>

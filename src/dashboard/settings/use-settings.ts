@@ -1,4 +1,7 @@
 // Loads, edits and saves the office's settings, on behalf of all settings pages.
+//
+// Only administrators can read the settings of integrations. For everyone else, the Pi leaves them
+// out and sets `is_complete` to false.
 
 import { useState } from "preact/hooks";
 import { mappingOf, patchBetween, type Values, withValue } from "#base/settings/values";
@@ -44,10 +47,10 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
 
   const stored = loaded?.stored.values ?? {};
   // If the user signs in while editing, more sections become readable, which the draft lacks.
-  const added = Object.entries(stored).filter(
+  const newlyReadable = Object.entries(stored).filter(
     ([name]) => draft?.isComplete === false && isIntegrationSetting(name),
   );
-  const values = { ...Object.fromEntries(added), ...(draft?.values ?? stored) };
+  const values = { ...Object.fromEntries(newlyReadable), ...(draft?.values ?? stored) };
   const changes = draft && patchBetween(draft.base, draft.values);
 
   const report = async (result: WriteResult, success: Message) => {
@@ -57,16 +60,21 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
       return setMessage(success);
     }
 
-    const wrong = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
-    setMistakes(new Map(wrong.map((mistake) => [mistake.place.slice(1).join("."), mistake])));
-    setMessage({ text: wrong.length > 0 ? texts.t("mistakes") : errorText(result, locale.t) });
+    const settingErrors = (result.errors ?? []).filter(({ place }) => place[0] === "setting");
+    setMistakes(
+      new Map(settingErrors.map((mistake) => [mistake.place.slice(1).join("."), mistake])),
+    );
+    setMessage({
+      text: settingErrors.length > 0 ? texts.t("mistakes") : errorText(result, locale.t),
+    });
   };
 
-  const save = async (patch: Values, done: string) =>
-    report(await send("PATCH", PATH, patch), { text: done });
+  const save = async (patch: Values, successText: string) =>
+    report(await send("PATCH", PATH, patch), { text: successText });
 
   /** Resolves to whether the change was saved. */
-  const saveChange = async ({ base, values: edited }: SettingsChange, done: string) => {
+  const saveChange = async ({ base, values: edited }: SettingsChange, successText: string) => {
+    // The stored values that this save replaces, which an undo would restore.
     let replaced = base;
     const result = await saveEdit<SettingsDocument>(PATH, {
       base,
@@ -83,7 +91,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
     });
 
     const undo = result.ok && { undo: { base: result.document.values, values: replaced } };
-    await report(result, { text: done, ...undo });
+    await report(result, { text: successText, ...undo });
     return result.ok;
   };
 
@@ -98,7 +106,7 @@ export function useSettings(texts: SettingsTexts, office: LiveOffice) {
   };
 
   const edit = (section: string, value: unknown) => {
-    const base = { ...Object.fromEntries(added), ...(draft?.base ?? stored) };
+    const base = { ...Object.fromEntries(newlyReadable), ...(draft?.base ?? stored) };
     const next = withValue(values, [section], value);
     const isComplete = loaded?.stored.is_complete === true;
     const isChanged = patchBetween(base, next) !== undefined;

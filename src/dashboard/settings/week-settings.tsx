@@ -34,18 +34,23 @@ export function WeekSettings({ schema, values, change }: Props) {
     change(withValue(values, ["holidays"], updated.length === 0 ? undefined : updated));
   const add = () => {
     const dates = [...new Set([newHoliday.first, newHoliday.last || newHoliday.first])].sort();
-    const holiday = dates.map((date) => (newHoliday.isYearly ? date.slice(-5) : date)).join("..");
+    const holiday = dates
+      .map((date) => (newHoliday.isYearly ? date.slice(-"MM-DD".length) : date))
+      .join("..");
     changeHolidays([...new Set([...holidays, holiday])].sort());
     setNewHoliday({ ...newHoliday, first: "", last: "" });
   };
 
   const dateText = (date: string) =>
     // A yearly date is shown without a year. We parse it as a date in 2000, which was a leap year.
-    new Date(`${date.padStart(10, "2000-")}T12:00`).toLocaleDateString(wordsLocale, {
-      day: "numeric",
-      month: "long",
-      year: date.length > 5 ? "numeric" : undefined,
-    });
+    new Date(`${date.padStart("YYYY-MM-DD".length, "2000-")}T12:00`).toLocaleDateString(
+      wordsLocale,
+      {
+        day: "numeric",
+        month: "long",
+        year: date.length > "MM-DD".length ? "numeric" : undefined,
+      },
+    );
   const dateInput = (end: "first" | "last") => (
     <label>
       {texts.t(`holiday.${end}`)}

@@ -1,6 +1,7 @@
 // Describes the columns and filters of a table, and applies them to its rows.
 
 import type { ComponentChildren } from "preact";
+import { trueLast } from "../browser/sorting.ts";
 import { plainText } from "../parts/plain-text.ts";
 import { compareNames } from "../texts/format.ts";
 
@@ -63,7 +64,7 @@ export function sortRows<Row>(rows: readonly Row[], order: RowOrder<Row> | undef
   const valued = rows.map((row) => ({ row, value: order.column.sortValue?.(row) }));
   valued.sort(({ value: left }, { value: right }) => {
     if (left === undefined || right === undefined) {
-      return Number(left === undefined) - Number(right === undefined);
+      return trueLast(left === undefined, right === undefined);
     }
     if (typeof left === "number" && typeof right === "number") return sign * (left - right);
     return sign * compareNames(String(left), String(right));

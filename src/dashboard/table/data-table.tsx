@@ -64,21 +64,27 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const { get, set } = useTableQuery(props.queryPrefix ?? "");
 
   const typed = get("q");
-  const applied = props.counted ? [...filters, { key: "show", options: props.counted }] : filters;
-  const chosen = applied.map(
+  const allFilters = props.counted
+    ? [...filters, { key: "show", options: props.counted }]
+    : filters;
+  const chosenOptions = allFilters.map(
     ({ key, options }) => options.find(({ value }) => value === get(key)) ?? options[0],
   );
   const sort = parseOrder(get("sort"), columns) ? get("sort") : defaultSort;
   const order = parseOrder(sort, columns);
-  const matching = allRows.filter((row) => chosen.every((option) => option?.matches(row) ?? true));
+  const matching = allRows.filter((row) =>
+    chosenOptions.every((option) => option?.matches(row) ?? true),
+  );
   const found =
     props.findRows?.(typed, matching) ?? rowsContaining(typed, matching, props.searchText ?? keyOf);
   const wanted = sortRows(found, order);
 
-  const choice = JSON.stringify([typed, sort, chosen.map((option) => option?.value)]);
+  // `choice` identifies the current search, order and filters. When it changes, the rows are
+  // rearranged, and the effect of "Show more" is reset.
+  const choice = JSON.stringify([typed, sort, chosenOptions.map((option) => option?.value)]);
   const { rows, handlers } = useSteadyRows({ all: allRows, wanted, choice, keyOf });
-  const [extended, setExtended] = useState({ choice, count: ROWS_PER_STEP });
-  const count = extended.choice === choice ? extended.count : ROWS_PER_STEP;
+  const [rowLimit, setRowLimit] = useState({ choice, count: ROWS_PER_STEP });
+  const count = rowLimit.choice === choice ? rowLimit.count : ROWS_PER_STEP;
   if (allRows.length === 0) return <>{props.empty}</>;
 
   const setSort = (next: string) => set({ sort: next === defaultSort ? "" : next });
@@ -88,11 +94,11 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
     setSort(descends ? `-${column.key}` : column.key);
   };
   const clear = () =>
-    set(Object.fromEntries([{ key: "q" }, ...applied].map(({ key }) => [key, ""])));
+    set(Object.fromEntries([{ key: "q" }, ...allFilters].map(({ key }) => [key, ""])));
 
   const isLong = allRows.length >= SEARCH_ROWS_MIN;
   const isFiltered = wanted.length < allRows.length;
-  const shown = { ...props, rows: rows.slice(0, count) };
+  const rowsProps = { ...props, rows: rows.slice(0, count) };
   return (
     <div class="data-table">
       <div class="toolbar">
@@ -104,7 +110,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
             key={filter.key}
             filter={filter}
             rows={allRows}
-            value={chosen[index]?.value ?? ""}
+            value={chosenOptions[index]?.value ?? ""}
             choose={(value) =>
               set({ [filter.key]: value === filter.options[0]?.value ? "" : value })
             }
@@ -123,9 +129,9 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
         {rows.length > 0 && layout === undefined && (
           <div class="table-frame">
             {isPhone ? (
-              <RowsInList {...shown} />
+              <RowsInList {...rowsProps} />
             ) : (
-              <RowsInColumns {...shown} order={order} sortBy={sortBy} />
+              <RowsInColumns {...rowsProps} order={order} sortBy={sortBy} />
             )}
           </div>
         )}
@@ -137,7 +143,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
       )}
       {layout === undefined && rows.length > count && (
         <p class="actions">
-          <SecondaryButton onClick={() => setExtended({ choice, count: count + ROWS_PER_STEP })}>
+          <SecondaryButton onClick={() => setRowLimit({ choice, count: count + ROWS_PER_STEP })}>
             {t("table.showMore")}
           </SecondaryButton>
           <span class="muted">{t("table.shown", { shown: count, all: rows.length })}</span>

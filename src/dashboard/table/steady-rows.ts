@@ -26,7 +26,9 @@ export function useSteadyRows<Row>({ all, wanted, choice, keyOf }: Rows<Row>) {
   const last = useRef({ choice, rows: wanted });
 
   let rows = wanted;
-  if ((pointer !== "outside" || hasFocus) && last.current.choice === choice) {
+  const isInUse = pointer !== "outside" || hasFocus;
+  if (isInUse && last.current.choice === choice) {
+    // Keep the previous order with each row's latest data, and add new rows at the end.
     const current = new Map(all.map((row) => [keyOf(row), row]));
     const kept = last.current.rows.flatMap((row) => {
       const latest = current.get(keyOf(row)) ?? (pointer === "inside" ? row : undefined);

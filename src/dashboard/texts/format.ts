@@ -37,7 +37,9 @@ export function createFormat(
   const unit = (name: Unit) => (name === "degC" ? `°${degrees}` : UNITS[name].symbol);
 
   const date = (local: Date) => formats.date(local);
+  // `Date` counts weekdays from Sunday, whereas `formats` counts from Monday.
   const day = (local: Date) => formats.weekday((local.getUTCDay() + 6) % 7, "short");
+  // Formats a time, and puts its day in front unless that is the same day as `known`.
   const clockText = (local: Date, dayText: typeof day, known = inOffice(nodeNowMs())) => {
     const time = formats.time(local).replace(/ /g, GAP);
     return isSameDay(local, known) ? time : `${dayText(local)} ${time}`;
@@ -49,15 +51,17 @@ export function createFormat(
     if (Number.isNaN(new Date(at).getTime())) return new Date(at);
 
     zoned ??= zonedFormat(zone);
+    // Parse the office's local time as if it were UTC, as in "12/21/2026 9:41 AM UTC".
     return new Date(`${zoned.format(new Date(at)).replace(/,?\s/g, " ")} UTC`);
   };
+  // The office's UTC offset. `inOffice` drops the seconds, so they are dropped from `atMs` too.
   const offsetMs = (atMs: number) => inOffice(atMs).getTime() - (atMs - (atMs % MINUTE_MS));
 
   const valueText = (kind: ReadingKind, value: number | boolean): string => {
     if (kind === "motion") return value === true ? t("motion") : t("noMotion");
     if (kind === "leak") return value === true ? t("wet") : t("dry");
     if (kind === "relay") return t(value === true ? "switched.on" : "switched.off");
-    // A closed contact is a closed door.
+    // For the contact of a door or window, true means closed.
     if (typeof value === "boolean") return value ? t("closed") : t("open");
     return number(toUserUnit(kind, value), KINDS[kind].decimals);
   };
@@ -186,6 +190,7 @@ export function roomName(key: string): string {
   const room = knownRooms.get(key);
   if (room?.label === undefined) return roomText(key, room?.name || nameOfRoomKey(key));
 
+  // The Pi's label is in English, as in "Kitchen (floor 2)", so translate the floor.
   return room.label.replace(`floor ${room.floor})`, () => `${floorText(room.floor ?? "")})`);
 }
 

@@ -39,9 +39,9 @@ export function ThermostatBadge({ thermostat }: { readonly thermostat: Thermosta
   const t = useTexts("common");
   const { state, action } = thermostat;
   const saving = savingOf(thermostat);
-  const work = action === "heating" || action === "cooling" ? action : undefined;
-  const usual = work ?? saving;
-  const badge = state === "off" || state === "frost" || state === "window" ? state : usual;
+  const activity = action === "heating" || action === "cooling" ? action : undefined;
+  const isSpecialState = state === "off" || state === "frost" || state === "window";
+  const badge = isSpecialState ? state : (activity ?? saving);
   if (badge === undefined || state === "unknown") return null;
 
   return (
@@ -49,7 +49,7 @@ export function ThermostatBadge({ thermostat }: { readonly thermostat: Thermosta
       <Icon name={ICONS[badge]} />{" "}
       <span>
         {t(`thermostatBadges.${badge}`)}
-        {badge === work && saving && ` · ${t(`thermostatBadges.${saving}`)}`}
+        {badge === activity && saving && ` · ${t(`thermostatBadges.${saving}`)}`}
       </span>
     </p>
   );

@@ -69,6 +69,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
   const { format, settings } = useLocale();
   const t = useTexts("common");
   const user = useUser();
+  // The target that the user has chosen in °C, until the Pi confirms it.
   const [edited, setEdited] = useState<number | undefined>(undefined);
   const [error, setError] = useState("");
   const timer = useRef<number | undefined>(undefined);
@@ -79,23 +80,29 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
     // Keep the edited value while presses are unsent, so that an earlier response can't undo them.
     if (timer.current === undefined) setEdited(undefined);
   }, [stored]);
-  const shown = edited ?? stored ?? scheduled;
+  const shownC = edited ?? stored ?? scheduled;
 
+  // `steps` is 1 for "+", -1 for "−", and 0 for the button that sets a first target.
   const press = (steps: number) => {
     const step = settings.degrees === "F" ? STEP_F : STEP_C;
-    const start = shown ?? Math.round(temperature ?? DEFAULT_TARGET_C);
-    const from = format.toUserUnit("temperature", start);
-    const changed = shown === undefined ? from : (Math.round(from / step) + steps) * step;
-    const isToComfort =
-      comfort !== undefined && start === scheduled && (comfort - start) * steps > 0;
+    const startC = shownC ?? Math.round(temperature ?? DEFAULT_TARGET_C);
+    const startInUserUnit = format.toUserUnit("temperature", startC);
+    const steppedInUserUnit =
+      shownC === undefined ? startInUserUnit : (Math.round(startInUserUnit / step) + steps) * step;
+    const jumpsToComfort =
+      comfort !== undefined && startC === scheduled && (comfort - startC) * steps > 0;
 
     // A visitor's presses stop at the limits for visitors. Only a further press, after that limit
     // has been saved, goes beyond it and asks them to sign in.
-    const saved = stored ?? scheduled ?? start;
-    const [low = 0, high = 0] = (user?.you.kind === "visitor" && VISITOR_TARGETS.temperature) || [];
-    const min = saved > low && saved <= high ? low : TARGET_C_MIN;
-    const max = saved >= low && saved < high ? high : TARGET_C_MAX;
-    const next = Math.min(max, Math.max(min, isToComfort ? comfort : format.toCelsius(changed)));
+    const saved = stored ?? scheduled ?? startC;
+    const [visitorMin = 0, visitorMax = 0] =
+      (user?.you.kind === "visitor" && VISITOR_TARGETS.temperature) || [];
+    const min = saved > visitorMin && saved <= visitorMax ? visitorMin : TARGET_C_MIN;
+    const max = saved >= visitorMin && saved < visitorMax ? visitorMax : TARGET_C_MAX;
+    const next = Math.min(
+      max,
+      Math.max(min, jumpsToComfort ? comfort : format.toCelsius(steppedInUserUnit)),
+    );
 
     setEdited(next);
     setError("");
@@ -116,7 +123,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
   const conflictNote = target === undefined ? "" : concurrentText(target, t, format);
   // Show the buttons until we know who the user is, because most people may use them.
   const isReadOnly = user !== undefined && !may(user, "use", room);
-  if (isReadOnly && shown === undefined) return null;
+  if (isReadOnly && shownC === undefined) return null;
 
   const undoButton = target && undo !== undefined && !isReadOnly && edited === undefined && (
     <>
@@ -140,7 +147,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
   const valueClass = edited === undefined ? "value" : "value pending";
   return (
     <div class="target">
-      {shown === undefined ? (
+      {shownC === undefined ? (
         <>
           <SecondaryButton onClick={() => press(0)}>{t("setTarget")}</SecondaryButton>
           {undoButton && <span class="target-state">{undoButton}</span>}
@@ -155,7 +162,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
             )}
             <span class={valueClass}>
               <span class="visually-hidden">{t("target")} </span>
-              {format.temperature(shown)}
+              {format.temperature(shownC)}
             </span>
             {!isReadOnly && (
               <button type="button" aria-label={t("raiseTarget")} onClick={() => press(1)}>
@@ -167,7 +174,7 @@ export function Target({ room, target, temperature, scheduled, comfort, undo, ac
             {conflictNote !== "" && <span class="note poor">{conflictNote}</span>}
             {conflictNote === "" && undoButton}
             {conflictNote === "" && undo === undefined && temperature !== undefined && (
-              <Difference temperature={temperature} target={shown} action={action} />
+              <Difference temperature={temperature} target={shownC} action={action} />
             )}
           </span>
         </>
@@ -244,15 +251,17 @@ function Difference({ temperature, target, action }: DifferenceProps) {
   const { format } = useLocale();
   const t = useTexts("common");
   // Compare the rounded values that are displayed, so that 22.0 is always 0.5 below 22.5.
-  const [now = 0, wanted = 0] = [temperature, target].map((degC) =>
+  const [currentTenths = 0, targetTenths = 0] = [temperature, target].map((degC) =>
     Math.round(format.toUserUnit("temperature", degC) * 10),
   );
-  const isApproaching = now !== wanted && action === (now < wanted ? "heating" : "cooling");
+  const isApproaching =
+    currentTenths !== targetTenths &&
+    action === (currentTenths < targetTenths ? "heating" : "cooling");
   if (!isApproaching && Math.abs(temperature - target) <= ON_TARGET_C_MAX) {
     return <span class="difference on-target">✓ {t("onTarget")}</span>;
   }
 
-  const text = `${format.number(Math.abs(now - wanted) / 10, 1)}°`;
+  const text = `${format.number(Math.abs(currentTenths - targetTenths) / 10, 1)}°`;
   return temperature > target ? (
     <span class="difference above">▲ {t("aboveTarget", { difference: text })}</span>
   ) : (

@@ -41,15 +41,16 @@ export function Thermostat({ office, room, thermostat }: Props) {
   const isAllowed = may(user, "use", key);
   const mayConfigure = may(user, "switch", key);
 
-  const last = lastTarget(room);
-  const todaysTarget = typeof last?.value === "number" ? last.value : null;
+  const latestTarget = lastTarget(room);
+  const todaysTarget = typeof latestTarget?.value === "number" ? latestTarget.value : null;
   const isTargetUnused = mode === "off" && todaysTarget !== null;
-  const isByPerson = todaysTarget !== null || state === "today";
+  // Someone has chosen a target, or the comfort or eco preset, for the rest of today.
+  const isOffSchedule = todaysTarget !== null || state === "today";
   const isFault =
     (temperature === null && !thermostat.has_valve) || state === "window" || state === "frost";
   const isEco = preset === "eco" && mode !== "off";
   const standby = state === "standby" ? thermostat.setpoint : null;
-  const shown = isEco ? eco : (standby ?? target);
+  const shownTarget = isEco ? eco : (standby ?? target);
 
   const save = async (update: ThermostatUpdate) => {
     const result = await send("PATCH", `/v1/thermostats/${key}`, update);
@@ -61,18 +62,20 @@ export function Thermostat({ office, room, thermostat }: Props) {
     void save(update);
   };
 
+  // `modes` begins with "off", and ends with the mode that uses all of the room's equipment.
+  const modeWhenOn = modes.at(-1) ?? mode;
   // The first action that applies is a button, and the others are in the menu.
   const actions: readonly (readonly [applies: boolean, text: string, update: ThermostatUpdate])[] =
     [
-      [mayConfigure && mode === "off", t("turnOn"), { mode: modes.at(-1) ?? mode }],
-      [isByPerson, t("backToSchedule"), { preset: "schedule" }],
+      [mayConfigure && mode === "off", t("turnOn"), { mode: modeWhenOn }],
+      [isOffSchedule, t("backToSchedule"), { preset: "schedule" }],
       [
         mayConfigure && todaysTarget !== null,
         t("makeComfort"),
         { comfort: todaysTarget ?? target },
       ],
       [
-        (isEco || standby !== null) && !isByPerson,
+        (isEco || standby !== null) && !isOffSchedule,
         t("comfortToday", { value: format.temperature(target) }),
         { preset: "comfort" },
       ],
@@ -82,9 +85,9 @@ export function Thermostat({ office, room, thermostat }: Props) {
         { preset: "eco" },
       ],
     ];
-  const [main, ...rare] = actions.flatMap(([applies, text, update]) =>
-    applies ? { text, update } : [],
-  );
+  const [mainAction, ...menuActions] = actions
+    .filter(([applies]) => applies)
+    .map(([, text, update]) => ({ text, update }));
 
   const degrees = format.temperature;
   const actuators = thermostat.actuators.flatMap((id) => office.actuators.get(id) ?? []);
@@ -104,7 +107,7 @@ export function Thermostat({ office, room, thermostat }: Props) {
       </div>
       <div class="setpoint">
         <ThermostatBadge thermostat={thermostat} />
-        <Target room={key} target={last} scheduled={shown} comfort={target} />
+        <Target room={key} target={latestTarget} scheduled={shownTarget} comfort={target} />
         <p class="measured">
           {t("now")} <b>{temperature === null ? "–" : degrees(temperature)}</b>
         </p>
@@ -135,21 +138,23 @@ export function Thermostat({ office, room, thermostat }: Props) {
             {actuator.name}: {reasonOf(actuator, locale)}
           </p>
         ))}
-      {isByPerson && last && <TargetActions room={key} target={last} dial={shown} />}
+      {isOffSchedule && latestTarget && (
+        <TargetActions room={key} target={latestTarget} dial={shownTarget} />
+      )}
       {!isAllowed && <HowToGetPermission to="use" />}
       {isAllowed && !mayConfigure && mode === "off" && <SignInNote text={t("whoMayTurnOn")} />}
-      {isAllowed && main && (
+      {isAllowed && mainAction && (
         <div class="thermostat-actions">
           <button
             type="button"
             class={mode === "off" ? undefined : "secondary"}
-            onClick={() => press(main.update)}
+            onClick={() => press(mainAction.update)}
           >
-            {main.text}
+            {mainAction.text}
           </button>
-          {rare.length > 0 && (
+          {menuActions.length > 0 && (
             <Menu label={t("actions")}>
-              {rare.map(({ text, update }) => (
+              {menuActions.map(({ text, update }) => (
                 <MenuItem key={text} onClick={() => press(update)}>
                   {text}
                 </MenuItem>

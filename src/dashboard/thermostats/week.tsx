@@ -45,17 +45,18 @@ export function Week({ room, thermostat }: Props) {
   const isAdministrator = may(useUser(), "administer");
 
   const now = localTime(zone, nodeNowMs());
-  const parts = hoursOf(hours);
+  const hoursByWeekday = hoursOf(hours);
+  // Describes the day that is this many days after today.
   const dayAt = (days: number) => {
     const { date, weekday } = localTime("UTC", Date.parse(now.date) + days * DAY_MS);
     const isHoliday = holidays.some((holiday) => covers(holiday, date));
     const text = hours[WEEKDAYS[weekday] ?? "monday"].replace("closed", t("closed"));
-    return { date, isHoliday, part: isHoliday ? undefined : parts[weekday], text };
+    return { date, isHoliday, workingHours: isHoliday ? undefined : hoursByWeekday[weekday], text };
   };
 
   const days = Array.from({ length: DAYS_AHEAD }, (_, index) => dayAt(index));
-  const later = days.slice(WEEKDAYS.length).filter(({ isHoliday }) => isHoliday);
-  const dates = later
+  const laterHolidays = days.slice(WEEKDAYS.length).filter(({ isHoliday }) => isHoliday);
+  const dates = laterHolidays
     .slice(0, HOLIDAYS_MAX)
     .map(({ date }) => format.formats.date(Date.parse(date)));
 
@@ -74,12 +75,17 @@ export function Week({ room, thermostat }: Props) {
         </span>
       </p>
       <dl style={{ "--now": now.minute }}>
-        {days.slice(0, WEEKDAYS.length).map(({ date, isHoliday, part, text }, index) => {
-          const { fromMinute: from = 0, toMinute: to = 0 } = part ?? {};
-          const { part: last } = dayAt(index - 1);
+        {days.slice(0, WEEKDAYS.length).map(({ date, isHoliday, workingHours, text }, index) => {
+          const { fromMinute: from = 0, toMinute: to = 0 } = workingHours ?? {};
+          const { workingHours: dayBefore } = dayAt(index - 1);
           // Working hours that run past midnight continue in the next day's row.
-          const night = last && last.toMinute < last.fromMinute ? last.toMinute : 0;
-          const style = { "--night": night, "--from": from, "--to": to < from ? DAY_MINUTES : to };
+          const overnightEnd =
+            dayBefore && dayBefore.toMinute < dayBefore.fromMinute ? dayBefore.toMinute : 0;
+          const style = {
+            "--night": overnightEnd,
+            "--from": from,
+            "--to": to < from ? DAY_MINUTES : to,
+          };
           return (
             <div key={date} style={style}>
               <dt>
@@ -97,7 +103,7 @@ export function Week({ room, thermostat }: Props) {
       </p>
       {dates.length > 0 && (
         <p class="note">
-          {t(later.length > dates.length ? "holidaysAndMore" : "holidays", {
+          {t(laterHolidays.length > dates.length ? "holidaysAndMore" : "holidays", {
             dates: dates.join(", "),
           })}
         </p>

@@ -1,4 +1,7 @@
 // The section about updates on a Pi's page, and the parts that it shares with the Pis page.
+//
+// In a Pi's update status, `boot` is null if the Pi has no updater, and `stops` names the rollout
+// that its failure has stopped.
 
 import "./updates.css";
 import { optionalText } from "#base/language/optional-text";

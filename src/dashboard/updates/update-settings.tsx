@@ -22,11 +22,13 @@ interface Props {
 export function UpdateSettings({ office, read }: Props) {
   const updates = read.data;
   const t = useTexts("updates");
+  // Whether any Pi can update itself. It needs a source of releases, and an updater, without which
+  // `boot` is null.
   const hasSource = updates?.nodes.some(
     ({ state, boot }) => state !== "no-source" && boot !== null,
   );
   const needsCommand = !hasSource || updates?.nodes.some(({ state }) => state === "no-source");
-  const isQuiet = updates?.available === null && updates.state === "idle";
+  const hasNoPendingUpdate = updates?.available === null && updates.state === "idle";
   return (
     <section class="panel updates" aria-labelledby="updates-title">
       <div class="page-name">
@@ -35,7 +37,7 @@ export function UpdateSettings({ office, read }: Props) {
       </div>
       <ReadStatus read={read} what="updates" />
       {updates && !hasSource && <p>{t("noReleases")}</p>}
-      {hasSource && isQuiet && <p>{t("noneKnown")}</p>}
+      {hasSource && hasNoPendingUpdate && <p>{t("noneKnown")}</p>}
       {updates && hasSource && <Automatic isOn={updates.automatic} refresh={read.reload} />}
       {updates && needsCommand && (
         <Folded title={t("byLine")}>

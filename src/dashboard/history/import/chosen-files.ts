@@ -10,7 +10,7 @@ import { listRooms, planImport, type ReadingsPlan } from "#office/history/shared
 import type { SendToPi } from "#office/history/shared/upload";
 import { errorText, send } from "../../connection/requests.ts";
 
-/** The page can redraw after each piece of this size. */
+/** Files are read in pieces of this size, so that the page can redraw in between. */
 const CHUNK_BYTES = 256 * 1024;
 
 /** A file with the user's corrections. Each correction makes a new object. */
@@ -33,7 +33,7 @@ interface PreviewPorts {
   onProgress(file: string, share: number): void;
 }
 
-/** A correction to one file doesn't read the others again. */
+/** Caches each file's outcome, so that correcting one file doesn't read the others again. */
 const alreadyRead = new WeakMap<ChosenFile, UnderstoodFile | FileReason>();
 
 /** Returns a function that sends requests until `signal` aborts. Its errors are for the user. */
@@ -47,24 +47,33 @@ export function createSender(t: TFunction<"common">, signal: AbortSignal): SendT
   };
 }
 
-/** Stores nothing. Rejects if the Pi refuses or doesn't answer, or if the signal aborts. */
+/**
+ * Parses the files and plans their import, without storing anything. Rejects if the Pi refuses or
+ * doesn't answer, or if the signal aborts.
+ */
 export async function previewFiles(
   chosen: readonly ChosenFile[],
   ports: PreviewPorts,
 ): Promise<FilesPreview> {
-  const ask = (rooms: readonly string[]) =>
+  const fetchPreview = (rooms: readonly string[]) =>
     ports.send("POST", "/v1/imports/preview", { rooms }) as Promise<ImportPreviewDocument>;
-  const { time_zone } = await ask([]);
+  // A preview without rooms gives us the office's time zone, which we need for parsing.
+  const { time_zone } = await fetchPreview([]);
 
   const outcomes = [];
-  for (const one of chosen) {
-    const outcome = alreadyRead.get(one) ?? (await readChosen(one, time_zone, ports));
-    alreadyRead.set(one, outcome);
+  for (const chosenFile of chosen) {
+    const outcome = alreadyRead.get(chosenFile) ?? (await readChosen(chosenFile, time_zone, ports));
+    alreadyRead.set(chosenFile, outcome);
     outcomes.push(outcome);
   }
 
-  const files = outcomes.flatMap((one) => ("code" in one || one.series.length === 0 ? [] : one));
-  return { chosen, outcomes, files, plan: planImport(files, await ask(listRooms(files))) };
+  const files = outcomes.filter(hasReadings);
+  return { chosen, outcomes, files, plan: planImport(files, await fetchPreview(listRooms(files))) };
+}
+
+function hasReadings(outcome: UnderstoodFile | FileReason): outcome is UnderstoodFile {
+  const isUnreadable = "code" in outcome;
+  return !isUnreadable && outcome.series.length > 0;
 }
 
 async function readChosen(
@@ -83,10 +92,10 @@ async function readChosen(
 
 async function* readChunks(file: File, { signal, onProgress }: PreviewPorts) {
   const content = /\.gz$/i.test(file.name) ? await decompress(file) : file;
-  for (let at = 0; at < content.size; at += CHUNK_BYTES) {
+  for (let offset = 0; offset < content.size; offset += CHUNK_BYTES) {
     signal.throwIfAborted();
-    onProgress(file.name, at / content.size);
-    yield new Uint8Array(await content.slice(at, at + CHUNK_BYTES).arrayBuffer());
+    onProgress(file.name, offset / content.size);
+    yield new Uint8Array(await content.slice(offset, offset + CHUNK_BYTES).arrayBuffer());
   }
 }
 

@@ -173,6 +173,7 @@ function usePreview(chosen: readonly ChosenFile[], setStatus: SetStatus): FilesP
     return () => abort.abort();
   }, [chosen]);
 
+  // Hide the previous preview if the user has chosen different files.
   return preview?.chosen[0]?.file === chosen[0]?.file ? preview : undefined;
 }
 
@@ -190,6 +191,7 @@ function useUpload(setStatus: SetStatus, onDone: () => void) {
     try {
       const send = createSender(tCommon, abort.signal);
       const result = await uploadImport(send, file, series, ({ stage, share }) => {
+        // In the "copying" stage, one Pi has stored the readings and the others are fetching them.
         isStored = stage === "copying";
         setStatus({ task: t(stage, { file }), share });
       });

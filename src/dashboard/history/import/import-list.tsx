@@ -78,6 +78,7 @@ function linkToCharts({ from, to }: ImportDocument, kind: string): string {
   const fitting = Object.entries(PERIODS).find(([, { spanS }]) => spanS > lengthS);
   const [period, { stepS }] = fitting ?? ["year", PERIODS.year];
 
+  // End the chart after the step that contains the last reading.
   const until = new Date((Math.floor(lastS / stepS) + 1) * stepS * 1_000).toISOString();
   return withQuery("#/compare", { kind, period, until });
 }
