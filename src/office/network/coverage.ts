@@ -34,7 +34,10 @@ export const membersBySubnet = ofTables(
   },
 );
 
-/** Pairs a role with the state of a subnet that has no scanner. The first role found applies. */
+/**
+ * The state to show for a subnet without a scanner, as pairs of a Pi's role and the resulting
+ * state. The first pair whose role a working Pi has applies. `tables.ts` explains the roles.
+ */
 const UNSCANNED_STATES = [
   ["ready", "starting"],
   ["public", "public"],

@@ -61,9 +61,9 @@ export const networkFeature: Feature<Network> = {
   problems: (network, context) => [...hostProblems(network, context), ...reporterProblems(context)],
   create(context) {
     const { config, hardware, log, run, use } = context;
-    const machine = hardware?.networks ?? linuxNetworks(config.neighbours.interfaces, log);
-    const listed = () => use(settingsFeature).now.access.networks;
-    const networks = run(new OfficeNetworks(context, machine, listed));
+    const machineNetworks = hardware?.networks ?? linuxNetworks(config.neighbours.interfaces, log);
+    const listedSubnets = () => use(settingsFeature).now.access.networks;
+    const networks = run(new OfficeNetworks(context, machineNetworks, listedSubnets));
     const settings = () => scanSettings(context);
     if (!config.isInstalled) keepDevicesInformed(context, networks);
 
@@ -71,7 +71,7 @@ export const networkFeature: Feature<Network> = {
     networks.onChange(() => scan.applySettings());
     use(settingsFeature).subscribe(() => scan.applySettings());
 
-    const sightings = run(new Sightings(context, machine, () => network.views()));
+    const sightings = run(new Sightings(context, machineNetworks, () => network.views()));
     use(settingsFeature).subscribe(() => sightings.cleanUp());
 
     const network: Network = new Network(context, networks, scan, settings, sightings);

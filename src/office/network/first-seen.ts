@@ -1,5 +1,8 @@
 // Tells when each host was first seen, and whether it counts as new. `host-memory.ts` writes the
 // records that this is based on.
+//
+// When the Pis begin to scan a subnet, every host is unfamiliar. So there is a learning period
+// first, and only hosts that appear after it count as new.
 
 import { DAY_MS, type Millis } from "#base/time/time";
 import { instant } from "#feature/fields";
@@ -11,6 +14,7 @@ import { type FirstSeenRecord, firstSeenTable } from "./tables.ts";
 
 /** A host counts as new for this long. */
 const NEW_MS = 7 * DAY_MS;
+/** These days as `Date.getUTCDay` numbers them. */
 const FRIDAY_TO_SUNDAY = [5, 6, 0];
 
 /** Merges all Pis' records by MAC address or subnet, keeping the earliest time and latest day. */
@@ -41,10 +45,10 @@ export function firstSeenOf(
   if (firstWallMs === undefined) return { first_seen: null };
 
   const subnetRecord = records.get(subnet);
-  const learnedWallMs =
+  const learningEndsWallMs =
     subnetRecord === undefined ? Infinity : endOfLearning(subnetRecord.firstWallMs);
-  const isNew = firstWallMs > learnedWallMs && wallMs - firstWallMs < NEW_MS;
-  return { first_seen: instant(firstWallMs), ...(wallMs > learnedWallMs && { new: isNew }) };
+  const isNew = firstWallMs > learningEndsWallMs && wallMs - firstWallMs < NEW_MS;
+  return { first_seen: instant(firstWallMs), ...(wallMs > learningEndsWallMs && { new: isNew }) };
 }
 
 /**

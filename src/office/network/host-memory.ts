@@ -4,6 +4,9 @@
 // Two Pis, called the keepers, each write a full copy, so that it survives the removal of either.
 // They read the shared map, so it doesn't matter which Pi scans. When a keeper goes offline,
 // another Pi takes its place.
+//
+// A record holds the times of one host or subnet. The records are divided into groups, and each
+// group is stored as one row.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -27,7 +30,10 @@ import {
 const KEEPERS = 2;
 /** How long an absent host is remembered. This is longer than a summer holiday. */
 const KEPT_DAYS = 90;
-/** A host that came only once has left the map after this many days, by default. */
+/**
+ * A host counts as regular if it was still in the map this many days after it was first seen. By
+ * default, a host that came only once has left the map by then.
+ */
 const VISIT_DAYS = 2;
 
 /** Writes this Pi's rows of `firstSeenTable`, while it is a keeper. */
@@ -71,13 +77,14 @@ export class HostMemory implements Service {
     // At midnight, `lastDay` changes in every group. To avoid a burst of writes, only one group per
     // round is rewritten for that reason.
     this.rounds += 1;
-    const turn = FIRST_SEEN_GROUPS[this.rounds % FIRST_SEEN_GROUPS.length];
+    const groupToRefresh = FIRST_SEEN_GROUPS[this.rounds % FIRST_SEEN_GROUPS.length];
 
     for (const group of FIRST_SEEN_GROUPS) {
       const wanted = limitGroup(groups.get(group) ?? []);
-      const textOf = group === turn ? textWithDays : textWithoutDays;
+      const comparedText = group === groupToRefresh ? textWithDays : textWithoutDays;
       const isStoredBy = (pi: NodeId) =>
-        textOf(firstSeenTable.get(replica, pi, group)?.sightings ?? []) === textOf(wanted);
+        comparedText(firstSeenTable.get(replica, pi, group)?.sightings ?? []) ===
+        comparedText(wanted);
 
       if (successors.some(isStoredBy)) this.write(group, []);
       else if (!isStoredBy(self)) this.write(group, wanted);
@@ -90,7 +97,8 @@ export class HostMemory implements Service {
     const today = Math.floor(wallMs / DAY_MS);
     const byId = new Map(firstSeenById(this.context.replica));
 
-    const note = (id: string, sinceWallMs: Millis) => {
+    const markSeenToday = (id: string, sinceWallMs: Millis) => {
+      // Ignore times from a clock that has not been set yet.
       if (Math.min(sinceWallMs, wallMs) < CLOCK_SET_S * SECOND_MS) return;
       const known = byId.get(id);
       // A time in the future came from a wrong clock.
@@ -99,10 +107,10 @@ export class HostMemory implements Service {
       byId.set(id, { id, firstWallMs, lastDay: today });
     };
     for (const { mac, stay } of this.network.views()) {
-      if (stay !== undefined) note(mac, stay.sinceWallMs);
+      if (stay !== undefined) markSeenToday(mac, stay.sinceWallMs);
     }
     for (const { subnet, scanned_by } of this.network.subnets()) {
-      if (scanned_by !== null) note(subnet, wallMs);
+      if (scanned_by !== null) markSeenToday(subnet, wallMs);
     }
 
     return [...byId.values()].filter(
@@ -126,6 +134,7 @@ export class HostMemory implements Service {
   }
 }
 
+/** Subnets such as `10.0.0.0/24` share one group. Hosts are grouped by their last hex digit. */
 function groupOf({ id }: FirstSeenRecord): string {
   return id.includes("/") ? "subnets" : id.slice(-1);
 }
@@ -146,6 +155,7 @@ function limitGroup(records: readonly FirstSeenRecord[]): readonly FirstSeenReco
   return records.toSorted(byPriority).slice(0, FIRST_SEEN_PER_GROUP_MAX).sort(byId);
 }
 
+/** Serialises records for a comparison that ignores `lastDay`. */
 function textWithoutDays(records: readonly FirstSeenRecord[]): string {
   return records.map(({ id, firstWallMs }) => `${id} ${firstWallMs}`).join();
 }

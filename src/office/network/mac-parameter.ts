@@ -4,7 +4,10 @@ import * as v from "valibot";
 import { parseMac } from "#base/mac";
 import { textParameter } from "#feature/fields";
 
-/** The second digit must be even, which rules out multicast addresses. */
+/**
+ * Matches `3c:22:fb:01:02:03`, `3c-22-fb-01-02-03`, `3c22fb010203` and `3c22.fb01.0203`. The second
+ * digit must be even, which rules out multicast addresses.
+ */
 const MAC_PATTERN =
   "^[0-9A-Fa-f][02468ACEace]" +
   "(([:-][0-9A-Fa-f]{2}){5}|[0-9A-Fa-f]{10}|[0-9A-Fa-f]{2}(\\.[0-9A-Fa-f]{4}){2})$";

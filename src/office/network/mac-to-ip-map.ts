@@ -58,12 +58,12 @@ export function hostViews(
 
   // An offline Pi can't delete its expired reports, so ignore them here.
   const oldestWallMs = context.clock.wallMs() - keepMs;
-  const isKept = ({ mac, by, seenWallMs }: HostReport) =>
+  const isUnexpired = ({ mac, by, seenWallMs }: HostReport) =>
     registered.has(mac) || coverage.isInContact(by) || seenWallMs >= oldestWallMs;
 
   const decisions = new Map<string, StateDecision>();
   for (const mac of [...new Set([...byMac.keys(), ...registered])].sort()) {
-    const reports = (byMac.get(mac) ?? []).filter(isKept);
+    const reports = (byMac.get(mac) ?? []).filter(isUnexpired);
     if (reports.length === 0 && !registered.has(mac)) continue;
     decisions.set(mac, decideHostState(reports, coverage, awayAfterMs));
   }
@@ -113,26 +113,30 @@ type HoldsAddress = (report: HostReport, ip: string) => boolean;
  * a scanner currently sees always keeps its address, because two networks can use the same range.
  */
 function resolveIpConflicts(decisions: Iterable<StateDecision>, coverage: Coverage): HoldsAddress {
-  const strongest = new Map<string, { readonly rank: number; readonly report: HostReport }>();
-  const certain = new Set<HostReport>();
+  const bestClaimByIp = new Map<string, { readonly rank: number; readonly report: HostReport }>();
+  const confirmedByScanner = new Set<HostReport>();
 
   for (const { state, reports } of decisions) {
     for (const report of reports) {
       const isFromScanner = coverage.isScanning(report.by, report.subnet);
-      if (isFromScanner && report.state === "here") certain.add(report);
+      if (isFromScanner && report.state === "here") confirmedByScanner.add(report);
 
-      const rank = Number(state === "here") + Number(certain.has(report));
+      let rank = state === "here" ? 1 : 0;
+      if (confirmedByScanner.has(report)) rank += 1;
+
       for (const ip of report.ips) {
-        const conflicting = strongest.get(ip);
-        const order =
-          conflicting &&
-          (rank - conflicting.rank || compareStamps(report.stamp, conflicting.report.stamp));
-        if (order === undefined || order > 0) strongest.set(ip, { rank, report });
+        const best = bestClaimByIp.get(ip);
+        const isBetter =
+          best === undefined ||
+          rank > best.rank ||
+          (rank === best.rank && compareStamps(report.stamp, best.report.stamp) > 0);
+        if (isBetter) bestClaimByIp.set(ip, { rank, report });
       }
     }
   }
 
-  return (report, ip) => certain.has(report) || strongest.get(ip)?.report.mac === report.mac;
+  return (report, ip) =>
+    confirmedByScanner.has(report) || bestClaimByIp.get(ip)?.report.mac === report.mac;
 }
 
 function buildHostView(
@@ -143,11 +147,13 @@ function buildHostView(
   const [latest] = reports;
   if (latest === undefined) return { mac, ...decision, ips: [], isShared: false, seenBy: [] };
 
-  const held = reports.flatMap((report) => report.ips.filter((ip) => holdsAddress(report, ip)));
+  const currentIps = reports.flatMap((report) =>
+    report.ips.filter((ip) => holdsAddress(report, ip)),
+  );
   return {
     mac,
     ...decision,
-    ips: [...new Set(held)].sort((left, right) => usefulness(right) - usefulness(left)),
+    ips: [...new Set(currentIps)].sort((left, right) => usefulness(right) - usefulness(left)),
     subnet: latest.subnet,
     stay: {
       sinceWallMs: Math.min(...reports.map(({ sinceWallMs }) => sinceWallMs)),
@@ -162,5 +168,6 @@ function buildHostView(
 
 /** Ranks addresses by how likely people are to want them: IPv4 highest, link-local lowest. */
 function usefulness(ip: string): number {
-  return isLinkLocal(ip) ? 0 : 1 + Number(isIpv4(ip));
+  if (isLinkLocal(ip)) return 0;
+  return isIpv4(ip) ? 2 : 1;
 }

@@ -24,6 +24,8 @@ export const deviceNames = ofTables(DEVICE_SOURCES, (replica): ReadonlyMap<strin
   const names = new Map<string, string>();
   for (const { config, name } of devices) {
     const mac = "mac" in config ? parseMac(config.mac ?? "") : undefined;
+
+    // Remove the port from an address such as `192.168.1.20:8080`.
     const address = "address" in config ? `${config.address}`.replace(/:\d+$/, "") : undefined;
     const key = mac ?? address;
     if (key !== undefined && !names.has(key)) names.set(key, name);

@@ -45,7 +45,8 @@ export class Network {
       const label = labelTable.get(replica, mac);
       const pi = pis.get(mac);
       const device = devices.get(mac) ?? (host.isShared ? undefined : devices.get(ips[0] ?? ""));
-      const found = (label ?? pi ?? device) === undefined && host.foundName;
+      const hasGivenName = (label ?? pi ?? device) !== undefined;
+      const found = hasGivenName ? undefined : host.foundName;
       const requestedFor = requested.get(mac);
 
       return {

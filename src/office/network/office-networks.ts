@@ -42,9 +42,10 @@ export class OfficeNetworks implements Service {
   /** This machine's addresses when it chose its home networks. Cleared once they change. */
   private addressesWhenChosen: string | undefined;
   /** The keys of the addresses that the last check found to be in the office. */
-  private inside: ReadonlySet<string> = new Set();
+  private officeAddressKeys: ReadonlySet<string> = new Set();
   private attachments: readonly Attachment[] = [];
-  private checked = { addresses: "", atMs: -Infinity as Millis };
+  /** The keys of this machine's addresses at the last check, joined by commas, and its time. */
+  private lastCheck = { addresses: "", atMs: -Infinity as Millis };
   private checking: Promise<void> | undefined;
   private isRunning = false;
   private readonly listeners: (() => void)[] = [];
@@ -117,7 +118,9 @@ export class OfficeNetworks implements Service {
   isAway(): boolean {
     const routed = this.attachments.filter(({ hasRouter }) => hasRouter);
     const relevant = routed.length > 0 ? routed : this.attachments;
-    return relevant.length > 0 && !relevant.some(({ main }) => this.inside.has(keyOf(main)));
+    return (
+      relevant.length > 0 && !relevant.some(({ main }) => this.officeAddressKeys.has(keyOf(main)))
+    );
   }
 
   /**
@@ -130,19 +133,22 @@ export class OfficeNetworks implements Service {
     if (this.attachments.length > 0 && !this.isAway()) return false;
 
     const { replica, self, clock } = this.context;
-    const others = [...replica.origins()].filter(({ origin }) => origin !== self).length;
-    return others > 0 && unreachedNodes(replica, self, clock.monotonicMs()).length >= others;
+    const otherNodeCount = [...replica.origins()].filter(({ origin }) => origin !== self).length;
+    return (
+      otherNodeCount > 0 &&
+      unreachedNodes(replica, self, clock.monotonicMs()).length >= otherNodeCount
+    );
   }
 
   /** A link-local address could be in any connected network, so all must be the office's. */
   private trustsLinkLocal(): boolean {
     if (this.context.config.isInstalled || this.homes === undefined) return true;
-    return this.inside.size > 0 && this.outsideAddresses().length === 0;
+    return this.officeAddressKeys.size > 0 && this.outsideAddresses().length === 0;
   }
 
   private outsideAddresses(): readonly OwnAddress[] {
     const connected = this.attachments.flatMap(({ addresses }) => addresses);
-    return connected.filter((address) => !this.inside.has(keyOf(address)));
+    return connected.filter((address) => !this.officeAddressKeys.has(keyOf(address)));
   }
 
   /** Wraps the machine's networks, hiding each address until a check finds it in the office. */
@@ -152,7 +158,7 @@ export class OfficeNetworks implements Service {
       addresses: () => {
         const current = machine.addresses();
         void this.check(current);
-        return current.filter((address) => this.inside.has(keyOf(address)));
+        return current.filter((address) => this.officeAddressKeys.has(keyOf(address)));
       },
       neighbours: async () => {
         const table = await machine.neighbours();
@@ -173,26 +179,28 @@ export class OfficeNetworks implements Service {
   /** Like `check`, but never reuses a result that was read before this call. */
   private async checkNow(): Promise<void> {
     await this.checking;
-    this.checked = { ...this.checked, atMs: -Infinity };
+    this.lastCheck = { ...this.lastCheck, atMs: -Infinity };
     await this.check();
   }
 
   /** Finds out which networks belong to the office, unless a recent check still applies. */
-  private async check(known?: readonly OwnAddress[]): Promise<void> {
+  private async check(knownAddresses?: readonly OwnAddress[]): Promise<void> {
     if (this.context.config.isInstalled) return;
     if (this.checking !== undefined) return this.checking;
 
-    const addresses = (known ?? this.machine.addresses()).filter(isLan);
+    const addresses = (knownAddresses ?? this.machine.addresses()).filter(isLan);
     const current = addresses.map(keyOf).join();
     const atMs = this.context.clock.monotonicMs();
-    if (current === this.checked.addresses && atMs - this.checked.atMs < FRESH_MS) return;
+    if (current === this.lastCheck.addresses && atMs - this.lastCheck.atMs < FRESH_MS) return;
 
     this.checking = this.findAttachments(addresses).then((attachments) => {
       this.checking = undefined;
-      this.checked = { addresses: current, atMs };
+      this.lastCheck = { addresses: current, atMs };
       this.attachments = attachments;
       this.chooseHomes(attachments);
-      this.setInside(attachments.filter((attachment) => this.belongsToOffice(attachment)));
+      this.setOfficeAttachments(
+        attachments.filter((attachment) => this.belongsToOffice(attachment)),
+      );
     });
     return this.checking;
   }
@@ -213,7 +221,7 @@ export class OfficeNetworks implements Service {
 
   /** Makes the current networks this node's home networks, if it has none yet. */
   private chooseHomes(attachments: readonly Attachment[]): void {
-    const { addresses } = this.checked;
+    const { addresses } = this.lastCheck;
     if (this.homes === undefined && attachments.length > 0 && this.knowsOffice()) {
       this.homes = attachments.map(({ subnet, routerMac }) => ({ subnet, routerMac }));
       this.addressesWhenChosen = addresses;
@@ -242,6 +250,8 @@ export class OfficeNetworks implements Service {
    */
   private knowsOffice(): boolean {
     const { replica, self, joinedAs } = this.context;
+
+    // A node's rank is its position in the order of joining, so the founder has rank 0.
     const isFounder = (joinedAs(self)?.rank ?? 0) === 0;
     return isFounder || [...replica.origins()].some(({ origin }) => origin !== self);
   }
@@ -268,11 +278,11 @@ export class OfficeNetworks implements Service {
     );
   }
 
-  private setInside(attachments: readonly Attachment[]): void {
-    const inside = attachments.flatMap(({ addresses }) => addresses.map(keyOf));
-    if (inside.join() === [...this.inside].join()) return;
+  private setOfficeAttachments(attachments: readonly Attachment[]): void {
+    const officeAddressKeys = attachments.flatMap(({ addresses }) => addresses.map(keyOf));
+    if (officeAddressKeys.join() === [...this.officeAddressKeys].join()) return;
 
-    this.inside = new Set(inside);
+    this.officeAddressKeys = new Set(officeAddressKeys);
     if (this.isRunning) for (const listener of this.listeners) listener();
   }
 }

@@ -38,12 +38,14 @@ export function requestedNames(replica: Replica): ReadonlyMap<string, string> {
   const rows = requestTable
     .rows(replica)
     .sort((left, right) => left.entry.stamp.wallMs - right.entry.stamp.wallMs);
-  return new Map(
-    rows.flatMap(({ key: mac, value }) => {
-      const person = owners.get(value.sameOwnerAs);
-      return person === undefined || owners.has(mac) ? [] : [[mac, person]];
-    }),
-  );
+
+  const names = new Map<string, string>();
+  for (const { key: mac, value } of rows) {
+    // A request identifies its person by one of the hosts that they have already registered.
+    const person = owners.get(value.sameOwnerAs);
+    if (person !== undefined && !owners.has(mac)) names.set(mac, person);
+  }
+  return names;
 }
 
 /**
@@ -56,6 +58,7 @@ export function writerOf(
 ): { readonly who: string; readonly phone_of?: string; readonly anonymous?: true } {
   if (author !== undefined && author.kind !== "visitor") return { who: author.name };
 
+  // A visitor's `name` is their MAC or IP address, if that is known.
   const address = author?.name ?? "";
   const owner = ownersByMac(replica).get(address);
   if (owner !== undefined) return { who: `${owner}'s phone`, phone_of: owner };

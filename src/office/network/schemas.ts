@@ -32,6 +32,7 @@ export const hostLabelBody = v.pipe(
   v.strictObject({
     name: v.pipe(
       v.string(),
+      // The name must not start with a space, or contain control characters.
       v.check((text) => /^[^\p{C}\s][^\p{C}]*$/u.test(text), refusalMessage("host-name-invalid")),
       v.minLength(1),
       v.maxLength(

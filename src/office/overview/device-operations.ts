@@ -116,6 +116,7 @@ export const deviceWriteOperations: readonly Operation[] = [
         "device again.",
       404: NO_SUCH_DEVICE,
     },
+    // A change without a value deletes the row.
     run: ({ params, caller, context }) =>
       caller.change([deviceTable.change(knownDevice(context.replica, params.id).id)]),
   }),

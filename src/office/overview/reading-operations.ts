@@ -23,7 +23,7 @@ import { sensorsFeature } from "../sensors/feature.ts";
 import type { PushedSensors } from "../sensors/pushed-sensors.ts";
 
 const LISTED_SENSORS_MAX = 20;
-const ELSEWHERE =
+const OUTSIDE_TOKEN_PLACE =
   "This API token is limited to a room, floor or building, and the sensor or its reading " +
   "belongs somewhere else. Use another token.";
 
@@ -48,21 +48,26 @@ export const readingOperations: readonly Operation[] = [
       const nowMs = context.clock.wallMs();
       const devices = context.use(devicesFeature);
       const { sensors, pushed } = context.use(sensorsFeature);
-      const sent = [body].flat().flatMap((one) => readWritten(one, nowMs));
+
+      // The body is either one item or a list of items.
+      const sent = [body].flat().flatMap((item) => parseBodyItem(item, nowMs));
 
       const checkPlace = (room: string | undefined) => {
         if (room === undefined || reachesRoom(caller, room, context.replica)) return;
-        throw new Refused(403, ELSEWHERE);
+        throw new Refused(403, OUTSIDE_TOKEN_PLACE);
       };
-      const timed = sent.map((one) => {
-        const measured = valueAndAge(one, nowMs);
+
+      // Validate each reading's value, and work out its age.
+      const timed = sent.map((item) => {
+        const measured = valueAndAge(item, nowMs);
         if (!measured.ok) throw new Refused(422, measured.error);
-        return { ...one, ...measured.value };
+        return { ...item, ...measured.value };
       });
       orRefuse(sensors.checkSpace(timed.filter((reading) => !isLate(reading)).length));
 
-      const readings = timed.map((one) => {
-        const address = addressOfReading(one, rooms, (sensor) => pushed.find(sensor));
+      // Find each reading's sensor and room, and check that the caller may write there.
+      const readings = timed.map((item) => {
+        const address = addressOfReading(item, rooms, (sensor) => pushed.find(sensor));
         const device = pushSensorCalled(address.sensor, pushed, caller);
         checkPlace(devices.roomOf(device.id));
         // A sensor may be the first thing in a new room, but a limited token must not create one.
@@ -70,7 +75,7 @@ export const readingOperations: readonly Operation[] = [
 
         const room = address.room && knownOrNewRoom(address.room, rooms);
         checkPlace(room);
-        return { ...one, ...(room && { room }), sensor: device.id };
+        return { ...item, ...(room && { room }), sensor: device.id };
       });
 
       await pushed.open(readings.map(({ sensor }) => sensor));
@@ -95,19 +100,20 @@ export const readingOperations: readonly Operation[] = [
 ];
 
 /** Returns the readings in one item of a request's body. */
-function readWritten(written: v.InferOutput<typeof pushSchema>, nowMs: Millis) {
+function parseBodyItem(written: v.InferOutput<typeof pushSchema>, nowMs: Millis) {
   // Most scripts use the standard spellings, which need no further reading.
   const standard = v.safeParse(standardPush, written, { abortEarly: true });
   if (standard.success) return [standard.output];
 
+  // Parse a line such as "Temp: 21.5 C", or fields such as `"temperature": 21.5`.
   const { line, field, unit, ...fields } = written;
   const options = { kind: fields.kind, field, unit: unit ?? undefined };
   const read = readLine(line ?? JSON.stringify(fields), options, nowMs);
   if (!read.ok) throw new Refused(400, read.error.message);
 
-  const { kind: _kind, value: _value, ...shared } = fields;
-  return read.value.map((one) => {
-    const reading = line === undefined ? one : { ...one, ...shared };
+  const { kind: _kind, value: _value, ...commonFields } = fields;
+  return read.value.map((item) => {
+    const reading = line === undefined ? item : { ...item, ...commonFields };
     const parsed = v.safeParse(standardPush, reading, { abortEarly: true });
     if (!parsed.success) throw new Refused(400, explainIssue(parsed.issues[0]));
     return parsed.output;

@@ -29,8 +29,8 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
     params: targetParams,
     returns: roomTargetSchema,
     answers: { 404: "The room has no target of this kind." },
-    run: ({ params: { room: text, kind }, context }, { rooms }) => {
-      return describeTarget(knownRoom(text, rooms), kind, context, rooms);
+    run: ({ params: { room: roomName, kind }, context }, { rooms }) => {
+      return describeTarget(knownRoom(roomName, rooms), kind, context, rooms);
     },
   }),
   operation({
@@ -52,19 +52,20 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
       404: NO_ROOM,
       422: "The value isn't valid for this kind of reading.",
     },
-    run: async ({ params: { room: text, kind }, query, body, caller, context }, { rooms }) => {
+    run: async ({ params: { room: roomName, kind }, query, body, caller, context }, { rooms }) => {
       const { targets } = context.use(roomsFeature);
       const mayCreate = query.create === "yes" && caller.role === "admin";
       const { room, changes } = mayCreate
-        ? findOrAddRoom(text, context.use(roomsFeature))
-        : { room: knownRoom(text, rooms), changes: [] };
+        ? findOrAddRoom(roomName, context.use(roomsFeature))
+        : { room: knownRoom(roomName, rooms), changes: [] };
       const value = orRefuse(parseTarget(kind, body.value));
 
       // Passing the author lets several presses of a dashboard button be undone together. Each
       // command in a terminal is undone separately.
       const author = caller.kind === "root" ? undefined : (await caller.author()).name;
-      const before = targets.valueForUndo(room, kind, author);
-      const target = targetChange(room, kind, value, before, targets.get(room, kind)?.value);
+      const undoValue = targets.valueForUndo(room, kind, author);
+      const currentValue = targets.get(room, kind)?.value;
+      const target = targetChange(room, kind, value, undoValue, currentValue);
 
       await caller.change([...changes, target]);
       return describeTarget(room, kind, context, rooms);
@@ -76,11 +77,15 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
     needs: "use",
     params: targetParams,
     answers: { 204: "The target was cleared, or the room had no target.", 404: NO_ROOM },
-    run: async ({ params: { room: text, kind }, caller, context }, { rooms }) => {
+    run: async ({ params: { room: roomName, kind }, caller, context }, { rooms }) => {
       const { targets } = context.use(roomsFeature);
-      const room = knownRoom(text, rooms);
-      const before = targets.valueForUndo(room, kind, undefined);
-      if (before !== null) await caller.change([targetChange(room, kind, null, before)]);
+      const room = knownRoom(roomName, rooms);
+
+      // Without an author, this is the target that someone has set, or null if there is none.
+      const undoValue = targets.valueForUndo(room, kind, undefined);
+
+      // Setting a target to null clears it.
+      if (undoValue !== null) await caller.change([targetChange(room, kind, null, undoValue)]);
     },
   }),
 ];
@@ -100,9 +105,11 @@ function describeTarget(
 
   const thermostat = kind === "temperature" ? use(thermostatsFeature).of(room) : undefined;
   if (thermostat?.mode === "off") {
+    // The last of a thermostat's modes is the one that uses all of the room's devices.
+    const suggestedMode = thermostat.modes.at(-1);
     const warning =
       `The thermostat in ${title} is off, so it doesn't follow this target. Turn it on from the ` +
-      `room's page, or send {"mode":"${thermostat.modes.at(-1)}"} to ` +
+      `room's page, or send {"mode":"${suggestedMode}"} to ` +
       `PATCH /v1/thermostats/${room}.`;
     return { ...document, warning };
   }

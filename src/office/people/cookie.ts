@@ -43,11 +43,11 @@ export function formerRegistration(replica: Replica, header: unknown): CallerDoc
 
   // The person may have been renamed since, or another browser may have moved the registration.
   const owner = ownersByMac(replica).get(mac);
-  const [named] = phonesOf(replica, person);
-  if (owner !== undefined && (named === undefined || isSamePerson(owner, person))) {
+  const [phoneWithSameName] = phonesOf(replica, person);
+  if (owner !== undefined && (phoneWithSameName === undefined || isSamePerson(owner, person))) {
     return { person: owner, mac, code };
   }
-  return named && { person: named.value.person, code };
+  return phoneWithSameName && { person: phoneWithSameName.value.person, code };
 }
 
 /**

@@ -22,8 +22,6 @@ import { personDocuments } from "./presence.ts";
 import type { NameRequests } from "./requests.ts";
 import type { PersonDocument } from "./schemas.ts";
 
-/** The error message for an attempt to register a shared MAC address. */
-
 /** A host that registers from another subnet has this long to fetch its cookie. */
 const NEWCOMER_MS = 2 * MINUTE_MS;
 const NEWCOMERS_MAX = 256;
@@ -89,6 +87,8 @@ export class People {
    */
   async hostOf({ from, ip, cookie }: RequestSender): Promise<CallingHost | undefined> {
     const { simulation } = this.context;
+
+    // A request from this machine itself only has a host in a simulated office.
     if (from === "machine") return simulation && this.caller(simulation.machineIp);
     if (from !== "office" || ip === undefined) return undefined;
     return (await this.network.isNear(ip))

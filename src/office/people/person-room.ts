@@ -33,7 +33,7 @@ export function withRooms(
     hosts.filter(({ state }) => state === "here").map((host) => [host.mac, host]),
   );
   const rows = subnetTable.rows(replica).filter(({ value }) => value.role !== "left");
-  const lans = new Map(
+  const subnetsByNode = new Map(
     [...groupBy(rows, ({ origin }) => origin)].map(([pi, piRows]) => [
       pi,
       piRows.map(({ key }) => key),
@@ -43,10 +43,10 @@ export function withRooms(
   return people.map((view) => {
     const presentHosts = view.hosts.flatMap(({ mac }) => here.get(mac) ?? []);
     // Add the subnet's own address, because an IPv6 address doesn't reveal the IPv4 subnet.
-    const seen = presentHosts.flatMap(({ seenBy, ips, subnet = "" }) =>
+    const observations = presentHosts.flatMap(({ seenBy, ips, subnet = "" }) =>
       seenBy.map((observer) => ({ observer, ips: [...ips, subnet.split("/")[0] ?? ""] })),
     );
-    const room = view.in ? roomOfPerson(seen, nodes, lans) : undefined;
+    const room = view.in ? roomOfPerson(observations, nodes, subnetsByNode) : undefined;
     return room === undefined ? view : { ...view, room };
   });
 }
@@ -55,33 +55,35 @@ export function withRooms(
  * Returns a person's room if all nodes that see their hosts are in that room, and there are running
  * nodes in other rooms, none of which could see those hosts. Otherwise returns undefined.
  *
- * `lans` has the subnets that each node reports. If a node reports none, its network is guessed
- * from its addresses.
+ * `subnetsByNode` has the subnets that each node reports. If a node reports none, its network is
+ * guessed from its addresses.
  */
 export function roomOfPerson(
-  seen: readonly Observation[],
+  observations: readonly Observation[],
   nodes: readonly NodeView[],
-  lans: ReadonlyMap<NodeId, readonly string[]> = new Map(),
+  subnetsByNode: ReadonlyMap<NodeId, readonly string[]> = new Map(),
 ): string | undefined {
   const alive = nodes.filter(({ ageMs }) => ageMs <= SILENT_MS);
   const rooms = new Set(
-    seen.map(({ observer }) => nodes.find(({ id }) => id === observer)?.room ?? ""),
+    observations.map(({ observer }) => nodes.find(({ id }) => id === observer)?.room ?? ""),
   );
   const [room = ""] = rooms;
   if (rooms.size !== 1 || room === "") return undefined;
 
   const elsewhere = alive.filter((node) => node.room !== room);
-  const ips = seen.flatMap((observation) => observation.ips);
+  const ips = observations.flatMap((observation) => observation.ips);
   const networks = ips.map(networkOf);
-  const seenOn = new Set(networks.filter((network) => network !== undefined));
-  if (elsewhere.length === 0 || seenOn.size === 0) return undefined;
+  const hostNetworks = new Set(networks.filter((network) => network !== undefined));
+  if (elsewhere.length === 0 || hostNetworks.size === 0) return undefined;
 
   const wouldSee = ({ id, addresses }: NodeView) => {
-    const subnets = lans.get(id) ?? [];
+    const subnets = subnetsByNode.get(id) ?? [];
     if (subnets.length > 0) return subnets.some((lan) => ips.some((ip) => isInSubnet(ip, lan)));
+
+    // Guess the node's networks. If that fails, assume that it could see the hosts.
     const nodeNetworks = addresses.map((address) => networkOf(splitAddress(address)?.host ?? ""));
     const known = nodeNetworks.filter((network) => network !== undefined);
-    return known.length === 0 || known.some((network) => seenOn.has(network));
+    return known.length === 0 || known.some((network) => hostNetworks.has(network));
   };
   return elsewhere.some(wouldSee) ? undefined : room;
 }

@@ -37,24 +37,23 @@ export function checkPhones(
 
   for (const { key: mac, value } of phoneTable.writtenBy(changes)) {
     const owner = owners.get(mac);
-    if (
-      !isAdministrator &&
-      mac !== requesterMac &&
-      !isSamePerson(owner, owners.get(requesterMac))
-    ) {
+    const isOwnHost = mac === requesterMac || isSamePerson(owner, owners.get(requesterMac));
+    if (!isAdministrator && !isOwnHost) {
       throw new Refused(403, refusal("phone-not-yours"));
     }
 
+    // Removing a host, keeping its owner and choosing an unused name need no further checks.
     if (value === undefined || isSamePerson(owner, value.person)) continue;
     const { person, code } = value;
-    const others = phonesOf(replica, person);
-    if (others.length === 0) continue;
+    const phonesWithName = phonesOf(replica, person);
+    if (phonesWithName.length === 0) continue;
 
     if (owner !== undefined) {
       throw new Refused(409, refusal("person-name-taken", { name: person }));
     }
 
-    if (isAdministrator || (code && others.some((phone) => phone.value.code === code))) continue;
+    if (isAdministrator || (code && phonesWithName.some((phone) => phone.value.code === code)))
+      continue;
     throw new Refused(409, refusal("person-needs-code", { name: person }));
   }
 }
@@ -67,6 +66,7 @@ export function checkWatches(replica: Replica, changes: readonly Change[]): void
   const phones = phoneTable.writtenBy(changes);
   const labels = labelTable.writtenBy(changes);
   for (const { key: mac, value } of [...phones, ...labels]) {
+    // Look at the host's owner and label as they will be after the changes.
     const phone = phones.findLast(({ key }) => key === mac) ?? phoneTable.row(replica, mac);
     const label = labels.findLast(({ key }) => key === mac) ?? labelTable.row(replica, mac);
     if (value === undefined || phone?.value === undefined || !label?.value?.watched) continue;

@@ -49,9 +49,10 @@ export class NameRequests implements Service {
       .sort((left, right) => right.heardMs - left.heardMs);
     if (rows.length === 0) return;
 
-    const open = requestedNames(context.replica);
+    const pendingRequests = requestedNames(context.replica);
     for (const [index, { key: mac, heardMs }] of rows.entries()) {
-      const isKept = open.has(mac) && index < REQUESTS_MAX && nowMs - heardMs < EXPIRES_MS;
+      const isKept =
+        pendingRequests.has(mac) && index < REQUESTS_MAX && nowMs - heardMs < EXPIRES_MS;
       if (!isKept) requestTable.delete(context, mac);
     }
   }

@@ -1,3 +1,5 @@
+// Removes names and addresses from API documents, for readers who may not see them.
+//
 // Documents use the same field names for the same things, so redaction goes by those names.
 // `test/api/visitor-walk.slow.test.ts` checks the result for every operation and live list.
 
@@ -13,7 +15,7 @@ type Fields = Readonly<Record<string, unknown>>;
 /** The fields that name whoever made a change. */
 const AUTHOR_FIELDS = ["who", "started_by"];
 
-/** The figures of an alert that hold the address or the name of a host. */
+/** An alert's figures are the values in its text. These figures hold a host's address or name. */
 const ADDRESS_FIGURES = ["address", "ip", "host"];
 const HIDDEN_ADDRESS = "•••";
 
@@ -30,24 +32,31 @@ export function hidePeopleAndHosts<D>(document: D): D {
 }
 
 function renameAuthor(fields: Fields, rename: (name: string) => string): Fields {
-  let shown = fields;
+  let redacted = fields;
   for (const field of AUTHOR_FIELDS) {
     const name = fields[field];
-    if (typeof name === "string" && name !== "") shown = { ...shown, [field]: rename(name) };
+    if (typeof name === "string" && name !== "") redacted = { ...redacted, [field]: rename(name) };
   }
 
-  if (fields.because === undefined || Object(fields.reason).type !== "manual") return shown;
+  // The sentence in `because` names the author of a manual override. Build it again from `reason`,
+  // which has already been redacted.
+  if (fields.because === undefined || Object(fields.reason).type !== "manual") return redacted;
 
   const { reason, desired, state } = fields;
   // An actuator explains its desired state, whereas a switch event explains its actual state.
   const switched = (desired ?? state) === "on" ? "on" : "off";
-  return { ...shown, because: explainInEnglish(Object(reason), switched) };
+  return { ...redacted, because: explainInEnglish(Object(reason), switched) };
 }
 
+/** Recognises the kind of an object by its fields, and removes its private details. */
 function hideDetails(fields: Fields): Fields {
   if ("phone_of" in fields) return omit(fields, "phone_of");
-  if ("title" in fields && "from" in fields) return omit(fields, "title");
-  if ("note" in fields && "device" in fields) return { ...fields, note: null };
+
+  const isBooking = "title" in fields && "from" in fields;
+  if (isBooking) return omit(fields, "title");
+
+  const isExclusion = "note" in fields && "device" in fields;
+  if (isExclusion) return { ...fields, note: null };
   if (typeof fields.problem === "string") {
     return { ...omit(fields, "fault"), problem: diagnose("details-hidden").text };
   }
@@ -58,7 +67,10 @@ function isAlert(fields: Fields): fields is Fields & Problem {
   return "figures" in fields && "subject" in fields;
 }
 
-/** `detail` and `reason` can quote the errors of other software, which often contain addresses. */
+/**
+ * Hides the addresses in an alert, and builds its text again. `detail` and `reason` are hidden too,
+ * because they can quote the errors of other software, which often contain addresses.
+ */
 function hideFigures({ diagnosis: _, ...alert }: Problem): Fields {
   const figures = { ...alert.figures };
   for (const name of ADDRESS_FIGURES) if (name in figures) figures[name] = HIDDEN_ADDRESS;
@@ -70,13 +82,13 @@ function hideFigures({ diagnosis: _, ...alert }: Problem): Fields {
   }
 
   // This text remains if the alert's type is only known to a newer Pi.
-  const shown = {
+  const redacted = {
     ...alert,
     figures,
     ...diagnosisFields(hidden),
     text: diagnose("details-hidden").text,
   };
-  return { ...shown, text: problemSentence(shown, "en") };
+  return { ...redacted, text: problemSentence(redacted, "en") };
 }
 
 function omit(fields: Fields, name: string): Fields {
@@ -90,7 +102,7 @@ function mapObjects<D>(document: D, replace: (fields: Fields) => Fields): D {
 
   if (Array.isArray(document)) {
     const items = document.map((item) => mapObjects(item, replace));
-    return items.every((item, at) => item === document[at]) ? document : (items as D);
+    return items.every((item, index) => item === document[index]) ? document : (items as D);
   }
 
   let fields = document as Fields;

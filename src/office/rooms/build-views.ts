@@ -155,14 +155,14 @@ function gatherFacts(
   let isShown = device?.pi === origin || mayReport(replica, origin, sensor);
   if (device && isInNetwork(device) && !isHeardByRadio(device)) {
     // Keep showing an offline Pi's last reading until another Pi has one. It soon becomes stale.
-    const isLast = isAbsent && device.role === "sensor";
+    const isFromOfflinePi = isAbsent && device.role === "sensor";
     // A Pi that no longer listens to a leak sensor may still have its latest state.
     const hasLeakState = isWirelessSensor(device) && readings.some(({ kind }) => kind === "leak");
-    isShown = isLast || hasLeakState || reporters().includes(origin);
+    isShown = isFromOfflinePi || hasLeakState || reporters().includes(origin);
   }
 
-  const mayFail = deviceFailures(replica).has(id);
-  const failedMs = mayFail ? failureTime(replica, id, reporters()) : -Infinity;
+  const hasFailureReports = deviceFailures(replica).has(id);
+  const failedMs = hasFailureReports ? failureTime(replica, id, reporters()) : -Infinity;
 
   return { name, isUnproven, device, isShown, failedMs, bootMs: startOfClock(context) };
 }
@@ -178,6 +178,8 @@ function hasSameFacts(facts: SampleFacts, others: SampleFacts): boolean {
  */
 export function newestFirst(readings: ReadingView[]): readonly ReadingView[] {
   const leaks = readings.filter(({ kind }) => kind === "leak").sort(compareLeakStates);
+
+  // The latest state is sorted last, so it is the one that the map keeps.
   const latestLeaks = new Map(leaks.map(({ channel, value }) => [channel, value]));
 
   const best = new Map<string, ReadingView>();
@@ -228,6 +230,7 @@ export function roomView(
 }
 
 function isOpenWindow(view: ReadingView): boolean {
+  // A contact sensor reports false while it is open.
   const isOpen = view.mountedOn === "window" && view.value === false;
   return isOpen && (!view.stale || unconfirmedMs(view) <= OPEN_WINDOW_MS_MAX);
 }
@@ -329,6 +332,7 @@ export function withRoomCount(
   return isDoor ? { ...view, value: Math.max(0, fold.net) } : view;
 }
 
+/** Sorts current readings before stale ones, then real before simulated, then by age. */
 function freshFirst(left: ReadingView, right: ReadingView): number {
   return (
     Number(left.stale) - Number(right.stale) ||
@@ -385,15 +389,20 @@ function readingView(
   const isWireless = isWirelessSensor(device);
   const room = roomOfReading(reading, device);
   const id = deviceOfSensor(sensor);
+
+  // The suffix for the sensor's name, such as ".left". It is omitted if it only names the room.
   const part = sensor === `${id}.${room}` ? "" : sensor.slice(id.length);
 
   // All of these times are on this node's monotonic clock.
   const confirmedMs = Math.min(nowMs, heardMs) - reading.ageMs;
-  const staleMs = confirmedMs + freshMs(everyMs);
+  const expiresMs = confirmedMs + freshMs(everyMs);
   const firstWrittenMs = confirmedMs + (reading.lateMs ?? 0);
-  const markedMs = everyMs === 0 || restored === 1 ? heardMs : Infinity;
-  const brokenMs = Math.min(markedMs, confirmedMs < failedMs ? failedMs : Infinity);
-  const stale = nowMs > staleMs || isUnproven || brokenMs < Infinity;
+
+  // A Pi marks a value as stale by setting `everyMs` to 0, or `restored` after a restart. A value
+  // from before its device failed is stale too. Infinity means that neither applies.
+  const markedStaleMs = everyMs === 0 || restored === 1 ? heardMs : Infinity;
+  const brokenMs = Math.min(markedStaleMs, confirmedMs < failedMs ? failedMs : Infinity);
+  const stale = nowMs > expiresMs || isUnproven || brokenMs < Infinity;
 
   // A reading is quiet if it is stale, but its sensor is neither overdue nor known to have failed.
   const overdueMs = confirmedMs + overdueAgeMs(reading, device);
@@ -418,11 +427,12 @@ function readingView(
     ...(kind === "leak" && { changedMs: reading.changedMs }),
     ...(mountedOn && { mountedOn }),
     ...(stillMs === undefined ? {} : { stillMs }),
-    ...(stale && { staleSinceMs: Math.min(Math.max(staleMs, firstWrittenMs), brokenMs) }),
+    ...(stale && { staleSinceMs: Math.min(Math.max(expiresMs, firstWrittenMs), brokenMs) }),
     ...(isQuiet && { isQuiet }),
   };
 
-  const closedMs = isOpenWindow(view) ? confirmedMs + OPEN_WINDOW_MS_MAX : Infinity;
-  const staleUntilMs = Math.min(closedMs, isQuiet ? overdueMs : Infinity);
-  return { view, untilMs: stale ? staleUntilMs : staleMs };
+  // A stale view changes again when its open window stops counting, or its sensor is overdue.
+  const windowIgnoredMs = isOpenWindow(view) ? confirmedMs + OPEN_WINDOW_MS_MAX : Infinity;
+  const staleUntilMs = Math.min(windowIgnoredMs, isQuiet ? overdueMs : Infinity);
+  return { view, untilMs: stale ? staleUntilMs : expiresMs };
 }

@@ -15,7 +15,7 @@ type TargetValue = number | boolean | null;
 
 /**
  * Returns a change that sets or clears a target. `before` is the target that an undo restores, and
- * `shown` is the target that the room has now. They differ if the room is at its comfort
+ * `current` is the target that the room has now. They differ if the room is at its comfort
  * temperature, or if this change is one of several that are undone together.
  */
 export function targetChange(
@@ -23,10 +23,12 @@ export function targetChange(
   kind: Kind,
   value: TargetValue,
   before: TargetValue,
-  shown?: TargetValue,
+  current?: TargetValue,
 ): Change {
   const stored = (wanted: TargetValue) => (wanted === null ? null : Number(wanted));
-  const from = typeof shown === "number" && shown !== before && { from: shown };
+
+  // `from` tells the audit log which target the author saw, if that differs from `before`.
+  const from = typeof current === "number" && current !== before && { from: current };
   return targetTable.change(
     { room, kind },
     { value: stored(value), before: stored(before), ...from },
@@ -45,11 +47,11 @@ export function roomChange(room: KnownRoom | RoomDocument, changed: RoomFields):
   const { name = customName, floor = room.floor, building = room.building } = changed;
   const fields = Object.entries({ name, floor, building }).filter(([, text]) => text);
 
-  const shared = (changed.bookable ?? room.bookable) === false && { bookable: false };
+  const notBookable = (changed.bookable ?? room.bookable) === false && { bookable: false };
   const limits = changed.comfort_range ?? room.comfort_range ?? {};
   const range = Object.keys(limits).length > 0 && { comfort_range: limits };
 
-  return roomTable.change(room.room, { ...Object.fromEntries(fields), ...shared, ...range });
+  return roomTable.change(room.room, { ...Object.fromEntries(fields), ...notBookable, ...range });
 }
 
 /** Returns the changes that store a floor plan picture, replacing any picture in the same slot. */

@@ -11,7 +11,10 @@ import type { RoomRule } from "./room-rule.ts";
 /** Finds the rule for one kind of reading in a room. */
 export type RoomRules = (room: string, kind: Kind) => RoomRule;
 
-/** Builds the rules from replicated data alone, so that all nodes reach the same result. */
+/**
+ * Builds the rules from replicated data alone, so that all nodes reach the same result. `arrivals`
+ * lists each room's Pis in the order in which they came to the room.
+ */
 export function roomRules(replica: Replica, arrivals: Arrivals): RoomRules {
   const findAdoptedSensor = (sensor: string) => {
     const device = officeDevices(replica).get(deviceOfSensor(sensor));

@@ -58,8 +58,10 @@ type Inputs = readonly unknown[];
 /** The facts that all rooms and readings of one request share. */
 interface Request {
   readonly now: OfficeNow;
+  /** All samples, and the rooms that they belong to. */
   readonly layout: SampleLayout;
   readonly nodes: ReadonlyMap<OriginState, NamedNode>;
+  /** Each room's count of people, combined over all of its doors. */
   readonly folds: ReadonlyMap<string, DoorFold>;
 }
 
@@ -112,6 +114,7 @@ export class CurrentRooms {
   private readonly samples = new WeakMap<IndexedSample, CachedSample>();
   private readonly rooms = new Map<string, CachedRoom>();
   private sources: Inputs = [];
+  /** The cached result of `known`. */
   private directory: { readonly inputs: Inputs; readonly rooms: readonly KnownRoom[] } | undefined;
 
   constructor(private readonly replica: Replica) {

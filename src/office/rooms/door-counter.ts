@@ -60,7 +60,7 @@ const NOBODY: Totals = { ins: 0, outs: 0 };
 interface Tally {
   former: Totals;
   counted: Totals;
-  /** `written` once this process has written a total itself. */
+  /** `carried` while the totals only come from earlier runs, and `written` once this run wrote. */
   state: "carried" | "written";
 }
 
@@ -99,17 +99,20 @@ export class DoorCounter implements Service {
     if (!sensorCounts(this.context.replica, sensor, "count")) return;
 
     const key = { room, sensor };
-    const isNobody = ins + outs === 0;
-    if (isNobody && passagesTable.get(this.context.replica, this.context.self, key)) return;
+
+    // A passage without people only creates the door's row, if it has none yet.
+    const isEmptyPassage = ins + outs === 0;
+    if (isEmptyPassage && passagesTable.get(this.context.replica, this.context.self, key)) return;
 
     this.context.mesh.mergeFormerIncarnation();
     if (!hasCapacityForDoors(this.context, [key])) return;
 
     const tally = this.tallyOf(key);
     tally.counted = sum(tally.counted, { ins, outs });
-    this.write(key, tally, isNobody ? undefined : 0);
+    const sinceLastPassageMs = isEmptyPassage ? undefined : 0;
+    this.write(key, tally, sinceLastPassageMs);
     // A passage is only reported once, so save it right away in case of a crash.
-    if (!isNobody) this.context.mesh.save();
+    if (!isEmptyPassage) this.context.mesh.save();
   }
 
   /**

@@ -1,6 +1,6 @@
 // Works out how many people are in a room from the counters at its doors. The count is a
 // PN-counter, with a share for each node that counts there (Shapiro and others, INRIA RR-7506,
-// 2011).
+// 2011). Each share has two totals: `plus` for people who went in, and `minus` for those who left.
 //
 // Each node writes `passages/ROOM/SENSOR`, with the totals of people who went in and out past that
 // sensor. These totals only grow, so a reset doesn't change them. Instead, `reset/ROOM` holds the
@@ -58,7 +58,7 @@ export function hasDoorCounter(replica: Replica, room: string): boolean {
 /** Returns the counts of all rooms that have door counters, by room. `nowMs` is monotonic. */
 export function doorFolds(replica: Replica, nowMs: Millis): ReadonlyMap<string, DoorFold> {
   const passed = new Map<string, PnCounter>();
-  const quiet = new Map<string, Millis>();
+  const quietMsByRoom = new Map<string, Millis>();
 
   // The totals of a removed or moved door still count as long as the room has another door counter.
   const rows = passagesIn(replica);
@@ -69,12 +69,12 @@ export function doorFolds(replica: Replica, nowMs: Millis): ReadonlyMap<string, 
     if (!rooms.has(room)) continue;
 
     const { ins, outs, quietMs } = value;
-    const before = addToCounter(passed.get(room) ?? pnCounter.empty, origin, ins);
-    passed.set(room, addToCounter(before, origin, -outs));
+    const withIns = addToCounter(passed.get(room) ?? pnCounter.empty, origin, ins);
+    passed.set(room, addToCounter(withIns, origin, -outs));
 
     if (quietMs === undefined) continue;
     const agoMs = Math.max(0, nowMs - heardMs) + quietMs;
-    quiet.set(room, Math.min(agoMs, quiet.get(room) ?? Infinity));
+    quietMsByRoom.set(room, Math.min(agoMs, quietMsByRoom.get(room) ?? Infinity));
   }
 
   const folds = new Map<string, DoorFold>();
@@ -83,7 +83,7 @@ export function doorFolds(replica: Replica, nowMs: Millis): ReadonlyMap<string, 
     const origins = [...totals.keys()];
     const from = origins.map((id) => resetOf(replica, id, room)).reduce(pnCounter.join);
     const net = counterValue(totals) - counterValue(lowerTotals(from, totals));
-    const quietMs = quiet.get(room) ?? Infinity;
+    const quietMs = quietMsByRoom.get(room) ?? Infinity;
     folds.set(room, { room, origins, passed: totals, from, net, quietMs });
   }
   return folds;
@@ -164,8 +164,8 @@ export function decideReset(facts: ResetFacts): PnCounter | undefined {
 function isDue(facts: ResetFacts): boolean {
   const { self, fold, silent, lost, movedMs, sinceResetHourMs } = facts;
   const { net, origins, quietMs } = fold;
-  const [first] = origins.filter((id) => !silent.has(id)).sort();
-  if (net === 0 || first !== self) return false;
+  const [resettingNode] = origins.filter((id) => !silent.has(id)).sort();
+  if (net === 0 || resettingNode !== self) return false;
 
   const areDoorsOnline = origins.every((id) => !lost.has(id));
   if (net < 0 && areDoorsOnline && quietMs >= SETTLED_MS) return true;

@@ -1,6 +1,7 @@
 // Finds rooms by the names that people and scripts use for them. `findRoom` and `roomsCalled` need
 // a key or a complete name. `RoomFinder` can also handle abbreviations, typos, and names in the
-// middle of a question. A room's place is its building and floor.
+// middle of a question. A room's place is its building and floor, and namesakes are rooms that
+// have the same name.
 
 import { groupBy } from "#base/group-by";
 import { oncePer } from "#base/once-per";
@@ -63,7 +64,7 @@ export function roomsCalled(text: string, rooms: readonly KnownRoom[]): readonly
 
 /** Whether people would take two rooms' names for the same, such as "Lab" and "Labs". */
 export function haveSameName(left: KnownRoom, right: KnownRoom): boolean {
-  return plainName(left) === plainName(right) || presentName(left) === presentName(right);
+  return plainName(left) === plainName(right) || currentName(left) === currentName(right);
 }
 
 /** One of a room's names: its key, or what people call it. */
@@ -72,7 +73,7 @@ interface RoomName {
   readonly words: Words;
   readonly text: string;
   /** The first word, the first two words and so on, for matching an incomplete name with a typo. */
-  readonly heads: readonly string[];
+  readonly prefixes: readonly string[];
 }
 
 /** A room's name that was found in a longer text. */
@@ -93,14 +94,16 @@ export class RoomFinder {
 
   constructor(rooms: readonly KnownRoom[]) {
     this.names = rooms.flatMap(namesOf);
-    this.byName = groupBy(rooms, presentName);
+    this.byName = groupBy(rooms, currentName);
     this.byKey = groupBy(rooms, (room) => namesOf(room)[0]?.text ?? "");
     this.hasNamesakes = this.byName.size < rooms.length;
   }
 
   /** Returns the rooms that currently have this name. The words may include the room's place. */
   called(words: Words): readonly string[] {
-    return roomsOf(this.byName.get(joined(words)) ?? this.findWithPlace(words, 1));
+    return roomsOf(
+      this.byName.get(joined(words)) ?? this.findWithPlace(words, { namesakesMin: 1 }),
+    );
   }
 
   /**
@@ -113,7 +116,7 @@ export class RoomFinder {
     const present = this.byName.get(text);
     if (present !== undefined) return roomsOf(present);
 
-    const placed = this.hasNamesakes ? this.findWithPlace(words, 2) : [];
+    const placed = this.hasNamesakes ? this.findWithPlace(words, { namesakesMin: 2 }) : [];
     return roomsOf(placed.length > 0 ? placed : (this.byKey.get(text) ?? []));
   }
 
@@ -152,7 +155,10 @@ export class RoomFinder {
    * Tries every way of splitting the words into a name and a place, in either order, and returns
    * the matching rooms. Only considers names that at least `namesakesMin` rooms have.
    */
-  private findWithPlace(words: Words, namesakesMin: number): readonly KnownRoom[] {
+  private findWithPlace(
+    words: Words,
+    { namesakesMin }: { namesakesMin: number },
+  ): readonly KnownRoom[] {
     const isOpenEnded = CONNECTORS.has(words[0] ?? "") || CONNECTORS.has(words.at(-1) ?? "");
     if (isOpenEnded || words.length > NAME_WORDS_MAX) return [];
 
@@ -174,37 +180,41 @@ export class RoomFinder {
     if (text.length < TYPO_LENGTH_MIN) return [];
 
     let best: RoomName[] = [];
-    let fewest = Math.max(1, Math.floor(text.length / LETTERS_PER_TYPO));
+    let fewestEdits = Math.max(1, Math.floor(text.length / LETTERS_PER_TYPO));
 
     // Cache the distances, because many names begin with the same words.
     const distances = new Map<string, number>();
-    const editsTo = (head: string) => {
-      const edits = distances.get(head) ?? editDistance(text, head);
-      distances.set(head, edits);
+    const editsTo = (prefix: string) => {
+      const edits = distances.get(prefix) ?? editDistance(text, prefix);
+      distances.set(prefix, edits);
       return edits;
     };
 
     for (const name of this.names) {
-      const near = name.heads.filter(
-        (head, index) => index + 1 >= wordCount && Math.abs(head.length - text.length) <= fewest,
+      const near = name.prefixes.filter(
+        (prefix, index) =>
+          index + 1 >= wordCount && Math.abs(prefix.length - text.length) <= fewestEdits,
       );
       const edits = Math.min(...near.map(editsTo), Infinity);
-      if (edits < fewest) best = [];
-      if (edits > fewest) continue;
+      if (edits < fewestEdits) best = [];
+      if (edits > fewestEdits) continue;
 
-      fewest = edits;
+      fewestEdits = edits;
       best.push(name);
     }
     return best;
   }
 }
 
-// Splitting names into words is slow, so do it once per room instead of once per request.
+/**
+ * Returns a room's key, followed by its name if it has one. Splitting names into words is slow, so
+ * this is done once per room instead of once per request.
+ */
 const namesOf = oncePer(({ room, name }: KnownRoom) =>
   [room, ...(name === undefined ? [] : [name])].map((text) => nameOf(room, wordsOf(text))),
 );
 
-function presentName(room: KnownRoom): string {
+function currentName(room: KnownRoom): string {
   return namesOf(room).at(-1)?.text || room.room;
 }
 
@@ -229,12 +239,12 @@ function isPlaceOf(words: Words, { room, building = "", floor = "" }: KnownRoom)
 }
 
 function nameOf(room: string, words: Words): RoomName {
-  const heads = words.map((_, index) => joined(words.slice(0, index + 1)));
+  const prefixes = words.map((_, index) => joined(words.slice(0, index + 1)));
   return {
     room,
     words: words.map(singular),
     text: joined(words),
-    heads: heads.map((head) => (head.length < TYPO_LENGTH_MIN ? "" : head)),
+    prefixes: prefixes.map((prefix) => (prefix.length < TYPO_LENGTH_MIN ? "" : prefix)),
   };
 }
 
@@ -257,10 +267,12 @@ function abbreviates(words: Words, name: Words): boolean {
   return words.length > 0;
 }
 
+/** Returns the form in which names are compared: "meeting rooms" becomes "meetingroom". */
 function joined(words: Words): string {
   return words.map(singular).join("");
 }
 
+/** Removes a final "s" from a word of at least four letters, so "labs" changes but "ops" stays. */
 function singular(word: string): string {
   return word.length > PREFIX_LENGTH_MIN + 1 && word.endsWith("s") ? word.slice(0, -1) : word;
 }

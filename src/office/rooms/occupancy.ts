@@ -21,7 +21,7 @@ const COUNTED_HALF_LIFE_MS = 4 * HOUR_MS;
  * A motion sensor may report motion for a while after the last person left: most hold their output
  * for up to a minute.
  */
-const AFTERGLOW_MS = 2 * MINUTE_MS;
+const MOTION_LAG_MS = 2 * MINUTE_MS;
 /** A room counts as occupied if the likelihood is at least this high. */
 const OCCUPIED_LIKELIHOOD_MIN = 0.5;
 
@@ -47,12 +47,14 @@ export interface Evidence {
  * around the last passage is attributed to the person who left, so only later motion counts.
  */
 export function likelihoodOf({ movedMs, count, passedMs }: Evidence, halfLifeMs: Millis): number {
-  const isFromLeaving = count === 0 && (movedMs ?? Infinity) + AFTERGLOW_MS >= passedMs;
-  const moved = movedMs === undefined || isFromLeaving ? 0 : faded(movedMs, halfLifeMs);
+  const isFromLeaving = count === 0 && (movedMs ?? Infinity) + MOTION_LAG_MS >= passedMs;
+  const motionLikelihood = movedMs === undefined || isFromLeaving ? 0 : faded(movedMs, halfLifeMs);
 
   const seenMs = Math.min(passedMs, movedMs ?? Infinity);
   const counted = count === undefined || count <= 0 ? 0 : faded(seenMs, COUNTED_HALF_LIFE_MS);
-  return 1 - (1 - moved) * (1 - counted);
+
+  // The room is only empty if both pieces of evidence are wrong.
+  return 1 - (1 - motionLikelihood) * (1 - counted);
 }
 
 export function stateOf(likelihood: number): "taken" | "empty" {
@@ -128,6 +130,8 @@ function estimateOccupancy(
   const sources = [...motions.map(({ node }) => node), ...(fold?.origins ?? [])];
   if (fold === undefined && headCount !== undefined) sources.push(headCount.node);
   const basis = { count, sources: [...new Set(sources)] };
+
+  // Without a working motion sensor or a reliable count, the state stays unknown.
   if (motions.length === 0 && (count === undefined || !areDoorsOnline)) return basis;
 
   const passedMs = fold?.quietMs ?? headCount?.ageMs ?? Infinity;
@@ -144,6 +148,8 @@ export function timeSinceMotion(motions: readonly ReadingView[]): Millis | undef
   const ages = motions.flatMap(({ value, ageMs, stillMs, heldMs = 0 }) => {
     // A radar reports once, and then stays on while somebody sits still.
     if (value === true) return [0];
+
+    // Add the time since the reading was last confirmed to the time without motion until then.
     return stillMs === undefined ? [] : [ageMs - heldMs + stillMs];
   });
   return ages.length === 0 ? undefined : Math.min(...ages);
@@ -160,6 +166,7 @@ export function lostNodes(replica: Replica, self: NodeId, nowMs: Millis): Readon
   const names = [...replica.origins()]
     .filter(({ origin }) => !silent.has(origin))
     .map(({ origin }) => nodeName(replica, origin))
+    // A default host name from an SD card image doesn't identify a Pi.
     .filter((name) => !isImageName(name));
   const isLost = (id: NodeId) => !names.includes(nodeName(replica, id));
   return new Set([...silent].filter(isLost));

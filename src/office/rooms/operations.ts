@@ -40,7 +40,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
       const selected = selectRooms(place, context);
       const [onlyRoom] = selected?.size === 1 ? selected : [];
       const nodes = node === undefined ? [] : context.use(nodesFeature).list();
-      const ids = new Set([
+      const wantedNodeIds = new Set([
         node === "self" ? context.self : node,
         ...nodes.filter(({ name }) => name === node).map(({ id }) => id),
       ]);
@@ -49,7 +49,7 @@ export const roomOperations: readonly Operation<Rooms>[] = [
         .filter((reading) => selected === undefined || selected.has(reading.room))
         .filter((reading) => kind === undefined || reading.kind === kind)
         .filter((reading) => device === undefined || deviceOfSensor(reading.sensorKey) === device)
-        .filter((reading) => node === undefined || ids.has(reading.node));
+        .filter((reading) => node === undefined || wantedNodeIds.has(reading.node));
       return encodedJson(readingsJson(matching));
     },
   }),

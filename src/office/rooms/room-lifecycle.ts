@@ -133,15 +133,16 @@ export function checkNameIsFree(wanted: KnownRoom, rooms: readonly KnownRoom[]):
 export function newRoomKey(name: string, place: RoomPlace, rooms: KnownRooms): string {
   const { replica, self, clock } = rooms.context;
   const taken = new Set(rooms.known().map(({ room }) => room));
-  const former = (key: string) => roomTable.get(replica, key);
-  const isFree = (key: string) => !taken.has(key) && !contradicts(former(key) ?? {}, place);
+  const storedRoom = (key: string) => roomTable.get(replica, key);
+  const isFree = (key: string) => !taken.has(key) && !contradicts(storedRoom(key) ?? {}, place);
   const key = freeKey(name, place, isFree);
 
   // Unreachable Pis may be giving the same key to a room on another floor. In that case, skip the
   // plain key in favour of one that includes the floor.
   const isPartitioned = unreachedNodes(replica, self, clock.monotonicMs()).length > 0;
-  const lacksFloor = key === freeKey(name, place, () => true);
-  if (!place.floor || !isPartitioned || !lacksFloor || former(key) !== undefined) return key;
+  const plainKey = freeKey(name, place, () => true);
+  const lacksFloor = key === plainKey;
+  if (!place.floor || !isPartitioned || !lacksFloor || storedRoom(key) !== undefined) return key;
 
   return freeKey(name, place, (other) => other !== key && isFree(other));
 }
@@ -188,6 +189,7 @@ export function planRoomDeletion(view: FullRoomView, rooms: KnownRooms): RoomCha
   const { room } = view;
   checkEmpty(room, rooms);
 
+  // Store the room's current settings again, marked as deleted.
   const { key, value } = roomChange(roomDocument(view), {});
   const deleted = { key, value: { ...Object(value), deleted: true } };
   return {
@@ -218,6 +220,8 @@ function clearingChanges(room: string, { context }: KnownRooms): Change[] {
       .filter(({ key }) => (table.name === placeTable.name ? key : Object(key).room) === room)
       .map(({ key }) => table.entryKey(key)),
   );
+
+  // A change without a value deletes the row.
   return keys.map((key) => ({ key }));
 }
 
@@ -230,14 +234,16 @@ export function leftRoomChanges(changes: readonly Change[], replica: Replica): C
   if (written.length === 0) return [];
 
   const newRooms = new Map<string, unknown>(written.map(({ key, value }) => [key, value?.room]));
-  const leftBy = ({ id, pi, room }: Device) => {
+  const roomLeftBy = ({ id, pi, room }: Device) => {
     const before = room ?? roomOfNode(replica.state(pi));
+
+    // A device without a room of its own also moves when its Pi does.
     const movers = room === undefined ? [id, pi] : [id];
     const leaves = movers.some((mover) => newRooms.has(mover) && newRooms.get(mover) !== before);
     return leaves && before !== "" ? before : [];
   };
 
-  const left = new Set([...officeDevices(replica).values()].flatMap(leftBy));
-  for (const room of recordedRooms(replica).kept) left.delete(room);
-  return [...left].map((room) => keptRoomTable.change(room, true));
+  const vacatedRooms = new Set([...officeDevices(replica).values()].flatMap(roomLeftBy));
+  for (const room of recordedRooms(replica).kept) vacatedRooms.delete(room);
+  return [...vacatedRooms].map((room) => keptRoomTable.change(room, true));
 }

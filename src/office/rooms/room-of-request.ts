@@ -83,6 +83,8 @@ export function knownOrNewRoom(text: string, rooms: Rooms): string {
   if (goneRooms(rooms.context.replica).has(key)) {
     throw new Refused(404, refusal("room-deleted", { name: text }));
   }
+
+  // The name differs from the text if the text includes a place, as in "Kitchen, floor 3".
   if (name !== text) checkNameIsFree({ room: key, name, ...place }, known);
   if (key !== text) rooms.directory.name(key, { name, ...place });
   return key;

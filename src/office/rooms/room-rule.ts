@@ -61,6 +61,7 @@ export function roomValue<T extends SensorValue>(
   const value = combinedValue(kind, groups, (sensor) => sensor.value);
   if (KINDS[kind].combine === "median") return { value, from: [first, ...others] };
 
+  // For all other kinds, the result comes from the sensors that have exactly this value.
   const [source = first, ...equal] = [first, ...others].filter((sensor) => sensor.value === value);
   return { value, from: [source, ...equal] };
 }
@@ -104,6 +105,8 @@ export function combinedValue<T>(
   const values = groups.map(valueOfGroup);
   const { combine } = KINDS[kind];
   if (combine === "median") return median(values);
+
+  // Booleans are 1 and 0, so the highest value is 1 if any sensor says yes.
   return combine === "any" ? Math.max(...values) : Math.min(...values);
 }
 

@@ -3,6 +3,9 @@
 // Discovery has two modes. It is "looking" for a while after someone has requested a scan through
 // any Pi, and "idle" otherwise. While looking, it scans often and includes each device's current
 // values. While idle, it leaves the values out, so that an idle office writes nothing.
+//
+// A device is adopted once an administrator has added it. Some wired sensors are automatic, which
+// means that the Pi uses them as soon as it finds them, without their being adopted.
 
 import { equalBytes } from "#base/bytes/bytes";
 import { diagnose } from "#base/problems/diagnoses";
@@ -130,6 +133,7 @@ export class DeviceDiscovery implements Service {
     );
   }
 
+  /** Finds the devices that are wired to this Pi. A failed scan is listed as an unusable device. */
   private async scan(mode: keyof typeof PAUSE_MS): Promise<readonly DiscoveredDevice[]> {
     const { timers, self } = this.context;
     const { scanSensors } = await loadScan();
@@ -153,6 +157,8 @@ export class DeviceDiscovery implements Service {
     }
 
     const { room } = this.context.use(nodesFeature).naming;
+
+    // Mark the thermometers that need an administrator's confirmation to count for the room.
     const unconfirmed = unconfirmedAmong(thermometers, this.devices, room);
     return discoveredDevices.map((discovered) =>
       unconfirmed.has(discovered.id) ? { ...discovered, isUnconfirmed: 1 } : discovered,
@@ -182,11 +188,11 @@ export class DeviceDiscovery implements Service {
     const isAutomatic = usedBy(devices.filter((device) => !device.isAdopted));
 
     const published = allDiscovered(replica);
-    const elsewhere = new Set(published.flatMap(({ id, pi }) => (pi === self ? [] : id)));
+    const idsOnOtherPis = new Set(published.flatMap(({ id, pi }) => (pi === self ? [] : id)));
     // Keep an automatically used sensor even if the scan missed it, unless it has moved to another
     // Pi.
     const kept = published.filter(
-      (found) => found.pi === self && isAutomatic(found) && !elsewhere.has(found.id),
+      (found) => found.pi === self && isAutomatic(found) && !idsOnOtherPis.has(found.id),
     );
     const wanted = new Map(
       [...kept, ...discoveredDevices].map((discovered) => [discovered.id, discovered]),
@@ -197,17 +203,17 @@ export class DeviceDiscovery implements Service {
       context.counters.reached(fault("too-many-discovered-devices", { most: DISCOVERED_MAX }));
     }
 
-    const old = new Map(
+    const obsoleteRows = new Map(
       discoveredTable.rowsIn(replica.state(self)).map((row) => [row.key, row.value]),
     );
     for (const discovered of notAdopted.slice(0, DISCOVERED_MAX)) {
-      const before = old.get(discovered.id);
-      old.delete(discovered.id);
+      const before = obsoleteRows.get(discovered.id);
+      obsoleteRows.delete(discovered.id);
       if (before && equalBytes(discoveredTable.encode(before), discoveredTable.encode(discovered)))
         continue;
       discoveredTable.set(context, discovered.id, discovered);
     }
-    for (const id of old.keys()) discoveredTable.delete(context, id);
+    for (const id of obsoleteRows.keys()) discoveredTable.delete(context, id);
   }
 }
 

@@ -3,6 +3,9 @@
 // A leak sensor may say "wet" once and then sleep, so an older "dry" must never take its place. The
 // age of a reading can't ensure that, because Pis repeat values, and a restart loses their ages.
 // Instead, each new state gets a higher `changedMs` than all known ones, like a Lamport timestamp.
+//
+// A reading's `value` is 1 for wet and 0 for dry. `everyMs` is the expected time until the next
+// reading, and 0 marks the value as stale. `isCached` marks a stored value that is being repeated.
 
 import type { Reading } from "#base/readings/reading";
 import type { Millis } from "#base/time/time";
@@ -41,12 +44,16 @@ export function contradictsLeakState(
   context: NodeContext,
   { sensor, kind, value }: Pick<Reading, "sensor" | "kind" | "value">,
 ): boolean {
-  return kind === "leak" && (findLeakState(context, sensor)?.value ?? value) !== value;
+  if (kind !== "leak") return false;
+
+  const latestValue = findLeakState(context, sensor)?.value ?? value;
+  return latestValue !== value;
 }
 
 /** A cached state can start a leak that began while all Pis were off, but it can never end one. */
 export function mayChangeLeakState({ value, everyMs, isCached }: Reading): boolean {
-  return everyMs > 0 && (value !== 0 || !isCached);
+  const isWet = value !== 0;
+  return everyMs > 0 && (isWet || !isCached);
 }
 
 /** Returns the `changedMs` for a leak reading that this Pi is about to write. */
@@ -54,6 +61,8 @@ export function stampLeakState(context: NodeContext, reading: Reading): Millis {
   const { value, changedMs = 0 } = findLeakState(context, reading.sensor) ?? {};
   const isRepeat = reading.isCached || reading.everyMs === 0;
   if (isRepeat && value === reading.value) return changedMs;
+
+  // The lowest possible stamp keeps this reading from replacing a later state.
   if (!mayChangeLeakState(reading)) return 0;
 
   const nextMs = Math.max(Math.floor(context.clock.wallMs()), changedMs + 1);

@@ -22,8 +22,9 @@ export class FirstSync {
   private progress: "done" | { readonly pis: number; readonly sinceMs: Millis };
 
   constructor(private readonly context: FeatureContext) {
+    // The chain of memberships has more than one link if another Pi admitted this one.
     const hasJoined = (context.joinedAs(context.self)?.chain?.length ?? 1) > 1;
-    this.progress = hasJoined && this.otherPis() === 0 ? { pis: 0, sinceMs: 0 } : "done";
+    this.progress = hasJoined && this.countOtherPis() === 0 ? { pis: 0, sinceMs: 0 } : "done";
   }
 
   /** Call this regularly, because it also notes the progress. */
@@ -31,7 +32,7 @@ export class FirstSync {
     if (this.progress === "done") return true;
 
     const nowMs = this.context.clock.monotonicMs();
-    const pis = this.otherPis();
+    const pis = this.countOtherPis();
     if (pis !== this.progress.pis) this.progress = { pis, sinceMs: nowMs };
     if (pis === 0 || nowMs - this.progress.sinceMs < QUIET_MS) return false;
 
@@ -39,7 +40,7 @@ export class FirstSync {
     return true;
   }
 
-  private otherPis(): number {
+  private countOtherPis(): number {
     const { replica, self } = this.context;
     const members = [...replica.origins()].filter(({ origin }) => origin !== self);
     return members.length + [...replica.retiredNodes()].length;
@@ -73,6 +74,7 @@ export function unconfirmedAmong(
   return new Set(unconfirmed.map(({ id }) => id));
 }
 
+/** Whether a thermometer is a 1-Wire probe on a cable, rather than a chip on a board. */
 function isProbe({ device }: DiscoveredDevice): boolean {
   return device?.config.platform === "w1";
 }

@@ -34,7 +34,10 @@ import type { DeviceDiscovery } from "./discovery.ts";
 import type { TopicPreviews } from "./wireless/topic-previews.ts";
 import { describeEmptyPreview } from "./wireless/topic-previews.ts";
 
-/** A broker disconnects a client that subscribes to a topic with control characters. */
+/**
+ * Matches a topic without the wildcards "+" and "#", and without control characters, for which a
+ * broker would disconnect us.
+ */
 const TOPIC = /^[^+#\p{C}]{1,200}$/u;
 
 interface Finders {
@@ -122,12 +125,16 @@ function discoveredDocuments(devices: Devices): readonly DiscoveredDeviceDocumen
   return [...new Map(unused.map((discovered) => [discovered.id, discovered])).values()].map(
     (discovered) => {
       const { pi, what, diagnosis, where, device, signal } = discovered;
-      const former = existing.get(discovered.id);
-      // A thermometer that was moved to another Pi keeps its id and its settings.
-      const isMoved = former?.config.platform === "w1" && device?.config.platform === "w1";
-      const settings = isMoved ? { ...former.settings, pi } : device?.settings;
+      const deviceWithSameId = existing.get(discovered.id);
+      // A 1-Wire thermometer that was moved to another Pi keeps its id and its settings.
+      const isMoved =
+        deviceWithSameId?.config.platform === "w1" && device?.config.platform === "w1";
+      const settings = isMoved ? { ...deviceWithSameId.settings, pi } : device?.settings;
       return {
-        id: former === undefined || isMoved ? discovered.id : alternativeId(discovered, replica),
+        id:
+          deviceWithSameId === undefined || isMoved
+            ? discovered.id
+            : alternativeId(discovered, replica),
         node: pi,
         node_name: nodeName(replica, pi),
         role: device?.role ?? "sensor",

@@ -55,7 +55,8 @@ export class PushedSensors implements Service {
 
     const named = this.all().filter(({ name }) => isCalled(name, idOrName));
     const local = named.filter(({ pi }) => pi === self);
-    return [local, named].find((candidates) => candidates.length === 1)?.[0];
+    if (local.length === 1) return local[0];
+    return named.length === 1 ? named[0] : undefined;
   }
 
   /** Opens these sensors on this Pi, and resolves when it can accept their readings. */
@@ -110,8 +111,10 @@ export class PushedSensors implements Service {
     }
     if (superseded.length === 0) return;
 
-    const kept = lastReadings(context, sensor).filter(({ kind }) => !superseded.includes(kind));
-    if (kept.length > 0) sampleTable.set(context, sensor, toSample(kept));
+    const remaining = lastReadings(context, sensor).filter(
+      ({ kind }) => !superseded.includes(kind),
+    );
+    if (remaining.length > 0) sampleTable.set(context, sensor, toSample(remaining));
     else sampleTable.delete(context, sensor);
   }
 }
@@ -122,10 +125,10 @@ export class PushedSensors implements Service {
  * restart has no known age, and counts as the older one.
  */
 function isYounger(other: HeldEntry, ownRow: HeldEntry, reading: StoredReading): boolean {
-  const conflicting = readingsIn(other.entry).find(({ kind }) => kind === reading.kind);
-  if (conflicting === undefined || conflicting.restored === 1) return false;
+  const otherReading = readingsIn(other.entry).find(({ kind }) => kind === reading.kind);
+  if (otherReading === undefined || otherReading.restored === 1) return false;
   return (
-    reading.restored === 1 || other.heardMs - conflicting.ageMs >= ownRow.heardMs - reading.ageMs
+    reading.restored === 1 || other.heardMs - otherReading.ageMs >= ownRow.heardMs - reading.ageMs
   );
 }
 
@@ -134,9 +137,9 @@ function isYounger(other: HeldEntry, ownRow: HeldEntry, reading: StoredReading):
  * never both delete their readings.
  */
 function hasLaterTime(other: Entry, ownEntry: Entry, reading: StoredReading): boolean {
-  const conflicting = readingsIn(other).find(({ kind }) => kind === reading.kind);
-  if (conflicting === undefined) return false;
+  const otherReading = readingsIn(other).find(({ kind }) => kind === reading.kind);
+  if (otherReading === undefined) return false;
 
-  const leadMs = writtenAt(other, conflicting) - writtenAt(ownEntry, reading);
+  const leadMs = writtenAt(other, otherReading) - writtenAt(ownEntry, reading);
   return leadMs > 0 || (leadMs === 0 && other.origin < ownEntry.origin);
 }

@@ -106,7 +106,7 @@ export class ReadingPublisher implements Service {
    */
   private followDevices(): void {
     const { context, devices, rooms } = this;
-    const before = new Map(rooms);
+    const formerRooms = new Map(rooms);
     const allDevices = officeDevices(context.replica);
     rooms.clear();
     for (const { id } of devices.served()) rooms.set(id, devices.roomOf(id));
@@ -115,32 +115,37 @@ export class ReadingPublisher implements Service {
       const id = deviceOfSensor(sensor);
       const room = rooms.get(id);
       if (room === undefined) {
-        const isGone = before.has(id) || wasEverAdopted(context.replica, id);
+        const isGone = formerRooms.has(id) || wasEverAdopted(context.replica, id);
         if (!isGone || isHeardByRadio(allDevices.get(id))) continue;
 
         const isNeeded =
           isWirelessSensor(allDevices.get(id)) && hasLatestLeakState(context, sensor);
         if (!isNeeded) sampleTable.delete(context, sensor);
-      } else if (room !== (before.get(id) ?? room) && sensor !== `${id}.${before.get(id)}`) {
-        // Only readings in the device's old room move. Those for a room that a script named stay.
-        this.writeDue();
-        const inOldRoom = lastReadings(context, sensor).filter(
-          (reading) => reading.room === before.get(id),
-        );
-        const moved = inOldRoom.map((reading) => ({ ...reading, room }));
-        if (moved.length > 0) writeReadings(context, sensor, moved);
+        continue;
       }
+
+      const formerRoom = formerRooms.get(id);
+      const hasMoved = formerRoom !== undefined && formerRoom !== room;
+      // Readings for a room that a script named have the key `ID.ROOM`, and stay in that room.
+      if (!hasMoved || sensor === `${id}.${formerRoom}`) continue;
+
+      this.writeDue();
+      const moved = lastReadings(context, sensor)
+        .filter((reading) => reading.room === formerRoom)
+        .map((reading) => ({ ...reading, room }));
+      if (moved.length > 0) writeReadings(context, sensor, moved);
     }
   }
 
+  /** Adds a reading to the batch. If it would overwrite another, the batch is written first. */
   private collect(reading: Reading, { platform }: Sensor): void {
     const { sensor, kind } = reading;
     if (this.due.get(sensor)?.has(kind)) this.writeDue();
     const readings = this.due.get(sensor) ?? new Map<Kind, StoredReading>();
     this.due.set(sensor, readings);
 
-    const shown = { ...reading, value: this.doors.valueToReport(reading) };
-    const stored = storedReading(this.context, shown, this.stillMs(reading));
+    const reported = { ...reading, value: this.doors.valueToReport(reading) };
+    const stored = storedReading(this.context, reported, this.stillMs(reading));
     // A script may send each state to a different Pi.
     const needsOrder = kind === "leak" && platform === "push";
     readings.set(
@@ -178,7 +183,8 @@ export class ReadingPublisher implements Service {
 
 /**
  * Whether a reading may be batched. Motion, contacts and stale values can't wait. Neither can
- * pushed readings, because a script may read them back immediately.
+ * pushed readings, because a script may read them back immediately. A stale value has an `everyMs`
+ * of 0.
  */
 function canWait({ platform }: Sensor, { kind, everyMs }: Reading): boolean {
   return platform !== "push" && isSlowKind(kind) && everyMs > 0;

@@ -46,6 +46,7 @@ export class Sensors implements Service {
   private readonly drivers: OpenDevices<SensorConfig, Sensor>;
   /** The calibration offsets that have been applied to each sensor. */
   private readonly offsets = new WeakMap<Sensor, Device["offsets"]>();
+  /** The sensors that have given a value since they were opened. */
   private readonly reporting = new WeakSet<Sensor>();
   private isStopped = false;
 
@@ -69,6 +70,8 @@ export class Sensors implements Service {
 
   stop(): Promise<void> {
     this.isStopped = true;
+
+    // An empty list of wanted sensors closes all drivers.
     return this.drivers.follow([]);
   }
 
@@ -129,6 +132,7 @@ export class Sensors implements Service {
       targets.push(...checked.value.map((value) => ({ ...value, target })));
     }
 
+    // Values with `people` are passages through a door, and each door needs a counter.
     const doors = targets.flatMap(({ people, target, reading }) => {
       const { sensor, room = this.devices.roomOf(target.name) } = reading;
       return people === undefined ? [] : { sensor, room };
@@ -232,6 +236,7 @@ export class Sensors implements Service {
     const deps = { clock, log, timers, random: random.fork(), hardware: this.hardware };
     if ("i2cBus" in config) await this.measuring;
 
+    // Tells the driver whether an actuator of a kind, such as "heating", serves a room.
     const hasDevice = (kind: string, room = this.devices.roomOf(config.name)) =>
       [...officeDevices(replica).values()].some((device) => {
         if (device.role !== "actuator" || device.config.kind !== kind) return false;
@@ -255,10 +260,10 @@ export class Sensors implements Service {
         listener.passage({ ...passage, room: roomOf(passage) });
     });
 
-    const label = isOnEmulatedBoard(config, this.hardware) ? { simulated: true } : {};
+    const simulatedFlag = isOnEmulatedBoard(config, this.hardware) ? { simulated: true } : {};
     sensor.start((reading) => {
       this.reporting.add(sensor);
-      const inRoom = Object.assign({}, reading, label, { room: roomOf(reading) });
+      const inRoom = Object.assign({}, reading, simulatedFlag, { room: roomOf(reading) });
       for (const listener of this.listeners) listener.reading(inRoom, sensor);
     });
     return sensor;
@@ -273,6 +278,7 @@ export class Sensors implements Service {
     for (const channel of Object.keys({ ...before, ...offsets })) {
       if (offsets?.[channel] === before?.[channel]) continue;
 
+      // For the device "desk", the channel "left.temperature" belongs to the sensor "desk.left".
       const parts = [sensor.name, ...channel.split(".")];
       const kind = parts.pop() as Kind;
       sensor.calibrate?.(parts.join("."), kind, offsets?.[channel] ?? 0);
@@ -291,7 +297,8 @@ export class Sensors implements Service {
     if (deviceRoom === undefined) return ok(pushed);
     if (pushed.some(({ room = deviceRoom }) => room !== deviceRoom)) {
       return err(
-        `This device belongs to the room "${deviceRoom}". Leave out the room, or move the device first.`,
+        `This device belongs to the room "${deviceRoom}". ` +
+          "Leave out the room, or move the device first.",
       );
     }
     return ok(pushed.map(({ room: _, ...value }) => value));
@@ -302,6 +309,8 @@ export class Sensors implements Service {
    */
   checkSpace(count: number): Result<void, WriteRefusal> {
     const { mesh, replica, self } = this.context;
+
+    // The fraction of this node's quota of entries that would then be used.
     const filled = (replica.state(self)?.filled ?? 0) + count / ENTRIES_PER_ORIGIN_MAX;
     if (mesh.isClone) return err(explainWriteFailure("clone"));
     if (mesh.isFull || filled > QUOTAS.measurements) return err(explainWriteFailure("too-many"));

@@ -1,5 +1,8 @@
 // Looks up what a script or a board has sent before. Its rhythm, which is how often it usually
 // sends, can thereby survive a restart, and follow it from one Pi to another.
+//
+// A channel is one kind of reading from one sensor. A reading is `restored` if its Pi loaded it
+// from disk after a restart, in which case its age is unknown.
 
 import type { Reading } from "#base/readings/reading";
 import type { Previous } from "#base/readings/validity";
@@ -28,8 +31,8 @@ export function lastSent(
     return [{ value: reading.value, rhythm, pauseMs: reading.restored === 1 ? undefined : ageMs }];
   });
 
-  const orderOf = ({ pauseMs = Number.MAX_VALUE }: Previous) => pauseMs;
-  return candidates.sort((left, right) => orderOf(left) - orderOf(right))[0];
+  const ageOf = ({ pauseMs = Number.MAX_VALUE }: Previous) => pauseMs;
+  return candidates.sort((left, right) => ageOf(left) - ageOf(right))[0];
 }
 
 /**

@@ -22,28 +22,32 @@ export function settingChanges(
   patch: Values,
   random: Random,
 ): Change[] {
-  const shown = new Map(leavesOf(values));
-  const stored = [...shown.keys(), ...refused.map(({ key }) => key)];
+  const currentValues = new Map(leavesOf(values));
+  const storedKeys = [...currentValues.keys(), ...refused.map(({ key }) => key)];
 
-  const next = new Map<string, unknown>();
+  // Collect the new value of each key, such as `presence.away_after`. Undefined deletes the key.
+  const newValues = new Map<string, unknown>();
   for (const [key, given] of leavesOf(patch)) {
     const isList = Array.isArray(given) && (key === "rules" || key === "notifications");
     if (given === null || isList) {
-      const inside = stored.filter((storedKey) => `${storedKey}.`.startsWith(`${key}.`));
-      const spared = isList ? PROTECTIVE_RULES.map((name) => `rules.${name}`) : [];
+      // Both null and a list first delete the key and everything below it.
+      const inside = storedKeys.filter((storedKey) => `${storedKey}.`.startsWith(`${key}.`));
+      const protectedKeys = isList ? PROTECTIVE_RULES.map((name) => `rules.${name}`) : [];
       for (const storedKey of inside)
-        if (!spared.includes(storedKey)) next.set(storedKey, undefined);
+        if (!protectedKeys.includes(storedKey)) newValues.set(storedKey, undefined);
 
       const items = isList ? assignIds(given, mappingOf(values[key]), random) : {};
       for (const [itemKey, value] of leavesOf(items, `${key}.`))
-        next.set(itemKey, merged({}, value));
-    } else next.set(key, merged(shown.get(key), given));
+        newValues.set(itemKey, merged({}, value));
+    } else newValues.set(key, merged(currentValues.get(key), given));
   }
 
-  const settingAt = (key: string) => (next.has(key) ? next : shown).get(key);
-  return [...next].flatMap(([key, value]): Change | [] => {
-    if (value === undefined) return stored.includes(key) ? settingRemoval(key) : [];
-    if (JSON.stringify(value) === JSON.stringify(shown.get(key))) return [];
+  const settingAt = (key: string) => (newValues.has(key) ? newValues : currentValues).get(key);
+  return [...newValues].flatMap(([key, value]): Change | [] => {
+    if (value === undefined) return storedKeys.includes(key) ? settingRemoval(key) : [];
+    if (JSON.stringify(value) === JSON.stringify(currentValues.get(key))) return [];
+
+    // A secret is stored with the host that it is meant for (see `secrets.ts`).
     return settingsTable.change(key, { value, host: hostFor(key, settingAt) || undefined });
   });
 }
@@ -68,26 +72,34 @@ function merged(old: unknown, given: unknown): unknown {
  * changes nothing, even though its secrets can't be compared here.
  */
 function assignIds(items: readonly unknown[], old: Values, random: Random): Values {
-  const free = new Map(Object.entries(old).map(([name, item]) => [name, JSON.stringify(item)]));
-  const kept = items.map((item) => {
+  // First, match each item with an identical old item, using each old item only once.
+  const unmatchedJsonById = new Map(
+    Object.entries(old).map(([name, item]) => [name, JSON.stringify(item)]),
+  );
+  const unchangedIds = items.map((item) => {
     const json = JSON.stringify(item);
-    const [same] = [...free].find(([, oldJson]) => oldJson === json) ?? [];
-    return same !== undefined && free.delete(same) ? same : undefined;
+    const [matchingId] = [...unmatchedJsonById].find(([, oldJson]) => oldJson === json) ?? [];
+    if (matchingId !== undefined) unmatchedJsonById.delete(matchingId);
+    return matchingId;
   });
 
   const result = Object.fromEntries(
-    kept.flatMap((name, index) => (name ? [[name, items[index]]] : [])),
+    unchangedIds.flatMap((name, index) => (name ? [[name, items[index]]] : [])),
   );
-  const changed = items.filter((_, index) => kept[index] === undefined);
-  const freeNames = [...free.keys()].filter((name) => !DEFAULT_RULES.has(`rules.${name}`));
-  for (const [noun, alike] of groupBy(changed, itemNoun)) {
-    const names = freeNames.filter((name) => itemNoun(old[name]) === noun).sort();
-    const isTaken = (id: string) => id in old || names.includes(id);
-    const reusedCount = names.length;
-    while (names.length < alike.length) names.push(newId(noun, random, isTaken));
 
-    const ordered = [...names.slice(0, reusedCount), ...names.slice(reusedCount).sort()];
-    for (const [index, item] of alike.entries()) result[ordered[index] as string] = item;
+  // Then give the other items the leftover IDs of their type, and new IDs once those run out.
+  const changed = items.filter((_, index) => unchangedIds[index] === undefined);
+  const reusableIds = [...unmatchedJsonById.keys()].filter(
+    (name) => !DEFAULT_RULES.has(`rules.${name}`),
+  );
+  for (const [itemType, itemsOfType] of groupBy(changed, itemNoun)) {
+    const ids = reusableIds.filter((name) => itemNoun(old[name]) === itemType).sort();
+    const isTaken = (id: string) => id in old || ids.includes(id);
+    const reusedCount = ids.length;
+    while (ids.length < itemsOfType.length) ids.push(newId(itemType, random, isTaken));
+
+    const ordered = [...ids.slice(0, reusedCount), ...ids.slice(reusedCount).sort()];
+    for (const [index, item] of itemsOfType.entries()) result[ordered[index] as string] = item;
   }
   return result;
 }

@@ -23,6 +23,8 @@ export const settingsFeature: Feature<SharedSettings> = {
   checkChanges: (changes, settings) => orRefuse(settings.check(changes)),
   defaultsOf(entryKey, settings) {
     const key = settingsTable.keyOf(entryKey) ?? "";
+
+    // A default rule has no row, so provide the rule that is in effect.
     const rule = DEFAULT_RULES.has(key) && settings.stored(key);
     return rule ? { value: rule } : undefined;
   },

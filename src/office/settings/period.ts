@@ -15,6 +15,7 @@ export interface PeriodQuery {
 }
 
 const DATE = /^\d{4}-\d\d-\d\d$/;
+/** Captures the date, time and seconds of "2026-11-21 08:00:30". Only "08:00" is required. */
 const LOCAL_TIME = /^(?:(\d{4}-\d\d-\d\d)[T ])?((?:[01]?\d|2[0-3]):[0-5]\d)(?::([0-5]\d))?$/;
 
 /**
@@ -47,8 +48,10 @@ export function parseBound(
   // Reject dates that don't exist. `Date.parse` turns February 30 into a day in March.
   if (Number.isNaN(dateMs) || localTime("UTC", dateMs).date !== date) return undefined;
 
-  const days = (dateMs - Date.parse(today)) / DAY_MS + (isDate && bound === "to" ? 1 : 0);
-  return timeOnDay(zone, nowMs, days, minuteOf(time)) + Number(seconds) * SECOND_MS;
+  let daysFromToday = (dateMs - Date.parse(today)) / DAY_MS;
+  // The end of a day is 00:00 on the next day.
+  if (isDate && bound === "to") daysFromToday += 1;
+  return timeOnDay(zone, nowMs, daysFromToday, minuteOf(time)) + Number(seconds) * SECOND_MS;
 }
 
 /**

@@ -24,11 +24,14 @@ import type { Rule } from "#config/shared/rule";
 import { hostFor } from "./secrets.ts";
 import { adaptDefault } from "./shared/default-temperatures.ts";
 
-/** Each rule is stored under a single key. */
+/** Each rule is stored under a single key, such as `rules.stuffy`. */
 const RULE_KEY = /^rules\.[a-z0-9][\w-]{0,39}$/;
 /** This limit is a guess. */
 const RULES_MAX = 1_000;
-/** Each field of a destination has its own key, so its secrets survive edits to other fields. */
+/**
+ * Each field of a destination has its own key, so its secrets survive edits to other fields. An
+ * example is `notifications.webhook-x7k2.url`.
+ */
 const NOTIFICATION_KEY = /^notifications\.[a-z0-9][\w-]{0,39}\.\w+$/;
 const DESTINATIONS_MAX = 64;
 
@@ -58,8 +61,13 @@ export interface Resolved {
 
 /** Validates any JSON value for any key. Never throws, and reports mistakes in `problems`. */
 export function checkSetting(key: string, value: unknown, host = ""): Setting {
-  const wrong = (problems: Setting["problems"]) => ({ value: null, host, parsed: null, problems });
-  const refusal = (detail: string) => wrong([mistakeAt(key, { detail })]);
+  const invalidSetting = (problems: Setting["problems"]) => ({
+    value: null,
+    host,
+    parsed: null,
+    problems,
+  });
+  const refusal = (detail: string) => invalidSetting([mistakeAt(key, { detail })]);
 
   const names = [...key.split("."), ...Object.keys(Object(value))];
   if (names.some((name) => name in Object.prototype))
@@ -67,7 +75,9 @@ export function checkSetting(key: string, value: unknown, host = ""): Setting {
 
   const schema = schemaOf(key);
   if (schema === undefined) return refusal(explainUnknownKey(key));
-  if (secretHint(value) !== undefined) return wrong([mistakeAt(key, SECRET_GONE)]);
+
+  // A placeholder such as "(set)" must not be stored in place of its secret.
+  if (secretHint(value) !== undefined) return invalidSetting([mistakeAt(key, SECRET_GONE)]);
 
   const parsed = v.safeParse(schema, value, { abortEarly: true });
   if (parsed.success) return { value, host, parsed: parsed.output, problems: [] };
@@ -75,14 +85,14 @@ export function checkSetting(key: string, value: unknown, host = ""): Setting {
   // Validate again under the key's name, which determines whether a message may quote the value.
   const name = key.split(".").at(-1) ?? "";
   const found = findProblems(mapping({ [name]: schema }), { [name]: structuredClone(value) });
-  return wrong(
+  return invalidSetting(
     found.map((mistake) => mistakeInside(key, { ...mistake, keys: mistake.keys.slice(1) })),
   );
 }
 
-type Unplaced = Omit<InputMistake, "place">;
+type MistakeWithoutPlace = Omit<InputMistake, "place">;
 
-function mistakeAt(key: string, mistake: Unplaced): InputMistake {
+function mistakeAt(key: string, mistake: MistakeWithoutPlace): InputMistake {
   return { place: key.split("."), ...mistake };
 }
 
@@ -99,6 +109,7 @@ function schemaOf(key: string): v.GenericSchema | undefined {
   return schema === undefined || isSection(key) ? undefined : schema;
 }
 
+/** Whether a key names a group of settings, such as `mqtt`, `rules` or `notifications.NAME`. */
 function isSection(key: string): boolean {
   const schema = SCHEMA_BY_KEY.get(key);
   return (
@@ -142,7 +153,8 @@ export function resolve(stored: ReadonlyMap<string, Setting>): Resolved {
   const keysIn = (section: string) =>
     [...applied.keys()].filter((key) => key.startsWith(`${section}.`));
   const refuse = (keys: readonly string[], problems: readonly InputMistake[]) => {
-    for (const key of problems.length > 0 ? keys : []) {
+    if (problems.length === 0) return;
+    for (const key of keys) {
       if (applied.delete(key)) refused.set(key, problems);
     }
   };
@@ -157,32 +169,40 @@ export function resolve(stored: ReadonlyMap<string, Setting>): Resolved {
     return problems.length === 0 ? v.parse(schema, given) : undefined;
   };
 
+  // Refuse invalid keys, secrets for another host, invalid connections and surplus rules.
   for (const [key, { problems }] of stored) refuse([key], problems);
   for (const [key, { host }] of applied) {
-    const isMoved = host !== hostFor(key, (other) => applied.get(other)?.value);
-    if (isMoved) refuse([key], [mistakeAt(key, OTHER_HOST)]);
+    const isForOtherHost = host !== hostFor(key, (other) => applied.get(other)?.value);
+    if (isForOtherHost) refuse([key], [mistakeAt(key, OTHER_HOST)]);
   }
   for (const place of CONNECTIONS) checkTogether(place, SCHEMA_BY_KEY.get(place) ?? v.unknown());
   refuse(keysIn("rules").slice(RULES_MAX), [mistakeAt("rules", atMost(RULES_MAX))]);
 
+  // Lay the remaining values over the defaults.
   let sections = adaptedDefaults(applied.get("office.temperature_unit")?.value);
   for (const [key, { value }] of applied) {
     if (SCHEMA_BY_KEY.has(key)) sections = withValue(sections, key.split("."), value);
   }
   const settings = v.parse(officeSchema, sections);
 
-  const places = new Set(keysIn("notifications").map((key) => key.slice(0, key.lastIndexOf("."))));
+  // Validate each destination, such as `notifications.webhook-x7k2`, as a whole.
+  const destinationPaths = new Set(
+    keysIn("notifications").map((key) => key.slice(0, key.lastIndexOf("."))),
+  );
   const notificationNames: string[] = [];
-  const notifications = [...places].flatMap((place, index) => {
+  const notifications = [...destinationPaths].flatMap((place, index) => {
     const item = checkTogether(place, destinationSettings);
     const mistake =
       index < DESTINATIONS_MAX
         ? item && findMissingSetup(item, settings)
         : atMost(DESTINATIONS_MAX);
-    if (mistake === undefined && item) notificationNames.push(place.slice("notifications.".length));
-    if (mistake === undefined) return item ?? [];
-    refuse(keysIn(place), [mistakeAt(place, mistake)]);
-    return [];
+    if (mistake !== undefined) {
+      refuse(keysIn(place), [mistakeAt(place, mistake)]);
+      return [];
+    }
+
+    if (item) notificationNames.push(place.slice("notifications.".length));
+    return item ?? [];
   });
 
   const rules = keysIn("rules").map((key) => {
@@ -221,7 +241,7 @@ type Destination = OfficeSettings["notifications"][number];
 function findMissingSetup(
   destination: Destination,
   { chat, mqtt }: OfficeSettings,
-): Unplaced | undefined {
+): MistakeWithoutPlace | undefined {
   if (destination.to === "mqtt" && destination.url === undefined && mqtt.url === "") {
     return {
       detail: "No MQTT broker is configured. Add a url here, or set mqtt.url.",

@@ -18,7 +18,8 @@ export function withoutSecret(key: string, value: unknown): unknown {
   const { protocol, username, password, search, hash } = new URL(value);
   // The path of a webhook or a heartbeat URL is its password.
   const isWebhook = /^(notifications|heartbeat)\./.test(key) && protocol.startsWith("http");
-  return isWebhook || username + password + search + hash !== "" ? `(set ${hostOf(value)})` : value;
+  const mayHaveCredentials = username + password + search + hash !== "";
+  return isWebhook || mayHaveCredentials ? `(set ${hostOf(value)})` : value;
 }
 
 /**
@@ -28,10 +29,13 @@ export function withoutSecret(key: string, value: unknown): unknown {
 export function hostFor(key: string, settingAt: (key: string) => unknown): string {
   if (!canBeSecret(key) || key.endsWith("url")) return "";
 
+  // For the key `mqtt.password`, `sibling("url")` returns the value of `mqtt.url`.
   const sibling = (name: string) => settingAt(key.replace(/[^.]*$/, name));
   if (sibling("to") === "email") return mailServerOf(sibling("server"), sibling("encryption"));
 
   const url = sibling(key.startsWith("chat.slack.") ? "api_url" : "url");
+
+  // The URL may itself be masked as `(set HOST)`, in which case the host is read from the mask.
   return secretHint(url) ?? hostOf(url);
 }
 

@@ -28,7 +28,9 @@ const ONLY_ROOMS =
 export class SharedSettings implements Service {
   private readonly listeners = new Set<() => void>();
   private isNoticeDue = false;
-  private compared: { readonly zones: string; readonly faults: readonly Fault[] } | undefined;
+  private cachedZoneFaults:
+    | { readonly zones: string; readonly faults: readonly Fault[] }
+    | undefined;
 
   constructor(private readonly context: NodeContext) {}
 
@@ -88,6 +90,7 @@ export class SharedSettings implements Service {
     const [first] = problems;
     if (first === undefined) return ok(parsed as Rule);
 
+    // Replace the made-up key `rules.rule` at the start of the path with just "rule".
     const line = mistakeLine({ ...first, place: ["rule", ...first.place.slice(2)] });
     return err({ status: 422, detail: line });
   }
@@ -114,14 +117,14 @@ export class SharedSettings implements Service {
     const officeZone = officeWeek(replica).zone;
     const zone = zoneTable.get(replica, self, ONLY)?.zone ?? officeZone;
     const zones = `${zone} ${officeZone}`;
-    if (this.compared?.zones === zones) return this.compared.faults;
+    if (this.cachedZoneFaults?.zones === zones) return this.cachedZoneFaults.faults;
 
     const faults: Fault[] = [];
     if (!isZone(officeZone)) faults.push(fault("time-zone-unknown"));
     else if (zonesDiffer(zone, officeZone, clock.wallMs())) {
       faults.push(fault("time-zone-differs", { zone, office_zone: officeZone }));
     }
-    this.compared = { zones, faults };
+    this.cachedZoneFaults = { zones, faults };
     return faults;
   }
 

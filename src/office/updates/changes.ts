@@ -9,6 +9,7 @@ import { cancelTable, skipTable, updateTable } from "./tables.ts";
 
 /** Returns the changes that resume a rollout by skipping the Pis that stopped it, if any did. */
 export function resumeChanges({ nodes: pis }: Pick<UpdatesDocument, "nodes">): Change[] {
+  // `stops` is the rollout that a Pi has caused to stop, or null.
   return pis.flatMap(({ id, stops }) => (stops ? skipTable.change(id as NodeId, stops) : []));
 }
 
@@ -17,8 +18,11 @@ export function resumeChanges({ nodes: pis }: Pick<UpdatesDocument, "nodes">): C
  * it, and health checks that are in progress continue.
  */
 export function cancelChanges(updates: UpdatesDocument, version: string): Change[] {
-  const isChosen = updates.started_by !== null && updates.version === version;
-  return [cancelTable.change(ONLY, { version }), ...(isChosen ? [updateTable.change(ONLY)] : [])];
+  const wasStartedByAdministrator = updates.started_by !== null && updates.version === version;
+  const changes = [cancelTable.change(ONLY, { version })];
+  // A change without a value deletes the administrator's choice of version.
+  if (wasStartedByAdministrator) changes.push(updateTable.change(ONLY));
+  return changes;
 }
 
 /** Returns a change that reboots a Pi once, or undefined if the Pi has no updater to do that. */

@@ -34,6 +34,7 @@ const RETRY_MS = HOUR_MS;
  */
 const FAILED_POLLS_MIN = 4;
 const MORNING = { fromMinute: 8 * 60, toMinute: 12 * 60 };
+/** A shift outside the morning allows automatic updates for this long after it begins. */
 const FIRST_HOURS_MS = 3 * HOUR_MS;
 
 /** Maps the updater's outcomes to the steps that are reported to the office. */
@@ -102,11 +103,13 @@ export class OwnUpdater {
     const isSourceLost = status.has_source && status.failed_polls >= FAILED_POLLS_MIN;
     return {
       boot: this.boot,
+      // The stored report uses 1 and 0 for true and false.
       hasSource: Number(status.has_source),
       needsRestart: Number(status.needs_restart),
       newest: newest?.version,
       isRipe: Number(isAutomatic && newest !== null && wallMs >= ripeWallMs(newest)),
       attempt: attempt && applyTimeouts(attempt, nowMs - this.stepSinceMs),
+      // Remembers which of the updater's results has been handled. See `attemptAfter`.
       resultNumber: runningHealthCheck(status) ? stored?.resultNumber : resultNumberOf(status),
       isSourceLost: isAutomatic && isSourceLost ? 1 : undefined,
     };
@@ -148,6 +151,8 @@ function attemptAfter(stored: UpdaterReport | undefined, status: UpdaterStatus) 
   const { result } = status;
   const healthCheck = runningHealthCheck(status);
   const attempt = stored?.attempt;
+
+  // The round identifies one start of a rollout. Only the stored attempt knows it.
   const withRound = (version: string) => ({
     version,
     round: attempt?.version === version ? attempt.round : AUTOMATIC,
@@ -162,6 +167,7 @@ function attemptAfter(stored: UpdaterReport | undefined, status: UpdaterStatus) 
     ...withRound(result.version),
     step: STEPS[result.outcome],
     reason: result.reason ?? undefined,
+    // Replace everything except printable ASCII, so that each character is one byte.
     log: lines.map((line) => line.replace(/[^ -~]/g, "?").slice(0, LOG_LINE_BYTES_MAX)),
   };
 }

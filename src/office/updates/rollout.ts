@@ -4,6 +4,7 @@
 // - A wave is a group of Pis that update together, and must all succeed before the next wave.
 // - A round identifies one start of a rollout, so that the same version can be tried again.
 // - A release is ripe once it is old enough to be installed automatically.
+// - `cancelled` is the version whose rollout an administrator cancelled most recently.
 
 import type { NodeId } from "#base/id";
 import { compareVersions } from "#base/text/version";
@@ -106,12 +107,17 @@ export function isBusy(state: PiUpdateState | undefined): boolean {
   return state === "installing" || state === "health-check";
 }
 
+/** Returns the wave of the Pi at `index` among `count` Pis. See `planRollout` for the sizes. */
 function waveAt(index: number, count: number): number {
   if (index === 0) return 1;
   if (index <= 3) return 2;
-  return 3 + Math.floor((index - 4) / Math.ceil(count / 4));
+
+  const pisInFirstTwoWaves = 4;
+  const laterWaveSize = Math.ceil(count / 4);
+  return 3 + Math.floor((index - pisInFirstTwoWaves) / laterWaveSize);
 }
 
+/** Whether a Pi takes part in the rollout. Updated Pis still count, so they keep their waves. */
 function hasWave({ report }: RolloutPi, state: PiUpdateState | undefined, target: UpdateTarget) {
   if (state === "current") return report?.hasSource === 1;
   if (state !== "waiting") return isBusy(state);
@@ -172,6 +178,7 @@ function findFailure(
   return belongsTo(pi.skip, stops) ? undefined : { state, stops };
 }
 
+/** Whether a Pi has been offline for longer than a restart takes. */
 function hasVanished({ awayMs = 0 }: RolloutPi): boolean {
   return awayMs > RESTART_MS_MAX;
 }
@@ -180,6 +187,11 @@ function hasVanished({ awayMs = 0 }: RolloutPi): boolean {
  * Whether an attempt or a skip belongs to a rollout. An automatic rollout matches every round of
  * its version, so a failed version is only tried again if a person asks for that.
  */
-function belongsTo(mark: UpdateTarget | undefined, { version, round }: UpdateTarget): boolean {
-  return mark?.version === version && (round === AUTOMATIC || mark.round === round);
+function belongsTo(
+  attemptOrSkip: UpdateTarget | undefined,
+  { version, round }: UpdateTarget,
+): boolean {
+  return (
+    attemptOrSkip?.version === version && (round === AUTOMATIC || attemptOrSkip.round === round)
+  );
 }

@@ -110,6 +110,7 @@ export class Updates implements Service {
     const nowMs = clock.monotonicMs();
     const report = updater && this.publish(updater);
 
+    // Note since when the rollout has waited for each Pi that may install now, or is doing so.
     const rollout = this.target() && this.plan();
     const turns = rollout?.turns.length && this.isTimeFor(rollout) ? rollout.turns : [];
     const busy = [...(rollout?.places ?? [])].flatMap(([id, { state }]) =>
@@ -120,6 +121,7 @@ export class Updates implements Service {
 
     // A restart would spoil a health check, so it waits for the result.
     if (report.attempt?.step !== "installing" && this.takeRestartRequest()) {
+      // Passing no target resets the wait before an update, and begins nothing.
       this.ownUpdater.begin(undefined, nowMs);
       this.request(updater, "restart");
       return;
@@ -136,6 +138,7 @@ export class Updates implements Service {
     }
   }
 
+  /** An automatic rollout waits for a working morning. An administrator's rollout never waits. */
   private isTimeFor({ target }: Rollout): boolean {
     const { replica, clock } = this.context;
     return target?.round !== AUTOMATIC || isWorkingMorning(officeWeek(replica), clock.wallMs());

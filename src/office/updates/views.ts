@@ -24,17 +24,21 @@ export function updatesDocument(updates: Updates): UpdatesDocument {
   const automatic = updates.isAutomatic();
   const newest = updates.status?.newest;
 
-  const isChosen = target !== undefined && target.round !== AUTOMATIC;
-  const isPlanned = automatic && available !== updates.cancelledVersion();
+  const wasStartedByAdministrator = target !== undefined && target.round !== AUTOMATIC;
+  const willInstallAutomatically = automatic && available !== updates.cancelledVersion();
 
   return {
     state,
     version: target?.version ?? null,
-    started_by: isChosen ? (updateTable.row(replica, ONLY)?.author?.name ?? null) : null,
+    started_by: wasStartedByAdministrator
+      ? (updateTable.row(replica, ONLY)?.author?.name ?? null)
+      : null,
     available: available ?? null,
     automatic,
     automatic_from:
-      isPlanned && newest && newest.version === available ? instant(ripeWallMs(newest)) : null,
+      willInstallAutomatically && newest && newest.version === available
+        ? instant(ripeWallMs(newest))
+        : null,
     nodes: pis.map((pi) => piDocument(updates, pi, places.get(pi.id))),
   };
 }
@@ -93,7 +97,8 @@ function piDocument(updates: Updates, pi: NodeView, place?: RolloutPlace): PiUpd
   const { id, name, version } = pi;
   const { attempt, needsRestart, boot } = updates.reportOf(id) ?? {};
   const reason = attempt?.reason;
-  const isOver = attempt && !place?.stops && compareVersions(version, attempt.version) >= 0;
+  const isFailureResolved =
+    attempt && !place?.stops && compareVersions(version, attempt.version) >= 0;
   return {
     id,
     name,
@@ -102,7 +107,9 @@ function piDocument(updates: Updates, pi: NodeView, place?: RolloutPlace): PiUpd
     wave: place?.wave ?? null,
     stops: place?.stops ?? null,
     failure:
-      attempt && reason && !isOver ? { version: attempt.version, reason, log: attempt.log } : null,
+      attempt && reason && !isFailureResolved
+        ? { version: attempt.version, reason, log: attempt.log }
+        : null,
     needs_restart: needsRestart === 1,
     is_restarting: hasRestartRequest(updates.context.replica, id),
     boot: boot ?? null,

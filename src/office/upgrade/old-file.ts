@@ -1,4 +1,7 @@
 // Converts an office file that 0.5.0 exported, before the import validates it.
+//
+// In that version, a room could choose a single sensor for each kind of reading, as in `sensors: {
+// temperature: desk }`. Today, each device says whether it counts for its room.
 
 import * as v from "valibot";
 import { ROOM_KINDS } from "#base/readings/kind";
@@ -52,23 +55,26 @@ export function convertOldFile(
     }
 
     // A choice also rules out the sensors that the file doesn't list.
-    const entries: Record<string, unknown> = { ...keptDevices, ...mappingOf(file.devices) };
-    file.devices = entries;
+    const deviceEntries: Record<string, unknown> = { ...keptDevices, ...mappingOf(file.devices) };
+    file.devices = deviceEntries;
 
     for (const kind of ROOM_KINDS) {
       const sensorKey = mappingOf(sensors)[kind];
       if (typeof sensorKey !== "string") continue;
 
       const chosenId = deviceOfSensor(sensorKey);
-      if (!Object.hasOwn(entries, chosenId)) {
-        const message = unknownName("device", chosenId, Object.keys(entries));
+      if (!Object.hasOwn(deviceEntries, chosenId)) {
+        const message = unknownName("device", chosenId, Object.keys(deviceEntries));
         mistakes.push({ keys: [...keys, kind], message });
       }
 
       const chosen = { room: keyOfRoom(context, name), kind, sensorKey };
-      const devices = placeDevices(context, entries, keptDevices);
+      const devices = placeDevices(context, deviceEntries, keptDevices);
       for (const { id, settings } of applyChoice(context, chosen, devices)) {
-        entries[id] = { ...mappingOf(entries[id]), counts_for_room: settings.counts_for_room };
+        deviceEntries[id] = {
+          ...mappingOf(deviceEntries[id]),
+          counts_for_room: settings.counts_for_room,
+        };
       }
     }
   }
@@ -76,12 +82,16 @@ export function convertOldFile(
 }
 
 /** Finds the room that each device will be in. The import reports invalid entries later. */
-function placeDevices(context: FeatureContext, entries: Values, kept: Values): PlacedDevice[] {
+function placeDevices(
+  context: FeatureContext,
+  deviceEntries: Values,
+  kept: Values,
+): PlacedDevice[] {
   const pis = context.use(nodesFeature).list();
   const roomsOfPis = new Map<unknown, string>();
   for (const { id, room } of pis) roomsOfPis.set(id, room).set(piName(pis, id), room);
 
-  return Object.entries(entries).flatMap(([id, entry]) => {
+  return Object.entries(deviceEntries).flatMap(([id, entry]) => {
     const given = { ...mappingOf(kept[id]), ...mappingOf(entry) };
     const room = given.room ?? roomsOfPis.get(given.node);
     if (typeof given.platform !== "string" || typeof room !== "string") return [];

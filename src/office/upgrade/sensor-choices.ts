@@ -2,6 +2,9 @@
 //
 // Thermometers that 0.5.0 added automatically need no conversion. They aren't marked as
 // unconfirmed, so they go on counting.
+//
+// That option is called a choice here. A sensor is ruled out through its device's setting
+// `counts_for_room`, so that it no longer contributes to the room's value.
 
 import type { Kind } from "#base/readings/kind";
 import { ok, type Result } from "#base/result";
@@ -69,15 +72,15 @@ export function applyChoice(
 
   return sensors.flatMap(({ device, channels }) => {
     const before = device.settings.counts_for_room;
-    const changed: Record<string, boolean> = {};
+    const changedChannels: Record<string, boolean> = {};
     for (const channel of channels.filter(isAffected)) {
       const counts = isChosen(channel) || countedAnyway(context, device, channel);
       if (counts === countsForRoom(before, channel.sensorKey, channel.kind)) continue;
-      changed[nameOf(channel)] = counts;
+      changedChannels[nameOf(channel)] = counts;
     }
-    if (Object.keys(changed).length === 0) return [];
+    if (Object.keys(changedChannels).length === 0) return [];
 
-    const counts_for_room = withCounting(before, changed, channels.map(nameOf));
+    const counts_for_room = withCounting(before, changedChannels, channels.map(nameOf));
     return { ...device, settings: { ...device.settings, counts_for_room } };
   });
 }
@@ -86,21 +89,24 @@ export function applyChoice(
 function channelsOf({ use }: FeatureContext, device: PlacedDevice, chosen: Channel): Channel[] {
   const { id } = device;
   // A script can send readings for other rooms, as `ID.ROOM`. All others are in the device's room.
-  const place = ({ sensorKey, kind, room }: Channel): Channel => ({
+  const withRoom = ({ sensorKey, kind, room }: Channel): Channel => ({
     sensorKey,
     kind,
     room: sensorKey === `${id}.${room}` ? room : device.room,
   });
 
   const readings = use(roomsFeature).readingsOf(id);
-  if (readings.length > 0) return readings.map(place);
+  if (readings.length > 0) return readings.map(withRoom);
 
-  const whole = place({ ...chosen, sensorKey: id });
-  if (deviceOfSensor(chosen.sensorKey) !== id) return [whole];
-  return chosen.sensorKey === `${id}.${chosen.room}` ? [chosen] : [whole, place(chosen)];
+  const wholeDevice = withRoom({ ...chosen, sensorKey: id });
+  if (deviceOfSensor(chosen.sensorKey) !== id) return [wholeDevice];
+  return chosen.sensorKey === `${id}.${chosen.room}` ? [chosen] : [wholeDevice, withRoom(chosen)];
 }
 
-/** Whichever sensor was chosen, every window paused the heating and every door counted people. */
+/**
+ * Whether a channel counted in 0.5.0 even though another sensor was chosen. Every window paused the
+ * heating, and every door counted people.
+ */
 function countedAnyway(
   { replica }: FeatureContext,
   { settings }: PlacedDevice,

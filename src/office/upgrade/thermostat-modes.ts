@@ -77,6 +77,8 @@ export function outdatedModeChanges(changes: readonly Change[], replica: Replica
 
     // A mode that this Pi already knows is deleted by `unusedModeChanges`.
     const key = { room, field: "mode" } as const;
+
+    // A change without a value stores a deletion, which wins over a mode that is converted later.
     return thermostatTable.row(replica, key) ? [] : thermostatTable.change(key);
   });
 }

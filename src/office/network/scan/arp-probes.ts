@@ -10,10 +10,17 @@ import { AGE_SLACK_MS, type Neighbour } from "#firmware-bridge/network/arp-table
 
 /** The kernel sends up to this many requests, a second apart (`mcast_solicit` in arp(7)). */
 const BROADCASTS_MAX = 3;
-/** Our limit for a subnet is 3. The rest is left for other Pis, which probe for the scanner. */
+/**
+ * All Pis together may send 3 broadcasts per second in a subnet. The scanner leaves a little of
+ * that for the probes with which the other Pis look for it.
+ */
 const BROADCASTS_PER_SECOND = 2.8;
-/** A third of the limit, so that probes for strangers and absent people can't stall the sweep. */
+/**
+ * A guess is a probe of an address where a host may have appeared. Guesses get a third of the rate,
+ * so that they can't stall the sweep, which probes all addresses in turn.
+ */
 const GUESSES_PER_SECOND = 0.9;
+/** A full budget pays for three probes at once. */
 const BURST = 3 * BROADCASTS_MAX;
 
 /** After this time, the kernel has either received an answer to its broadcasts or given up. */
@@ -90,6 +97,7 @@ export class Probes {
   read(neighbours: readonly Neighbour[], readMs: Millis) {
     const table = new Map<string, Proof>();
     for (const { mac, ip, confirmedMs } of neighbours) {
+      // `confirmedMs` is the time since the kernel last confirmed the entry.
       const provedMs = readMs - confirmedMs;
       if (provedMs > (table.get(ip)?.provedMs ?? -Infinity)) table.set(ip, { mac, ip, provedMs });
     }
@@ -113,7 +121,9 @@ export class Probes {
     for (const [ip, { askedMs, budget, isDirect }] of this.pending) {
       const tookMs = this.provedMs(ip) - askedMs;
       const hasTimedOut = readMs - askedMs >= (isDirect ? DIRECT_MS : BROADCAST_MS);
-      if (tookMs < -AGE_SLACK_MS && !hasTimedOut) continue;
+      // The ages in the table are imprecise, so an answer can seem slightly older than its probe.
+      const hasNewProof = tookMs >= -AGE_SLACK_MS;
+      if (!hasNewProof && !hasTimedOut) continue;
       this.pending.delete(ip);
 
       // An address that is still in the table counts as answered, even without a new proof. The
@@ -127,6 +137,8 @@ export class Probes {
 
   /** Returns the unsent broadcasts to the budget, judging by how long the answer took. */
   private refund(budget: ProbeBudget, tookMs: Millis, nowMs: Millis): void {
+    // The kernel sent one broadcast, and repeated it each second. An answer that came later than
+    // any broadcast was to a unicast probe, so it needed no repeats.
     const repeats = tookMs > BROADCAST_MS ? 0 : Math.floor(Math.max(0, tookMs) / SECOND_MS);
     const unused = Math.max(0, BROADCASTS_MAX - 1 - repeats);
     for (const bucket of this.bucketsOf(budget)) bucket.spend(-unused, nowMs);

@@ -8,9 +8,9 @@ import { type Random, randomInt } from "#base/random";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
 
 /** Subnets up to a /22 are swept completely. Larger ones are mostly empty, and take hours. */
-const WHOLE_COUNT_MAX = 1_024;
+const WHOLE_SWEEP_SIZE_MAX = 1_024;
 /** Larger subnets are swept in blocks of this many addresses (a /24). */
-const BLOCK_COUNT = 256;
+const BLOCK_SIZE = 256;
 /** A small subnet would allow faster rounds, but each one wakes the phones. */
 const ROUND_MS_MIN = 6 * MINUTE_MS;
 
@@ -22,7 +22,7 @@ export function addressCount(subnet: string): number {
 
 export function isSweptWhole(subnet: string): boolean {
   const count = addressCount(subnet);
-  return count > 0 && count <= WHOLE_COUNT_MAX;
+  return count > 0 && count <= WHOLE_SWEEP_SIZE_MAX;
 }
 
 export class Sweep {
@@ -60,18 +60,22 @@ export class Sweep {
 
   /** Advances the sweep. Returns the address to probe, or undefined if none is due yet. */
   next(nowMs: Millis): string | undefined {
-    if (this.isFirst) return this.nextOfFirst();
+    if (this.isFirst) return this.nextInFirstSweep();
     if (nowMs < this.dueMs) return undefined;
 
     if (this.remaining.length === 0) this.beginRound();
+
+    // After a delay, catch up by at most one second's worth of probes.
     this.dueMs = Math.max(this.dueMs, nowMs - SECOND_MS) + this.stepMs;
     return this.take();
   }
 
-  private nextOfFirst(): string | undefined {
+  private nextInFirstSweep(): string | undefined {
     if (this.remaining.length === 0) {
       this.remaining = this.offsets().filter((offset) => offset >= this.sweptUpTo);
     }
+
+    // The top of the stack is probed now, so the offset below it is the first that remains.
     this.sweptUpTo = this.remaining.at(-2) ?? this.count;
     return this.take();
   }
@@ -97,7 +101,7 @@ export class Sweep {
     if (this.count === 0) return [];
 
     const isWhole = isSweptWhole(this.subnet);
-    const length = isWhole ? this.count : BLOCK_COUNT;
+    const length = isWhole ? this.count : BLOCK_SIZE;
     return (isWhole ? [0] : this.usedBlocks())
       .flatMap((start) => Array.from({ length }, (_, index) => start + index))
       .filter((offset) => offset > 0 && offset < this.count - 1)
@@ -108,7 +112,7 @@ export class Sweep {
     const offsets = this.knownIps()
       .filter((ip) => isInSubnet(ip, this.subnet))
       .map((ip) => ipToNumber(ip) - this.firstAddress);
-    return [...new Set(offsets.map((offset) => offset - (offset % BLOCK_COUNT)))];
+    return [...new Set(offsets.map((offset) => offset - (offset % BLOCK_SIZE)))];
   }
 }
 
@@ -123,7 +127,7 @@ export function isHostAddress(ip: string, subnet: string): boolean {
 }
 
 function ipToNumber(ip: string): number {
-  return ip.split(".").reduce((number, part) => number * BLOCK_COUNT + Number(part), 0);
+  return ip.split(".").reduce((number, part) => number * 256 + Number(part), 0);
 }
 
 function numberToIp(number: number): string {

@@ -3,6 +3,9 @@
 // A sleeping phone only answers during the short moments when it is awake. So before a registered
 // host counts as gone, it gets a series of probes, close enough together to catch such a moment.
 // `known-host.ts` explains the terms proof, miss and doubt.
+//
+// `away_after` is the office setting for how long a host may be silent before it counts as gone.
+// `askedMs` is the time of the last probe, or -Infinity if there has been none.
 
 import { isIpv4, isLinkLocal } from "#base/ip";
 import { MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -23,7 +26,9 @@ const SERIES_MAX = 18;
  * sooner, so this only affects hosts that aren't swept, such as those with only IPv6.
  */
 const CHECK_MS = 30 * MINUTE_MS;
+/** How often a registered host that is gone is probed at its last address. */
 const LAST_ADDRESS_MS = MINUTE_MS;
+/** The pause between probes of a host or an address that is in doubt. */
 const DOUBT_PAUSE_MS = 10 * SECOND_MS;
 
 /**
@@ -57,7 +62,8 @@ export function findDueProbes(
   const due: DueProbe[] = [];
   const seriesPauseMs = Math.min(SERIES_PAUSE_MS, awayAfterMs / PAUSES_UNTIL_AWAY);
   for (const host of chooseHostsForSeries(hosts, rules, nowMs)) {
-    const ip = nowMs - host.askedMs >= seriesPauseMs && chooseAddress(host, mayAsk);
+    const isDue = nowMs - host.askedMs >= seriesPauseMs;
+    const ip = isDue ? chooseAddress(host, mayAsk) : undefined;
     // New series must not delay the running ones, which would have to begin again.
     const purpose = nowMs - host.askedMs <= AWAKE_MS ? "series" : "new-series";
     if (ip) due.push({ purpose, ip, askedMs: host.askedMs });
@@ -66,7 +72,7 @@ export function findDueProbes(
   for (const host of hosts) {
     const purpose = registered.has(host.mac)
       ? purposeForRegistered(host, nowMs, awayAfterMs)
-      : purposeForOther(host, nowMs, awayAfterMs);
+      : purposeForUnregistered(host, nowMs, awayAfterMs);
     const ip = purpose && chooseAddress(host, mayAsk);
     if (purpose && ip) due.push({ purpose, ip, askedMs: host.askedMs });
 
@@ -77,6 +83,7 @@ export function findDueProbes(
     }
   }
 
+  // Subtracting -Infinity from itself gives NaN, which `|| 0` turns into a tie.
   due.sort((left, right) => Math.sign(left.askedMs - right.askedMs) || 0);
   return (wanted) => due.filter(({ purpose }) => purpose === wanted).map(({ ip }) => ip);
 }
@@ -111,9 +118,15 @@ function purposeForRegistered(
   return silentMs >= awayAfterMs / 2 && host.misses === 0 ? "keep-in" : undefined;
 }
 
-function purposeForOther(host: KnownHost, nowMs: Millis, awayAfterMs: Millis): Purpose | undefined {
+function purposeForUnregistered(
+  host: KnownHost,
+  nowMs: Millis,
+  awayAfterMs: Millis,
+): Purpose | undefined {
   const pauseMs = nowMs - host.askedMs;
-  if (host.state === "gone" || host.misses > 1) return undefined;
+  // A second miss is enough for the host to count as gone once `away_after` has passed.
+  const isProbedEnough = host.misses > 1;
+  if (host.state === "gone" || isProbedEnough) return undefined;
   if (host.doubtedMs !== undefined) return pauseMs >= DOUBT_PAUSE_MS ? "check" : undefined;
   if (pauseMs < awayAfterMs / PAUSES_UNTIL_AWAY) return undefined;
 
@@ -127,12 +140,12 @@ function purposeForOther(host: KnownHost, nowMs: Millis, awayAfterMs: Millis): P
  */
 function chooseAddress(host: KnownHost, mayAsk: (ip: string) => boolean): string | undefined {
   const usable = host.addresses.filter(({ ip }) => mayAsk(ip));
-  const newest = (isOfKind: (ip: string) => boolean) => usable.find(({ ip }) => isOfKind(ip)) ?? [];
+  const newest = (isOfKind: (ip: string) => boolean) => usable.find(({ ip }) => isOfKind(ip));
   const candidates = [
     newest(isIpv4),
     newest((ip) => !isIpv4(ip) && !isLinkLocal(ip)),
     newest(isLinkLocal),
-  ].flat();
+  ].filter((address) => address !== undefined);
 
   // Once each has been tried, stay with the most stable address. Probing an unused one would leave
   // gaps in the series.

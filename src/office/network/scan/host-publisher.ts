@@ -3,6 +3,9 @@
 // The scanner reports every host. Another Pi only reports a host while it knows more than the
 // others, so that the number of entries doesn't grow with the number of Pis. Changes such as a new
 // state or address are called news, and are written promptly. Mere updates of times can wait.
+//
+// A stay lasts from a host's arrival until it leaves. `known-host.ts` explains the other terms.
+// Lists of reports are always sorted newest first.
 
 import { HOUR_MS, MINUTE_MS, type Millis, WALL_MS_MAX } from "#base/time/time";
 import { TokenBucket } from "#base/token-bucket";
@@ -15,7 +18,7 @@ import { HOSTS_MAX, type HostRules, type KnownHosts } from "./known-hosts.ts";
 
 /** How outdated a report's times may get. They matter if the Pi fails or its clock is set. */
 const REGISTERED_LAG_MS = 10 * MINUTE_MS;
-const OTHER_LAG_MS = HOUR_MS;
+const UNREGISTERED_LAG_MS = HOUR_MS;
 /** The rate limit for updates of times. It is enough for 1,000 hosts, 50 of them registered. */
 const UPDATES_PER_SECOND = 0.5;
 const UPDATES_BURST = 15;
@@ -32,7 +35,7 @@ export interface PublishingRules extends HostRules {
 interface Round {
   readonly nowMs: Millis;
   /** Converts a monotonic time to the office's wall-clock time. */
-  wallOf(monotonicMs: Millis): Millis;
+  toWallMs(monotonicMs: Millis): Millis;
   readonly coverage: Coverage;
   readonly isScanner: boolean;
 }
@@ -47,6 +50,7 @@ interface EarlierStay {
 export class HostPublisher {
   private readonly updates = new TokenBucket(UPDATES_PER_SECOND, UPDATES_BURST);
   private readonly news = new TokenBucket(NEWS_PER_SECOND, NEWS_BURST);
+  /** For each host, the stays that had been reported when it arrived at `arrivedMs`. */
   private readonly earlier = new WeakMap<
     KnownHost,
     { readonly arrivedMs: Millis; readonly stays: readonly EarlierStay[] }
@@ -65,7 +69,7 @@ export class HostPublisher {
     const coverage = new Coverage(context);
     const round: Round = {
       nowMs: context.clock.monotonicMs(),
-      wallOf: (atMs) => Math.round(Math.min(WALL_MS_MAX, Math.max(0, atMs + aheadMs))),
+      toWallMs: (atMs) => Math.round(Math.min(WALL_MS_MAX, Math.max(0, atMs + aheadMs))),
       coverage,
       isScanner: coverage.isScanning(context.self, subnet),
     };
@@ -119,9 +123,11 @@ export class HostPublisher {
 
     const record = this.buildRecord(host, ownReport, reports, round);
     const isRegistered = this.rules.registered.has(host.mac);
-    const lagMs = isRegistered ? REGISTERED_LAG_MS : OTHER_LAG_MS;
+    const lagMs = isRegistered ? REGISTERED_LAG_MS : UNREGISTERED_LAG_MS;
     const isNews =
       ownReport === undefined || textWithoutTimes(ownReport) !== textWithoutTimes(record);
+
+    // News about a registered host is always written. Everything else is rate limited.
     const isDue = isNews
       ? isRegistered || this.news.take(1, round.nowMs)
       : lagOf(ownReport, record) > lagMs && this.updates.take(1, round.nowMs);
@@ -157,39 +163,43 @@ export class HostPublisher {
     { coverage, isScanner }: Round,
   ): boolean {
     const isRegistered = this.rules.registered.has(host.mac);
-    const isNew = ownReport === undefined;
+    const hasOwnReport = ownReport !== undefined;
 
     // An unchecked host is already covered by the report that the scanner inherited. That report
     // disappears if its Pi is removed, so a registered host gets a new one anyway.
-    if (isScanner) return host.state !== "unchecked" || !isNew || isRegistered;
-    if (isNew && !isRegistered && coverage.hasScanner(this.subnet)) return false;
+    if (isScanner) return host.state !== "unchecked" || hasOwnReport || isRegistered;
+    if (!hasOwnReport && !isRegistered && coverage.hasScanner(this.subnet)) return false;
 
     const others = reports.filter(
       (report) => report !== ownReport && coverage.isInContact(report.by),
     );
     const isFromScanner = ({ by, subnet }: HostReport) => coverage.isScanning(by, subnet);
-    const isStronger = (other: HostReport) =>
-      isNew || reports.indexOf(other) < reports.indexOf(ownReport);
+    const isNewerThanOwn = (other: HostReport) =>
+      !hasOwnReport || reports.indexOf(other) < reports.indexOf(ownReport);
 
+    // Report an absent host only if no Pi has, and keep that report until another replaces it.
     if (host.state !== "here") {
       const replaces = (other: HostReport) =>
-        isStronger(other) || (isFromScanner(other) && other.version >= host.version);
-      return isNew ? reports.length === 0 : !others.some(replaces);
+        isNewerThanOwn(other) || (isFromScanner(other) && other.version >= host.version);
+      return hasOwnReport ? !others.some(replaces) : reports.length === 0;
     }
 
     // If better reports already show the host as here, only report an address that they all lack.
-    const superior = others.filter(
+    const betterReports = others.filter(
       (report) =>
         report.state === "here" &&
         report.subnet === this.subnet &&
-        (isFromScanner(report) || isStronger(report)),
+        (isFromScanner(report) || isNewerThanOwn(report)),
     );
-    const isNewsTo = (ip: string, provedMs: Millis) => (other: HostReport) =>
-      other.shared !== 1 && !other.ips.includes(ip) && provedMs > other.heardMs;
-    return (
-      superior.length === 0 ||
-      host.shownAddresses().some(({ ip, provedMs }) => superior.every(isNewsTo(ip, provedMs)))
-    );
+    if (betterReports.length === 0) return true;
+
+    return host
+      .shownAddresses()
+      .some(({ ip, provedMs }) =>
+        betterReports.every(
+          (other) => other.shared !== 1 && !other.ips.includes(ip) && provedMs > other.heardMs,
+        ),
+      );
   }
 
   private buildRecord(
@@ -199,12 +209,14 @@ export class HostPublisher {
     round: Round,
   ): HostRecord {
     const ips = host.shownAddresses().map(({ ip }) => ip);
+
+    // The version increases when the host arrives or gets a new address.
     const needsNewVersion =
       host.state === "here" &&
       (ownReport?.state !== "here" || ips.some((ip) => !ownReport.ips.includes(ip)));
     const nextVersion = Math.min(VERSION_MAX, Math.max(host.version, reports[0]?.version ?? 0) + 1);
 
-    const seenWallMs = host.inherited?.seenWallMs ?? round.wallOf(host.provedMs);
+    const seenWallMs = host.inherited?.seenWallMs ?? round.toWallMs(host.provedMs);
     const sinceWallMs =
       host.state === "here"
         ? this.findStayStart(host, reports, round)
@@ -234,7 +246,7 @@ export class HostPublisher {
       this.earlier.set(host, earlier);
     }
 
-    const arrivedWallMs = round.wallOf(arrivedMs);
+    const arrivedWallMs = round.toWallMs(arrivedMs);
     const continued = earlier.stays.filter(({ untilWallMs }) => arrivedWallMs <= untilWallMs);
     return Math.min(arrivedWallMs, ...continued.map(({ sinceWallMs }) => sinceWallMs));
   }

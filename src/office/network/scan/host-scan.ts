@@ -2,6 +2,9 @@
 //
 // On a timer, it lets each subnet send its probes, reads the answers from the kernel's neighbour
 // table (the ARP cache), and has the results published to the other Pis.
+//
+// Only one Pi in each subnet, called the scanner, probes for hosts. In this file, to "choose" means
+// to decide whether this Pi is that scanner.
 
 import { groupBy } from "#base/group-by";
 import type { Diagnosis } from "#base/problems/diagnosis";
@@ -62,6 +65,7 @@ export class HostScan implements Service {
     networks: LocalNetworks,
     settings: () => ScanSettings,
   ) {
+    // The rules use getters, so that each subnet always sees the current settings.
     const scan = this;
     this.rules = {
       hash: context.hash,
@@ -133,7 +137,8 @@ export class HostScan implements Service {
     if (this.rules.record === "none") return undefined;
     await this.reading;
 
-    // The address may have moved to another host since the last poll.
+    // The address may have moved to another host, so read the table again. If it has only just been
+    // read, use that result, or wait for the next permitted read if it lacks the address.
     const waitMs = this.readMs + READ_MS_MIN - this.context.clock.monotonicMs();
     const holder = () => {
       if (this.error !== undefined) return undefined;
@@ -184,7 +189,7 @@ export class HostScan implements Service {
     if (isChoiceDue) this.chosenMs = nowMs;
 
     // Check this Pi's addresses on every step, so that it never probes from one that it has lost.
-    this.followSubnets(isChoiceDue ? "choose" : "only if changed", nowMs);
+    this.updateSubnets(isChoiceDue ? "choose" : "only if changed", nowMs);
     for (const subnet of this.listScans()) subnet.step(nowMs);
 
     const { updateIntervalMs } = config.neighbours;
@@ -199,8 +204,12 @@ export class HostScan implements Service {
     this.schedule(Math.min(updateIntervalMs, ...stepPauses));
   }
 
-  /** Begins a scan for each new subnet, and ends those of subnets that this Pi left long ago. */
-  private followSubnets(choice: "choose" | "only if changed", nowMs: Millis): void {
+  /**
+   * Begins a scan for each new subnet, and ends those of subnets that this Pi left long ago. With
+   * "choose", every subnet chooses its scanner again. Otherwise, only the subnets in which this
+   * Pi's addresses have changed do so.
+   */
+  private updateSubnets(choice: "choose" | "only if changed", nowMs: Millis): void {
     const { context, rules } = this;
     const connected = ownSubnets(rules.networks.addresses());
     const stored = subnetTable.rowsIn(context.replica.state(context.self)).map(({ key }) => key);
@@ -214,6 +223,7 @@ export class HostScan implements Service {
       const isChanged = JSON.stringify(current) !== JSON.stringify(scan.own);
       if (isChanged || choice === "choose") scan.choose(current, nowMs);
 
+      // Forget a subnet once this Pi left it more than `keepMs` ago, and none of its hosts remain.
       if (nowMs - scan.ownMs <= rules.keepMs || scan.hosts.byMac.size > 0) continue;
       this.subnets.delete(subnet);
       subnetTable.delete(context, subnet);
@@ -247,7 +257,7 @@ export class HostScan implements Service {
     const routers = await networks.routers();
     if (!this.isRunning || this.rules.record === "none") return;
     if (table !== undefined) {
-      this.followSubnets("only if changed", readMs);
+      this.updateSubnets("only if changed", readMs);
       const connected = this.listScans().flatMap((scan) => scan.own ?? []);
       const bySubnet = groupBy(
         table,
@@ -298,6 +308,8 @@ export class HostScan implements Service {
     if (nowMs - this.startedMs > CONTACT_MS_MAX) return false;
 
     const others = [...replica.origins()].filter(({ origin }) => origin !== self);
+
+    // Only the founder of an office has rank 0, so any other rank means that more Pis exist.
     if (others.length === 0) return (joinedAs(self)?.rank ?? 0) > 0;
     return others.every(({ origin }) => unreachedMs(replica, self, nowMs, origin) > 0);
   }

@@ -5,6 +5,9 @@
 // - A doubt arises when the host turns up at another address or in another subnet. A single miss
 //   then confirms that it has moved, while a proof ends the doubt.
 // - A stay lasts from the host's arrival until it leaves.
+//
+// `away_after` (`awayAfterMs`) is the office setting for how long a host may be silent before it
+// counts as gone. A time of -Infinity means "never".
 
 import { isIpv4, isLinkLocal } from "#base/ip";
 import { DAY_MS, HOUR_MS, MINUTE_MS, type Millis, SECOND_MS } from "#base/time/time";
@@ -32,7 +35,9 @@ export const VIRTUAL_ROUTER = /^(?:00:00:5e:00:0[12]|00:00:0c:07:ac|00:00:0c:9f:
 
 export interface KnownAddress {
   readonly ip: string;
+  /** The time of the last proof at this address. */
   provedMs: Millis;
+  /** When this address was last probed. */
   askedMs: Millis;
   /** When the host appeared at another address, unless this one has answered since. */
   doubtedMs: Millis | undefined;
@@ -62,12 +67,14 @@ export class KnownHost {
   misses = 0;
   /** When the first and last probes of the current series were sent. See `AWAKE_MS`. */
   private series: { readonly firstMs: Millis; readonly lastMs: Millis } | undefined;
+  /** When there was last a sign that several hosts use this MAC address. */
   private sharedMs: Millis = -Infinity;
   /** Whether a doubted address has answered again. A second time reveals a shared MAC address. */
   private hasReturned = false;
 
   constructor(readonly mac: string) {}
 
+  /** When any of the host's addresses was last probed. */
   get askedMs(): Millis {
     return Math.max(-Infinity, ...this.addresses.map(({ askedMs }) => askedMs));
   }
@@ -97,6 +104,7 @@ export class KnownHost {
     }
     this.proveAddress(ip, provedMs, nowMs);
 
+    // Only a proof that is newer than what we already know ends the host's silence.
     if (provedMs <= this.provedMs) return;
     this.provedMs = provedMs;
     if (this.state !== "here" && provedMs < this.seenMs) return;
@@ -238,8 +246,9 @@ export class KnownHost {
    */
   private add(ip: string, nowMs: Millis): KnownAddress | undefined {
     if (this.addresses.length >= HOST_IPS_MAX) {
-      const isReplaceable = (other: KnownAddress) =>
-        isIpv4(ip) ? !isIpv4(other.ip) || !this.isShared(nowMs) : !isIpv4(other.ip);
+      // Any address can replace an IPv6 address, but only an IPv4 address can replace another.
+      const mayReplaceIpv4 = isIpv4(ip) && !this.isShared(nowMs);
+      const isReplaceable = (other: KnownAddress) => mayReplaceIpv4 || !isIpv4(other.ip);
       const [oldest] = this.addresses
         .filter(isReplaceable)
         .sort((left, right) => (left.provedMs < right.provedMs ? -1 : 1));

@@ -12,7 +12,7 @@ import { KnownHost } from "./known-host.ts";
 export const HOSTS_MAX = 1_200;
 /** This long after `away_after`, a silent host that had too few probes becomes unchecked. */
 const REGISTERED_OVERDUE_MS = 5 * MINUTE_MS;
-const OTHER_OVERDUE_MS = HOUR_MS;
+const UNREGISTERED_OVERDUE_MS = HOUR_MS;
 
 export interface HostRules extends PresenceSpans {
   /** The MAC addresses that have an owner or a name. */
@@ -53,11 +53,15 @@ export class KnownHosts {
 
     // If two hosts claim an address, the host that is here or was seen later keeps it.
     for (const ip of report.ips) {
-      const conflicting: KnownHost = this.holderOf(ip) ?? host;
-      const loser: KnownHost =
-        conflicting.state === "here" || conflicting.seenMs > host.seenMs ? host : conflicting;
-      if (conflicting !== host) loser.drop(ip);
-      if (loser === conflicting) this.byIp.set(ip, host);
+      const holder = this.holderOf(ip);
+      if (holder === undefined || holder === host) {
+        this.byIp.set(ip, host);
+      } else if (holder.state === "here" || holder.seenMs > host.seenMs) {
+        host.drop(ip);
+      } else {
+        holder.drop(ip);
+        this.byIp.set(ip, host);
+      }
     }
   }
 
@@ -70,7 +74,7 @@ export class KnownHosts {
       if (host.state === "gone") continue;
       const isRegistered = registered.has(host.mac);
       const hasLostAddress = host.addresses.length === 0 && !isRegistered;
-      const overdueMs = isRegistered ? REGISTERED_OVERDUE_MS : OTHER_OVERDUE_MS;
+      const overdueMs = isRegistered ? REGISTERED_OVERDUE_MS : UNREGISTERED_OVERDUE_MS;
       const mayBeAsleep = isRegistered && host.mayBeAsleep(awayAfterMs);
 
       if (hasLostAddress || (host.hasLeft(nowMs, awayAfterMs) && !mayBeAsleep)) host.state = "gone";

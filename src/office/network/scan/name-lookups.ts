@@ -24,6 +24,7 @@ const MDNS_PORT = 5353;
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i;
 
 export class NameLookups {
+  /** For each host, the number of lookups so far, and when the next is due. */
   private readonly tries = new WeakMap<KnownHost, { count: number; nextMs: Millis }>();
   /** Only hosts in the neighbour table are looked up, because others would need a broadcast. */
   private neighbours: readonly Neighbour[] = [];

@@ -4,6 +4,7 @@ import { groupBy } from "#base/group-by";
 import { addressRange, isInSubnet, isIpv4, isLinkLocal } from "#base/ip";
 import type { Neighbour } from "#firmware-bridge/network/arp-table";
 import type { OwnAddress } from "#firmware-bridge/network/port";
+import { compareTexts } from "#mesh/protocol/crdt/lattice";
 import { isHostAddress } from "./arp-sweep.ts";
 
 /** RFC 1918, and the unique local addresses of RFC 4193. */
@@ -19,6 +20,7 @@ export interface OwnSubnet {
 
 /** Groups addresses by subnet. VPNs are left out, because their hosts are behind a router. */
 export function ownSubnets(ownAddresses: readonly OwnAddress[]): readonly OwnSubnet[] {
+  // Sort the preferred addresses first: IPv4, then private, then wired.
   const addresses = ownAddresses
     .filter(({ mac }) => mac !== undefined)
     .sort(
@@ -26,7 +28,7 @@ export function ownSubnets(ownAddresses: readonly OwnAddress[]): readonly OwnSub
         Number(isIpv4(right.ip)) - Number(isIpv4(left.ip)) ||
         Number(isPrivate(right.ip)) - Number(isPrivate(left.ip)) ||
         Number(isWired(right)) - Number(isWired(left)) ||
-        (left.subnet < right.subnet ? -1 : Number(left.subnet > right.subnet)),
+        compareTexts(left.subnet, right.subnet),
     );
   const subnetOf = (address: OwnAddress) => {
     const first = addresses.find((other) => other.interface === address.interface) ?? address;
@@ -56,8 +58,8 @@ export function subnetOfNeighbour(
   const linked = subnets.filter(({ addresses }) =>
     addresses.some((address) => address.interface === name),
   );
-  const matching = linked.length > 1 && linked.find(({ subnet }) => isInSubnet(ip, subnet));
-  return matching || linked[0];
+  if (linked.length <= 1) return linked[0];
+  return linked.find(({ subnet }) => isInSubnet(ip, subnet)) ?? linked[0];
 }
 
 /**

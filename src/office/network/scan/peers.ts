@@ -12,10 +12,12 @@ import type { KnownHosts } from "./known-hosts.ts";
 
 /** A Pi that was not found after this many probes is in another network. */
 const TRIES = 2;
+/** How long to wait for the answer to each probe. */
 const TRY_MS = 6 * SECOND_MS;
 /** A far Pi is probed again after this time, in case the earlier probes were lost. */
 const RECHECK_MS = 10 * MINUTE_MS;
 
+/** The roles of Pis that are able to scan. A "deaf" Pi has scanned, but got no replies. */
 const ABLE_ROLES: readonly SubnetMember["role"][] = ["ready", "scanning", "deaf"];
 
 /**
@@ -56,7 +58,8 @@ export class Peers {
   /** Whether probes have failed to find the peer. Until they finish, it is neither near nor far. */
   isFar(peer: SubnetMember, nowMs: Millis): boolean {
     const { count = 0, lastMs = 0 } = this.tries.get(peer.pi) ?? {};
-    return !this.isNear(peer) && (count > TRIES || (count === TRIES && nowMs - lastMs >= TRY_MS));
+    const haveProbesEnded = count > TRIES || (count === TRIES && nowMs - lastMs >= TRY_MS);
+    return !this.isNear(peer) && haveProbesEnded;
   }
 
   /**
@@ -72,7 +75,8 @@ export class Peers {
   /** Returns whether the peer should be probed now, and if so, counts the attempt. */
   claimProbe(peer: SubnetMember, nowMs: Millis): boolean {
     const { count = 0, lastMs = -Infinity } = this.tries.get(peer.pi) ?? {};
-    if (this.isNear(peer) || nowMs - lastMs < (count < TRIES ? TRY_MS : RECHECK_MS)) return false;
+    const pauseMs = count < TRIES ? TRY_MS : RECHECK_MS;
+    if (this.isNear(peer) || nowMs - lastMs < pauseMs) return false;
     this.tries.set(peer.pi, { count: count + 1, lastMs: nowMs });
     return true;
   }

@@ -6,6 +6,10 @@
 // - `publish` decides which hosts are here, and tells the other Pis.
 //
 // A scanner that gets no replies at all is called deaf. `known-host.ts` explains the other terms.
+//
+// The sweep probes all addresses in turn (`arp-sweep.ts`), and a hint is an address where a host
+// may just have appeared (`hints.ts`). `due-probes.ts` lists the reasons for a probe, such as
+// "series", and `arp-probes.ts` lists the budgets that limit probes, such as "main".
 
 import { isLinkLocal } from "#base/ip";
 import type { Hash } from "#base/rendezvous";
@@ -69,17 +73,19 @@ export class SubnetScan {
   ownMs: Millis;
   isScanner = false;
   private readonly probes = new Probes((ip) => this.send(ip));
-  private readonly newHints = new Hints();
+  private readonly newHostHints = new Hints();
   /** Hints from the addresses of hosts that are here. Another host may have such an address now. */
-  private readonly otherHints = new Hints();
+  private readonly presentHostHints = new Hints();
   private readonly sweep: Sweep;
   private readonly peers: Peers;
   private readonly publisher: HostPublisher;
   private readonly names: NameLookups;
-  private listening: { readonly at: string; stop(): void } | undefined;
+  private listening: { readonly addressKey: string; stop(): void } | undefined;
   private routerIp: string | undefined;
   private routerAskedMs: Millis = -Infinity;
+  /** Since when this Pi has been able to scan here, or undefined if it isn't. */
   private ableSinceMs: Millis | undefined;
+  /** When `isJudging` was last true. */
   private judgedMs: Millis = -Infinity;
   /** Whether this Pi decides which hosts have left, because it is the scanner and isn't deaf. */
   private isJudging = false;
@@ -197,7 +203,7 @@ export class SubnetScan {
     const due = findDueProbes([...this.hosts.byMac.values()], this.rules, nowMs, mayAsk);
     let probesLeft =
       this.rules.isQuick && sweep.isFirst ? QUICK_PROBES_PER_STEP_MAX : PROBES_PER_STEP_MAX;
-    const askAll = (ips: readonly string[], budget: ProbeBudget) => {
+    const probeAll = (ips: readonly string[], budget: ProbeBudget) => {
       for (const ip of ips) {
         if (probesLeft === 0 || !probes.allows(budget, nowMs)) return;
         if (!mayAsk(ip)) continue;
@@ -206,19 +212,22 @@ export class SubnetScan {
       }
     };
 
-    askAll([...this.dueRouter(nowMs), ...due("series")], "main");
-    askAll([...due("new-series"), ...due("keep-in")], "main");
-    for (const [ip, budget] of probes.unsettled) askAll([ip], budget);
-    askAll(this.newHints.due(nowMs), "guess");
+    probeAll([...this.dueRouter(nowMs), ...due("series")], "main");
+    probeAll([...due("new-series"), ...due("keep-in")], "main");
+    for (const [ip, budget] of probes.unsettled) probeAll([ip], budget);
+    probeAll(this.newHostHints.due(nowMs), "guess");
 
-    askAll([...due("recheck"), ...due("check"), ...due("last-address")], "spare");
-    askAll(this.otherHints.due(nowMs), "spare");
+    probeAll([...due("recheck"), ...due("check"), ...due("last-address")], "spare");
+    probeAll(this.presentHostHints.due(nowMs), "spare");
 
-    const budget = (): ProbeBudget => (sweep.isFirst ? "free" : "main");
-    for (let next = budget(); probesLeft > 0 && probes.allows(next, nowMs); next = budget()) {
+    // The sweep gets the remaining probes. The first sweep isn't charged to any budget.
+    while (probesLeft > 0) {
+      const budget: ProbeBudget = sweep.isFirst ? "free" : "main";
+      if (!probes.allows(budget, nowMs)) break;
+
       const ip = sweep.next(nowMs);
       if (ip === undefined) break;
-      if (nowMs - probes.provedMs(ip) > FRESH_MS) askAll([ip], next);
+      if (nowMs - probes.provedMs(ip) > FRESH_MS) probeAll([ip], budget);
     }
   }
 
@@ -246,6 +255,7 @@ export class SubnetScan {
     return nowMs - this.heardMs > 2 * SILENCE_MS;
   }
 
+  /** Returns the router's address if it is due for a probe, which tests whether this Pi is deaf. */
   private dueRouter(nowMs: Millis): readonly string[] {
     const isSilent = nowMs - this.heardMs > SILENCE_MS;
     const isDue = isSilent && nowMs - this.routerAskedMs > SILENCE_MS / 3;
@@ -284,14 +294,14 @@ export class SubnetScan {
   private takeOver(aheadMs: Millis, nowMs: Millis): void {
     const { context, peers, subnet } = this;
     const coverage = new Coverage(context);
-    const followed = (membersBySubnet(context.replica).get(subnet) ?? [])
+    const sameNetworkPeers = (membersBySubnet(context.replica).get(subnet) ?? [])
       .filter(({ pi }) => pi !== context.self)
       .filter((peer) =>
         coverage.isScanning(peer.pi, subnet)
           ? peers.isNear(peer)
           : peers.mayInheritFrom(peer, nowMs),
       );
-    const pis = new Set(followed.map(({ pi }) => pi));
+    const pis = new Set(sameNetworkPeers.map(({ pi }) => pi));
 
     for (const report of this.reports()) {
       const host = this.hosts.byMac.get(report.mac);
@@ -317,12 +327,12 @@ export class SubnetScan {
   /** Listens for hints while this Pi is the scanner, and starts again if its address changes. */
   private listen(): void {
     const main = this.isScanner ? this.own?.main : undefined;
-    const at = main && `${main.interface} ${main.ip}`;
-    if (at === this.listening?.at) return;
+    const addressKey = main && `${main.interface} ${main.ip}`;
+    if (addressKey === this.listening?.addressKey) return;
 
     this.stop();
-    if (main === undefined || at === undefined) return;
-    this.listening = { at, stop: this.rules.networks.listen(main, (ip) => this.hint(ip)) };
+    if (main === undefined || addressKey === undefined) return;
+    this.listening = { addressKey, stop: this.rules.networks.listen(main, (ip) => this.hint(ip)) };
   }
 
   private hint(ip: string): void {
@@ -332,15 +342,15 @@ export class SubnetScan {
 
     const host = this.hosts.holderOf(ip);
     const isKnown = host?.state === "here" && host.misses === 0;
-    (isKnown ? this.otherHints : this.newHints).add(ip, nowMs);
+    (isKnown ? this.presentHostHints : this.newHostHints).add(ip, nowMs);
   }
 
   private ask(ip: string, budget: ProbeBudget, nowMs: Millis): void {
     const address = this.hosts.holderOf(ip)?.addresses.find((known) => known.ip === ip);
     if (address !== undefined) address.askedMs = nowMs;
     if (ip === this.routerIp) this.routerAskedMs = nowMs;
-    this.newHints.markProbed(ip, nowMs);
-    this.otherHints.markProbed(ip, nowMs);
+    this.newHostHints.markProbed(ip, nowMs);
+    this.presentHostHints.markProbed(ip, nowMs);
     this.probes.ask(ip, budget, nowMs);
   }
 

@@ -1,5 +1,8 @@
 // Applies a new report to a reporter's list of hosts. The hosts in the report are here, and those
 // that it leaves out are gone once they have been missing for long enough.
+//
+// A reporter is a router or an access point, and `before` is its state after its previous report. A
+// host's stay lasts from its arrival until it leaves.
 
 import { groupBy } from "#base/group-by";
 import { isIpv4 } from "#base/ip";
@@ -31,19 +34,20 @@ export function nextHosts(before: Reporter | undefined, report: ArrivedReport): 
   const linesByMac = groupBy(report.listed, ({ mac }) => mac);
   const takenIps = new Set(report.listed.map(({ ip }) => ip));
   const known = new Map(before?.hosts.map((host) => [host.mac, host]));
-  const freeIps = (host: ReportedHost | undefined) =>
+  const unclaimedIps = (host: ReportedHost | undefined) =>
     host?.ips.filter((ip) => !takenIps.has(ip)) ?? [];
 
   const hosts = [...linesByMac].map(([mac, lines]): ReportedHost => {
     const host = known.get(mac);
     const ips = [...new Set(lines.flatMap(({ ip }) => ip ?? []))].sort(ipv4First);
-    const [name = host?.name] = lines.flatMap((line) => line.name ?? []).sort();
+    const listedNames = lines.flatMap((line) => line.name ?? []).sort();
+    const name = listedNames[0] ?? host?.name;
     const continuesStay =
       host !== undefined && before !== undefined && isStaying(host, before, report);
     return {
       mac,
       state: "here",
-      ips: ips.length > 0 ? ips.slice(0, REPORTED_IPS_MAX) : freeIps(host),
+      ips: ips.length > 0 ? ips.slice(0, REPORTED_IPS_MAX) : unclaimedIps(host),
       name,
       maker: host?.maker ?? report.makers.get(mac),
       sinceWallMs: continuesStay ? host.sinceWallMs : (report.stayingSince(mac) ?? report.wallMs),
@@ -54,10 +58,13 @@ export function nextHosts(before: Reporter | undefined, report: ArrivedReport): 
   const missing = [...known.values()].filter(({ mac }) => !linesByMac.has(mac));
   return [
     ...hosts,
-    ...missing.map((host) => updateMissingHost({ ...host, ips: freeIps(host) }, before, report)),
+    ...missing.map((host) =>
+      updateMissingHost({ ...host, ips: unclaimedIps(host) }, before, report),
+    ),
   ];
 }
 
+/** Whether a listed host continues its stay, rather than arriving again. */
 function isStaying(host: ReportedHost, before: Reporter, report: ArrivedReport): boolean {
   if (host.state === "here" && before.state === "reporting") return true;
   return report.wallMs - (host.lastListed ?? before).wallMs <= report.awayAfterMs;
@@ -74,6 +81,7 @@ function updateMissingHost(
 ): ReportedHost {
   if (host.state === "gone") return host;
 
+  // A host without `lastListed` was still listed in the previous report.
   const { elapsedMs, wallMs } = host.lastListed ?? before;
   if (before.state !== "reporting") {
     // Nothing is known about the time without reports, so give the host some time to reappear.

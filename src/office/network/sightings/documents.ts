@@ -15,6 +15,7 @@ export function reporterDocument(reporter: Reporter): ReporterDocument {
     state,
     last_report: instant(wallMs),
     interval_s: seconds(intervalMs),
+    // `lastListed` is only set for hosts that the last report left out.
     hosts: hosts.filter(({ lastListed }) => lastListed === undefined).length,
   };
 }

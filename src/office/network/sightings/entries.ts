@@ -1,5 +1,14 @@
 // Divides a program's output into one entry for each host, and reads the state of each entry.
 // An entry is either a row of a table, or a block of labelled lines as in the output of nmap.
+//
+// A row can give its state as a word:
+//   192.168.1.20 dev eth0 lladdr 3c:22:fb:01:02:03 STALE
+// It can also have single-letter flags, which a legend above the table explains:
+//   Flags: X - disabled, D - dynamic, C - complete
+//   0 DC 192.168.1.20 3C:22:FB:01:02:03 bridge
+// A block spreads one host over several lines:
+//   Nmap scan report for 192.168.1.20
+//   MAC Address: 3C:22:FB:01:02:03 (Apple)
 
 import { findIp, splitWords } from "./addresses.ts";
 
@@ -18,22 +27,28 @@ const ABSENT_WORDS = new Set(
   ).split(" "),
 );
 /** An entry that was made by hand stays in its table, whether or not the host is connected. */
-const FIXED_WORDS = new Set(["permanent", "static", "noarp"]);
+const MANUAL_ENTRY_WORDS = new Set(["permanent", "static", "noarp"]);
 const PRESENT_WORDS = new Set(["reachable", "online", "connected", "bound", "active"]);
 /** These words are so common that they only count after a label such as "status". */
-const ABSENT_STATES = new Set([...ABSENT_WORDS, ...FIXED_WORDS, "free", "backup", "down"]);
+const ABSENT_STATES = new Set([...ABSENT_WORDS, ...MANUAL_ENTRY_WORDS, "free", "backup", "down"]);
 
+/** Captures "free" in `binding state free`, and "bound" in `status=bound`. */
 const LABELLED_STATE = /\b(?:state|status)\b\W+(\w+)/i;
+/** Matches `active=no`, `connected: 0` and `"online": false`. */
 const LABELLED_ABSENCE =
   /\b(?:active|online|connected|complete)"? *[:=][ "]*(?:false|no|0)(?![\w:.])/i;
 /** A label and its value, as in `invalid=no`, in which neither word is a state by itself. */
 const LABELLED_VALUE = /(?<![\w-])[\w-]+(?:=|": ?)(?:"[^"]*"|[^\s,]*)/g;
-/** The type Ethernet, and the flags of an incomplete or a permanent entry. See arp(7). */
+/**
+ * Matches columns such as `0x1 0x0` in /proc/net/arp. They hold the type Ethernet, and the flags of
+ * an incomplete or a permanent entry. See arp(7).
+ */
 const UNCONFIRMED_FLAGS = /\b0x1\s+0x[046]\b/;
+/** Matches a label before a MAC address, as in `MAC Address: 3C:22:…` or `Station 3c:22:…`. */
 const MAC_LABEL = /(?:mac|addr|address|ethernet|station)\b\W+[\da-f]{1,6}[:.-][\da-f]/i;
 /** One item of a table's legend, such as "X - disabled". */
 const LEGEND_ITEM = /(?:^|\s)([a-z]) ?- ?([a-z]{4,})/gi;
-/** Capital letters between the number of a row and its first label or IP address. */
+/** Matches the flags "DC" in `0 DC 192.168.1.20` and in `0 DC address=192.168.1.20`. */
 const ROW_FLAGS = /^\d+\s+((?:[A-Z]{1,4}\s+){1,4})(?:[\w-]+=|\d+\.\d+\.)/;
 
 /** The meaning of each single-letter flag, in lower case. */
@@ -47,17 +62,17 @@ export function readLegend(lines: readonly Line[]): Legend {
 
 /** Whether a row's flags, such as "DC", say that its host may not be connected now. */
 export function hasAbsentFlags(row: string, legend: Legend): boolean {
-  const flags = row.split(/\s+/).filter((word) => [...word].every((one) => legend.has(one)));
+  const flags = row.split(/\s+/).filter((word) => [...word].every((letter) => legend.has(letter)));
   const meanings = [...flags.join("")].map((letter) => legend.get(letter));
   if (meanings.includes("disabled") || hasAbsentColumn(meanings.join(" "))) return true;
 
   // Some tables mark their complete entries instead of their incomplete ones.
-  const known = new Set(legend.values());
-  if (!known.has("complete") || known.has("incomplete")) return false;
+  const legendMeanings = new Set(legend.values());
+  if (!legendMeanings.has("complete") || legendMeanings.has("incomplete")) return false;
 
   // An entry that was made by hand is always complete.
-  const isFixed = known.has("dynamic") && !meanings.includes("dynamic");
-  return !meanings.includes("complete") || (isFixed && !hasWordOf(row, PRESENT_WORDS));
+  const isManualEntry = legendMeanings.has("dynamic") && !meanings.includes("dynamic");
+  return !meanings.includes("complete") || (isManualEntry && !hasWordOf(row, PRESENT_WORDS));
 }
 
 /** Whether a row has flags, and no word that gives its state. */
@@ -93,7 +108,10 @@ export function findBlocks(lines: readonly Line[]): ReadonlyMap<Line, Block> {
   return blocks;
 }
 
-/** Blocks that follow each other without a blank line all begin with the same word. */
+/**
+ * Splits a paragraph into blocks. Blocks that follow each other without a blank line all begin with
+ * the same word, such as "Nmap". Numbers in that word may differ.
+ */
 function splitParagraph(lines: readonly Line[]): readonly (readonly Line[])[] {
   const first = lines.find(({ text, macs }) => macs.length > 0 || findIp(text) !== undefined);
   if (first === undefined) return [];
@@ -117,11 +135,12 @@ export function hasAbsentColumn(row: string): boolean {
   const columns = row.replace(LABELLED_VALUE, " ");
   if (hasWordOf(columns, ABSENT_WORDS) || UNCONFIRMED_FLAGS.test(row)) return true;
 
-  return hasWordOf(columns, FIXED_WORDS) && !hasWordOf(columns, PRESENT_WORDS);
+  return hasWordOf(columns, MANUAL_ENTRY_WORDS) && !hasWordOf(columns, PRESENT_WORDS);
 }
 
 /**
- * Whether a labelled value says so. Only the first state counts, as a lease also has a next one.
+ * Whether a labelled value says that the host may not be connected now. Only the first state
+ * counts, because a DHCP lease also lists the state that it will have next.
  */
 export function hasAbsentLabel(entry: string): boolean {
   const [, state = ""] = LABELLED_STATE.exec(entry) ?? [];

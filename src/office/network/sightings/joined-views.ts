@@ -87,7 +87,7 @@ function mergeSources(sources: readonly SourceView[]): HostView | undefined {
   const agreeing = [...deciding, ...sources.filter(({ state }) => state === first.state)];
   const withIps = deciding.some(({ ips }) => ips.length > 0) ? deciding : agreeing;
   const reportedBy = deciding.flatMap((source) => source.reportedBy ?? []);
-  const subnet = sources.find((source) => isWithin(source, first))?.subnet;
+  const subnet = sources.find((source) => coversAddressOf(source, first))?.subnet;
   return {
     ...first,
     ...(subnet && { subnet }),
@@ -117,16 +117,18 @@ function findDecidingSources(sources: readonly SourceView[]): readonly SourceVie
 
   const candidates = here.length > 0 ? here : sources;
   const [last] = candidates.toSorted((left, right) => right.stay.seenWallMs - left.stay.seenWallMs);
-  if (last?.state !== "unknown") return last === undefined ? [] : [last];
+  if (last === undefined) return [];
+  if (last.state !== "unknown") return [last];
 
   // If a Pi and a router watch the same subnet, either of them can tell that the host has left.
   const gone = sources.find(
-    (source) => source.state === "gone" && (isWithin(source, last) || isWithin(last, source)),
+    (source) =>
+      source.state === "gone" && (coversAddressOf(source, last) || coversAddressOf(last, source)),
   );
   return [gone ?? last];
 }
 
 /** Whether the second source has the host at an address in the subnet of the first one. */
-function isWithin({ subnet }: SourceView, { ips }: SourceView): boolean {
+function coversAddressOf({ subnet }: SourceView, { ips }: SourceView): boolean {
   return subnet !== undefined && ips.some((ip) => isInSubnet(ip, subnet));
 }

@@ -3,6 +3,8 @@
 // tables.
 //
 // A report that looks incomplete is refused, because the missing hosts would seem to have left.
+//
+// `entries.ts` has examples of tables, and explains their rows, blocks, flags and legends.
 
 import { utf8 } from "#base/bytes/bytes";
 import { canonicalMac, parseMac } from "#base/mac";
@@ -34,15 +36,21 @@ const LINE_LENGTH_MAX = 1_000;
 /** The first word, or six pairs of digits with spaces between them, as SNMP tools print them. */
 const MAC_FIELD = /^(?:[\da-f]{2} ){5}[\da-f]{2}(?![^\s,;])|^[^\s,;]*/i;
 const SEPARATORS = /[\s,;"]+/;
-/** A word of this shape is meant as an IP address, so a typo in it must not turn it into a name. */
+/**
+ * A word of this shape is meant as an IP address, so a typo in it must not turn it into a name. It
+ * matches `192.168.1.300` and `fd00::1`, for example.
+ */
 const IP_SHAPE = /^\d+\.\d+\.[\d./]*$|^[\da-f]*:[\da-f]*:/i;
 /** Programs print these for a host without an address. */
 const NO_IP = ["", "-", "*", "0.0.0.0"];
 
 /** Matches broadcast and multicast addresses, and the zeros of an unresolved address. */
 const NO_HOST_MAC = /^(?:ff:ff|01:00|01:80:c2|33:33|00:00:00:00:00:00)/;
+/** Columns are separated by several spaces, a tab, a comma, a semicolon or " |". */
 const COLUMN_GAP = /\s{2,}|[\t,;]|\s\|/;
+/** Matches the heading of a table, such as "IP address  HW address". */
 const HEADING = /(?:^|[^a-z])(?:mac|addr|address)(?![a-z])/i;
+/** Matches the banner of a scanning program, such as "Interface: eth0, MAC: …". */
 const OWN_INTERFACE = /^(?:interface: |using interface |listening on )/i;
 /** Matches error messages. A command that failed halfway will have left out some hosts. */
 const FAILURE = /^\W*(?:error|fatal)[:!]|timed out|no response from|connection reset|broken pipe/i;
@@ -181,6 +189,8 @@ function isPlain({ text, macs }: Line): boolean {
     .map((column) => column.split(SEPARATORS).filter(isNameWord))
     .filter((words) => words.length > 0);
   const [words = []] = columns;
+
+  // Words such as `status=bound` or `dev eth0 …` belong to a table, not to a name.
   const hasLabels = /=|^dev \S+ /.test(words.join(" "));
   return columns.length <= 1 && !hasLabels && !hasAbsentColumn(words.at(-1) ?? "");
 }
@@ -206,6 +216,8 @@ function parseRow(
 
 function parsePlainLine(text: string): Result<ListedHost> {
   const [mac = ""] = MAC_FIELD.exec(text) ?? [];
+
+  // What follows the MAC address is an IP address and a name, both optional.
   const words = text.slice(mac.length).split(SEPARATORS).filter(Boolean);
 
   // Some programs print the name before the address.
@@ -243,7 +255,9 @@ function validateHost(
 export function plainName(text: string): string | undefined {
   const words = text
     .slice(0, LINE_LENGTH_MAX)
+    // Turn "printer.office.lan" into "printer".
     .replace(/^([\w-]+)\.[\w.-]*$/, "$1")
+    // Replace unsafe characters with spaces, and begin at the first letter or digit.
     .replace(/[^\p{L}\p{M}\p{N}_'’()-]+/gu, " ")
     .replace(/^[^\p{L}\p{N}]+/u, "");
 

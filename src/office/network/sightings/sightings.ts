@@ -44,8 +44,10 @@ const REPORTER_HOSTS_MAX = 1_500;
 const OFFICE_HOSTS_MAX = 3_000;
 const REPORTER_HOSTS_MIN = 100;
 /** Reports are refused above this fraction of a Pi's quota. Sensors and settings need the rest. */
-const FILLED_MAX = 0.75;
+const QUOTA_USED_MAX = 0.75;
+/** The time that one report may spend on looking up manufacturers. */
 const MAKERS_MS_MAX = SECOND_MS;
+/** The rate limit for the rows that this Pi writes for all reporters. */
 const ROWS_PER_SECOND = 5;
 const ROWS_BURST = REPORTERS_MAX * HOST_GROUPS;
 
@@ -92,23 +94,29 @@ export class Sightings implements Service {
     const key = roomKey(name);
     const makers = await this.lookUpMakers(listed, this.admit(key));
 
+    // Read the reporter again, because it may have changed during the lookup. Include rows from
+    // this Pi's previous run that only other Pis still had.
     context.mesh.mergeFormerIncarnation();
     const before = this.admit(key);
     const elapsedMs = Math.round(before === undefined ? 0 : before.elapsedMs + before.ageMs);
-    const now = {
+    const reportState = {
       state: "reporting" as const,
       elapsedMs: Math.min(WALL_MS_MAX, elapsedMs),
       wallMs: Math.min(WALL_MS_MAX, Math.max(0, Math.floor(officeWallMs(context)))),
     };
 
+    // The current stays are only computed if a host has just arrived.
     let stays: ReadonlyMap<string, Millis | undefined> | undefined;
     const stayingSince = (mac: string) => {
       stays ??= this.currentStays();
       return stays.get(mac);
     };
     const { awayAfterMs } = this.settings.presence;
-    const hosts = nextHosts(before, { ...now, listed, makers, awayAfterMs, stayingSince });
-    const changed = this.findChangedGroups(key, this.limitToQuota(key, this.keptHosts(hosts, now)));
+    const hosts = nextHosts(before, { ...reportState, listed, makers, awayAfterMs, stayingSince });
+    const changed = this.findChangedGroups(
+      key,
+      this.limitToQuota(key, this.keptHosts(hosts, reportState)),
+    );
 
     const isRepeated = before?.state === "reporting" && before.ageMs < REPORT_MS_MIN;
     const hasNewInterval = intervalMs !== undefined && intervalMs !== before?.intervalMs;
@@ -116,13 +124,19 @@ export class Sightings implements Service {
       return;
     }
 
+    // Write one row for each changed group, and one for the reporter itself.
     this.checkLimits(key, changed.length + 1);
     const version = this.nextVersion(key);
     for (const { group, members } of changed) {
       const row = { version, hosts: members };
       orRefuse(reportedHostsTable.set(context, { reporter: key, group }, row));
     }
-    const reporter = { ...now, name, version, intervalMs: intervalMs ?? estimateInterval(before) };
+    const reporter = {
+      ...reportState,
+      name,
+      version,
+      intervalMs: intervalMs ?? estimateInterval(before),
+    };
     orRefuse(reporterTable.set(context, key, { ...reporter, building }));
   }
 
@@ -194,8 +208,10 @@ export class Sightings implements Service {
 
   private checkLimits(reporter: string, rows: number): void {
     const { replica, self, clock } = this.context;
+
+    // No group has this number, so this asks whether there is space for an additional row.
     const newRow = reportedHostsTable.entryKey({ reporter, group: HOST_GROUPS });
-    if (replica.state(self)?.hasRoom(newRow, VALUE_BYTES_MAX, FILLED_MAX) === false) {
+    if (replica.state(self)?.hasRoom(newRow, VALUE_BYTES_MAX, QUOTA_USED_MAX) === false) {
       throw new Refused(
         507,
         "This Pi doesn't have space for more hosts. Send your reports to another Pi.",
@@ -252,11 +268,11 @@ export class Sightings implements Service {
    */
   private limitToQuota(key: string, hosts: readonly ReportedHost[]): readonly ReportedHost[] {
     const others = currentReporters(this.context).filter((reporter) => reporter.key !== key);
-    const free = others.reduce(
+    const spaceInOffice = others.reduce(
       (remaining, reporter) => remaining - reporter.hosts.length,
       OFFICE_HOSTS_MAX,
     );
-    const most = Math.min(REPORTER_HOSTS_MAX, Math.max(REPORTER_HOSTS_MIN, free));
+    const most = Math.min(REPORTER_HOSTS_MAX, Math.max(REPORTER_HOSTS_MIN, spaceInOffice));
 
     const registered = registeredMacs(this.context.replica);
     const listedWallMs = ({ lastListed }: ReportedHost) => lastListed?.wallMs ?? WALL_MS_MAX;
@@ -269,7 +285,8 @@ export class Sightings implements Service {
     );
 
     const kept = sorted.filter(({ mac }, index) => index < most || registered.has(mac));
-    if (sorted[kept.length]?.state === "here") {
+    const firstDropped = sorted[kept.length];
+    if (firstDropped?.state === "here") {
       this.context.counters.reached(fault("too-many-reported-hosts", { most }));
     }
     return kept;
@@ -307,6 +324,7 @@ function estimateInterval(before: Reporter | undefined): Millis {
   return Math.round(Math.min(GUESSED_INTERVAL_MS, Math.max(before.ageMs, before.intervalMs / 2)));
 }
 
+/** Spreads hosts over the groups by the sum of the bytes in their MAC addresses. */
 function groupOf(mac: string): number {
   return mac.split(":").reduce((sum, pair) => sum + Number.parseInt(pair, 16), 0) % HOST_GROUPS;
 }

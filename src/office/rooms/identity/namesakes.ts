@@ -46,13 +46,14 @@ export function freeKey(
   isFree: (key: string) => boolean,
 ): string {
   const nameKey = roomKey(name);
-  const isComplete = !building || `-${nameKey}-`.includes(`-${roomKey(building)}-`);
-  const first = isComplete ? nameKey : roomKey(`${nameKey} ${building}`);
+  const needsNoBuilding = !building || `-${nameKey}-`.includes(`-${roomKey(building)}-`);
+  const baseKey = needsNoBuilding ? nameKey : roomKey(`${nameKey} ${building}`);
 
-  const readable = [first, ...(floor ? [roomKey(`${first} ${floorText(floor)}`)] : [])];
+  const readable = [baseKey, ...(floor ? [roomKey(`${baseKey} ${floorText(floor)}`)] : [])];
   let key = readable.find(isFree);
   for (let number = 2; key === undefined; number++) {
-    key = [roomKey(`${first} ${number}`)].find(isFree);
+    const numbered = roomKey(`${baseKey} ${number}`);
+    if (isFree(numbered)) key = numbered;
   }
   return key;
 }

@@ -1,6 +1,10 @@
 // Works out the details of each room, such as its name, floor and building. They come from
 // administrators, from the Pis' configuration files and from pushed readings. Each Pi publishes the
 // last two with `RoomDirectory`, and `roomDetails` merges all of them.
+//
+// In a published room, `room` is the key that the Pi has decided on. `inFile` is the name in the
+// Pi's configuration file, converted to a key, and is only set for the Pi's own room. The two can
+// differ, as in `kitchen-boston` and `kitchen`.
 
 import type { Change } from "#base/change";
 import type { NodeId } from "#base/id";
@@ -170,6 +174,7 @@ export class RoomDirectory implements Service {
       : undefined;
   }
 
+  /** Chooses the key for the room in the file. `currentKey` is the key that was used so far. */
   private decide(currentKey: string | undefined): void {
     if (this.file === undefined) return;
 
@@ -179,7 +184,7 @@ export class RoomDirectory implements Service {
     const rows = roomTable.rows(replica);
     this.room = roomOfFile(this.file, currentKey, {
       stored: new Map(rows.map(({ key, value }) => [key, { room: key, ...value }])),
-      ofEarlierPis: pis.slice(0, pis.indexOf(self)).flatMap((pi) => this.roomOfOther(pi)),
+      ofEarlierPis: pis.slice(0, pis.indexOf(self)).flatMap((pi) => this.roomOfOtherPi(pi)),
       confirmed: confirmedRoomTable.get(replica, self),
     });
 
@@ -187,7 +192,7 @@ export class RoomDirectory implements Service {
     context.use(nodesFeature).naming.setConfiguredRoom(this.room);
   }
 
-  private roomOfOther(pi: NodeId): KnownRoom | [] {
+  private roomOfOtherPi(pi: NodeId): KnownRoom | [] {
     const fromFile = configuredBy(this.context, pi).find((configured) => configured.inFile);
     const room = fromFile?.room ?? nodeRoom(this.context.replica, pi);
     return room === ""
@@ -208,6 +213,7 @@ export class RoomDirectory implements Service {
     }
   }
 
+  /** Publishes this node's own rooms and those from pushed readings, if they have changed. */
   private writeConfigured(added: readonly ConfiguredRoom[] = []): void {
     const { context } = this;
     const fromFile = this.ownRooms();

@@ -37,40 +37,47 @@ export function roomOfFile(
   others: OtherRooms,
 ): string {
   const { stored, ofEarlierPis, confirmed } = others;
-  const plain = roomKey(file.name);
+  const wantedName = roomKey(file.name);
 
   // A file can also name a room by its key.
-  const isNamed = (room: KnownRoom) => room.room === file.name || plainName(room) === plain;
+  const hasWantedName = (room: KnownRoom) =>
+    room.room === file.name || plainName(room) === wantedName;
+
+  // A key is contested if an earlier Pi uses it for a room on another floor or in another building.
   const isContested = (key: string) =>
     ofEarlierPis.some((room) => room.room === key && contradicts(room, file));
-  const fits = (key: string) => {
+  const mayUseKey = (key: string) => {
     const row = stored.get(key);
     if (isContested(key) || (row && contradicts(row, file))) return false;
 
     const room = row ?? ofEarlierPis.find((other) => other.room === key);
-    return room === undefined || row?.deleted === true || isNamed(room);
+    return room === undefined || row?.deleted === true || hasWantedName(room);
   };
 
+  // Stay in a room that an administrator has edited, even if it no longer matches the file.
   if (currentKey !== undefined && currentKey === confirmed && !isContested(currentKey))
     return currentKey;
 
+  // Look for existing rooms with the file's name and place.
   const existing = [
     ...[...stored.values()].filter(({ deleted }) => !deleted),
     ...ofEarlierPis.filter(({ room }) => !stored.has(room)),
   ];
   const matches = existing.filter(
-    (room) => plainName(room) === plain && isSamePlace(room, file) && fits(room.room),
+    (room) => plainName(room) === wantedName && isSamePlace(room, file) && mayUseKey(room.room),
   );
   const onFloor = matches.filter(({ floor }) => isSamePart(floor, file.floor));
 
-  if (currentKey !== undefined && fits(currentKey)) {
+  if (currentKey !== undefined && mayUseKey(currentKey)) {
     // If nothing else uses the Pi's room, the Pi only leaves it for a room that is clearly the
     // same.
     const isShared = existing.some(({ room }) => room === currentKey);
     const better = onFloor[0] ?? onlyRoom(matches.filter(({ room }) => stored.has(room)));
     return isShared ? currentKey : (better?.room ?? currentKey);
   }
-  return (onFloor[0] ?? onlyRoom(matches))?.room ?? freeKey(file.name, file, fits);
+
+  // The Pi has no usable key, so it joins a matching room, or otherwise starts a new one.
+  return (onFloor[0] ?? onlyRoom(matches))?.room ?? freeKey(file.name, file, mayUseKey);
 }
 
 /** Returns the room if all items have the same key, and undefined otherwise. */

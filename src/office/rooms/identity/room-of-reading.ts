@@ -1,5 +1,7 @@
 // Decides which room a pushed reading belongs to. The Pi has to do this, because a script with a
 // push token can't look rooms up.
+//
+// A room's default sensor is the push sensor that is named after it, such as `script-sales`.
 
 import { nameOfRoomKey, roomKey } from "#base/text/room-name";
 import type { Device } from "../../devices/devices.ts";
@@ -30,27 +32,30 @@ export function addressOfReading(
   if (text === undefined) return { sensor };
 
   const sensorRoom = find(sensor)?.room;
-  const isDefault = sensor === sensorOfRoom(text);
-  if (sensorRoom === text && !isDefault) return { sensor, room: sensorRoom };
+  const isDefaultSensor = sensor === sensorOfRoom(text);
+  if (sensorRoom === text && !isDefaultSensor) return { sensor, room: sensorRoom };
 
-  const room = presentRoom(text, rooms);
+  const room = findCurrentRoom(text, rooms);
   if (room === undefined) {
     // A key begins with its room's original name, so a script keeps working after a rename.
     const isRenamed = sensorRoom !== undefined && `${sensorRoom}-`.startsWith(`${roomKey(text)}-`);
     return { sensor, room: isRenamed ? sensorRoom : text };
   }
 
-  const isElsewhere = isDefault && sensorRoom !== undefined && sensorRoom !== room;
+  const isElsewhere = isDefaultSensor && sensorRoom !== undefined && sensorRoom !== room;
   return { sensor: isElsewhere ? sensorOfRoom(room) : sensor, room };
 }
 
 /** Finds a room. As in all commands, a current name wins over the key of a renamed room. */
-function presentRoom(text: string, rooms: Rooms): string | undefined {
+function findCurrentRoom(text: string, rooms: Rooms): string | undefined {
   const known = rooms.known();
+
+  // Leave out a room that has the text as its key, but has since been renamed.
   const others = known.filter(
     (candidate) => candidate.room !== text || plainName(candidate) === text,
   );
-  if (others.length < known.length && others.some((candidate) => plainName(candidate) === text)) {
+  const isKeyOfRenamedRoom = others.length < known.length;
+  if (isKeyOfRenamedRoom && others.some((candidate) => plainName(candidate) === text)) {
     checkNameIsUnambiguous(nameOfRoomKey(text), others);
     return findRoom(text, others);
   }

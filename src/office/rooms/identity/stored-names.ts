@@ -51,17 +51,20 @@ export function withRoomKeys(
     };
     const resolveRooms = (settings: unknown) => {
       if (!isMapping(settings)) return settings;
-      const { room, for_rooms: shared } = settings;
+      const { room, for_rooms: servedRooms } = settings;
       return {
         ...settings,
         ...(room !== undefined && { room: keyOf("room", room) }),
-        ...(Array.isArray(shared) && { for_rooms: shared.map((name) => keyOf("for_rooms", name)) }),
+        ...(Array.isArray(servedRooms) && {
+          for_rooms: servedRooms.map((name) => keyOf("for_rooms", name)),
+        }),
       };
     };
 
     if (!isMapping(value)) return value === undefined ? { key } : { key, value };
     if (deviceTable.has(key)) return { key, value: resolveRooms(value) };
 
+    // A setting's row wraps its content as `{ value }`, so the rule itself is `value.value`.
     const isRule = settingsTable.keyOf(key)?.startsWith("rules.") && isMapping(value.value);
     return { key, value: isRule ? { ...value, value: resolveRooms(value.value) } : value };
   });

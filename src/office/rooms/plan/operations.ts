@@ -1,4 +1,6 @@
 // The API operations for floor plans. A plan is a picture of a floor with its rooms' positions.
+//
+// Calling `table.change(key)` without a value builds a change that deletes the row.
 
 import { base64 } from "@scure/base";
 import * as v from "valibot";

@@ -9,6 +9,7 @@ import { isBooleanKind, KINDS, type Kind, targetRange, UNITS, unitOf } from "#ba
 import { err, ok, type Result } from "#base/result";
 import type { WriteRefusal } from "#base/service";
 
+/** Captures the number and the optional unit in a text such as "21,5 °C". */
 const NUMBER = /^([+-]?\d+(?:[.,]\d+)?)\s*(\D.*)?$/;
 /** Matches a number with a thousands separator, as in "1,000 ppm". */
 const THOUSANDS = /^(\d{1,3})[.,\s](\d{3})(?!\d)/;
@@ -54,8 +55,8 @@ export function checkTargetRange(
   if (value >= min && value <= max) return ok(value);
 
   // If the number would be valid in °F, suggest adding that unit.
-  const degC = kind === "temperature" ? (convertUnit(kind, value, "F") ?? min - 1) : min - 1;
-  const isFahrenheit = degrees === "C" && degC >= min && degC <= max;
+  const degC = kind === "temperature" ? convertUnit(kind, value, "F") : undefined;
+  const isFahrenheit = degrees === "C" && degC !== undefined && degC >= min && degC <= max;
 
   const code = isFahrenheit ? "target-perhaps-fahrenheit" : "target-out-of-range";
   const wanted = toDisplayUnit(kind, value, degrees).join(" ").trim();

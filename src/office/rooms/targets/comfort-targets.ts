@@ -23,12 +23,14 @@ type AllTargets = readonly AnyTargetView[];
  */
 export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets) => AllTargets {
   const { replica, use } = choices.context;
-  let cached: { readonly basis: readonly unknown[]; readonly targets: AllTargets } | undefined;
+  let cached: { readonly inputs: readonly unknown[]; readonly targets: AllTargets } | undefined;
   /** Unchanged views are reused, because a new target object makes its room be computed again. */
   let views = new Map<string, TargetView>();
 
   const comfortView = (room: string, equipment: Equipment): TargetView => {
     const value = choices.of(room, equipment).comfort;
+
+    // Find the setting that the value comes from, for its author and time. A default has no row.
     const row = (["comfort", "comfort_cooling"] as const)
       .map((field) => thermostatTable.row(replica, { room, field }))
       .find((candidate) => candidate?.value === value);
@@ -58,20 +60,20 @@ export function comfortTargets(choices: ThermostatChoices): (stored: AllTargets)
     const week = officeWeek(replica);
     const day = Math.floor(localDate(week.zone, choices.time.nowMs()).getTime() / DAY_MS);
     const settings = use(settingsFeature).now;
-    const basis = [stored, rooms, week, day, settings, thermostatTable.rows(replica)];
-    if (cached?.basis.every((part, index) => part === basis[index])) return cached.targets;
+    const inputs = [stored, rooms, week, day, settings, thermostatTable.rows(replica)];
+    if (cached?.inputs.every((part, index) => part === inputs[index])) return cached.targets;
 
-    const hasComfort = (room: string) =>
+    const usesComfort = (room: string) =>
       (choices.hasMode(room) || hasChosenTemperature(replica, room)) &&
       typeof choices.todayOf(room) !== "number";
-    const withComfort = [...rooms].filter(([room]) => hasComfort(room));
+    const withComfort = [...rooms].filter(([room]) => usesComfort(room));
     views = new Map(withComfort.map(([room, equipment]) => [room, comfortView(room, equipment)]));
 
-    const hasEnded = ({ room, kind, value }: AnyTargetView) =>
+    const isReplacedByComfort = ({ room, kind, value }: AnyTargetView) =>
       kind === "temperature" && value !== null && views.has(room);
     cached = {
-      basis,
-      targets: [...stored.filter((target) => !hasEnded(target)), ...views.values()],
+      inputs,
+      targets: [...stored.filter((target) => !isReplacedByComfort(target)), ...views.values()],
     };
     return cached.targets;
   };

@@ -40,10 +40,13 @@ export function lastModeChoice(replica: Replica, device: ActuatorDevice) {
   const rooms = kind === "heating" || kind === "cooling" ? roomsOf(replica, device) : [];
   const rows = rooms
     .flatMap((room) => thermostatTable.row(replica, { room, field: "mode" }) ?? [])
+    // A fallback is a mode that an upgrade has stored, so no person chose it.
     .filter(({ wallMs }) => wallMs !== FALLBACK_WALL_MS);
   if (rows.length === 0) return { id: "", isOff: false };
 
   const isOff = rows.length === rooms.length && rows.every(({ value }) => value === "off");
+
+  // The sum is not a real time. It only has to change whenever any of the rows does.
   const wallMs = rows.reduce((sum, row) => sum + row.wallMs, 0);
   return { id: `${isOff ? "off" : "on"}-${wallMs}`, isOff };
 }

@@ -60,7 +60,8 @@ export class ThermostatChoices {
     const { replica } = this.context;
     const nowMs = this.time.nowMs();
     const endMs = endOfDay(officeWeek(replica).zone, setMs);
-    if (nowMs < CLOCK_SET_S * SECOND_MS) return replica.clock.latest.wallMs < endMs;
+    const isTimeUnknown = nowMs < CLOCK_SET_S * SECOND_MS;
+    if (isTimeUnknown) return replica.clock.latest.wallMs < endMs;
     return setMs < nowMs + DAY_MS && nowMs < endMs;
   }
 
@@ -76,7 +77,8 @@ export class ThermostatChoices {
     const ownMs = clock.wallMs();
     const nowMs = this.time.nowMs();
     const isAhead = ownMs > endOfDay(officeWeek(replica).zone, nowMs) + CLOCK_ERROR_MS;
-    const isRight = nowMs < CLOCK_SET_S * SECOND_MS || (this.isToday(ownMs) && !isAhead);
+    const isTimeUnknown = nowMs < CLOCK_SET_S * SECOND_MS;
+    const isRight = isTimeUnknown || (this.isToday(ownMs) && !isAhead);
     if (isRight) return ok(undefined);
 
     const why = refusal("clock-wrong");

@@ -18,6 +18,8 @@ export function endAtMidnight(changes: readonly Change[], replica: Replica): rea
     const key = targetTable.keyOf(change.key);
     if (key === undefined || change.value === undefined) return change;
 
+    // `after` is the target that returns at midnight. It is the stored target, unless that was a
+    // visitor's change too, in which case its `after` is passed on.
     const { value = null, after = value } = targetTable.get(replica, key) ?? {};
     return { ...change, value: { ...change.value, after } };
   });
@@ -42,15 +44,16 @@ export function expireTargets(choices: ThermostatChoices): (stored: AllTargets) 
     return [{ room, kind, unit, value, ...author, comfort: false, undo: null, concurrent: [] }];
   });
 
-  let basis: { readonly stored: AllTargets; readonly minute: number } | undefined;
+  let lastInputs: { readonly stored: AllTargets; readonly minute: number } | undefined;
   let targets: AllTargets = [];
   return (stored) => {
     const minute = Math.floor(choices.time.nowMs() / MINUTE_MS);
-    if (basis?.stored === stored && basis.minute === minute) return targets;
-    basis = { stored, minute };
+    if (lastInputs?.stored === stored && lastInputs.minute === minute) return targets;
+    lastInputs = { stored, minute };
 
     const next = stored.flatMap((target) => (hasExpired(target) ? restore(target) : [target]));
-    const isSame = next.length === targets.length && next.every((one, at) => one === targets[at]);
+    const isSame =
+      next.length === targets.length && next.every((target, index) => target === targets[index]);
     if (!isSame) targets = next;
     return targets;
   };

@@ -1,5 +1,7 @@
 // A thermostat's mode is deleted together with the last device that it controls. Otherwise, the
 // mode would remain where no one can see it, and would start a heater that is added months later.
+//
+// Calling `thermostatTable.change(key)` without a value builds a change that deletes the mode.
 
 import type { Change } from "#base/change";
 import { parseDevice } from "#firmware-bridge/catalogue";
@@ -18,17 +20,18 @@ import { thermostatTable } from "./tables.ts";
  * Such a mode is deleted when its room gets a device that it would start.
  */
 export function unusedModeChanges(changes: readonly Change[], replica: Replica): Change[] {
-  const remaining = predictEquipment(changes, replica);
+  const predicted = predictEquipment(changes, replica);
   const present = equipmentByRoom(replica);
-  if (remaining === present) return [];
+  if (predicted === present) return [];
 
-  return [...new Set([...present.keys(), ...remaining.keys()])].flatMap((room) => {
+  return [...new Set([...present.keys(), ...predicted.keys()])].flatMap((room) => {
     const key = { room, field: "mode" } as const;
     const before = present.get(room);
-    const after = remaining.get(room);
+    const after = predicted.get(room);
     // We also delete a mode that we don't know of, because another Pi may be setting it right now.
     if (after === undefined) return thermostatTable.change(key);
 
+    // Delete the mode if the change of devices alone would turn the thermostat on or off.
     const mode = thermostatTable.get(replica, key);
     const wasOff = before === undefined || resolveMode(mode, before) === "off";
     const isOff = resolveMode(mode, after) === "off";

@@ -1,6 +1,9 @@
 // Discovers Bluetooth sensors. Scanning interferes with a Pi's Wi-Fi, so a Pi that doesn't report
 // any such sensor only scans when someone requests it, and during surveys. A survey is a short scan
 // that finds out which Pis can hear the office's sensors.
+//
+// A passive scan only listens. An active scan also asks each sender for its scan response, which is
+// a second packet with more data.
 
 import { diagnose } from "#base/problems/diagnoses";
 import type { Service } from "#base/service";
@@ -25,7 +28,10 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
   /** Loaded when it is first needed. */
   scanner: Scanner | undefined;
   private surveyedMs: Millis = Number.NEGATIVE_INFINITY;
-  /** The state of each device at the last check. Any new state triggers a survey immediately. */
+  /**
+   * Texts that describe the sensors at the last check, such as "desk 2" if two Pis hear that
+   * sensor, or "desk active" if it needs an active scan. A new text triggers a survey at once.
+   */
   private states: ReadonlySet<string> = new Set();
   private isStopped = false;
 
@@ -100,6 +106,7 @@ export class BluetoothDiscovery implements Service, DiscoverySource {
       // Some sensors can't even be recognised without their scan response.
       const decoded = scanner.senders.get(mac)?.decoded;
       const needsResponse = decoded ? decoded.needsScanResponse : sends === "regularly";
+      // Only the first of the sensor's Pis asks for that response.
       if (!needsResponse || this.devices.pisOf(device)[0] !== self) continue;
       if (decoded) states.add(`${device.id} active`);
       scanMode = "actively";

@@ -1,5 +1,8 @@
 // Discovers the devices that are announced on the office's MQTT broker. One Pi does this for the
 // whole office, and only during a scan that someone has requested.
+//
+// An offer is a sensor or an actuator that an announced device provides. It only has `settings` if
+// Watercooler can use it.
 
 import type { NodeId } from "#base/id";
 import { fault } from "#base/problems/fault";
@@ -46,6 +49,8 @@ export class BrokerDiscovery {
     const { MqttDiscovery } = await import("#firmware-bridge/mqtt/discovery");
     const { offersOf } = await import("#firmware-bridge/mqtt/offers");
     if (this.isStopped) return [];
+
+    // The first call only subscribes. Later calls collect the announcements that have arrived.
     if (this.discovery === undefined) {
       this.discovery = MqttDiscovery.follow(context, this.follower);
       return this.discoveredDevices;
@@ -57,6 +62,8 @@ export class BrokerDiscovery {
     const offers: DetectedDevice[] = announced.flatMap((device): DetectedDevice[] =>
       offersOf(device),
     );
+
+    // A failure is published like a discovered device, which tells the next Pi to try.
     if (failure !== undefined) offers.push({ what: failure.type, where: UNREACHED_BROKER });
 
     const discoveredDevices: DiscoveredDevice[] = [];

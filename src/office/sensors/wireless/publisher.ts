@@ -10,6 +10,8 @@
 // - An event, such as motion, is written as soon as it is this Pi's turn.
 // - Slow values, such as temperatures, are written in rounds. Several sensors share one entry.
 // - A repeat writes an unchanged value again, so that it doesn't become stale.
+// - A reading's `everyMs` is the expected time until its next repeat. 0 marks it as broken.
+// - A reading is `restored` if its Pi loaded it from disk after a restart, so its age is unknown.
 
 import { groupBy } from "#base/group-by";
 import type { NodeId } from "#base/id";
@@ -74,6 +76,7 @@ interface Measured {
 interface Newest {
   readonly reading: StoredReading;
   readonly measuredMs: Millis;
+  /** The entry that contains the reading, and when that entry reached this Pi. */
   readonly held: HeldEntry;
   /**
    * The time at which another Pi repeated an outdated value. Other nodes show that value until this
@@ -104,6 +107,7 @@ export class WirelessPublisher {
   private readonly waiting = new Map<string, Measured & { differsSinceMs: Millis | undefined }>();
   /** The last value of each channel that this Pi has heard itself, and when the sensor took it. */
   private readonly heard = new Map<string, { readonly value: number; readonly takenMs: Millis }>();
+  /** The number of the last round. Clearing it makes a round begin within a second. */
   private round: number | undefined;
   private cancelRepeat: (() => void) | undefined;
   private isStarting = true;
@@ -117,22 +121,22 @@ export class WirelessPublisher {
 
   start(): void {
     const { mesh, replica, clock } = this.context;
-    const follow = () => {
+    const updateListened = () => {
       const served = this.devices.served().filter(isWirelessSensor);
-      const hasOnlyLost =
+      const hasOnlyRemovals =
         served.length < this.listened.size && served.every(({ id }) => this.listened.has(id));
       this.listened = new Map(served.map((device) => [device.id, device]));
       for (const key of this.heard.keys()) {
         if (!this.listened.has(deviceOfKey(key))) this.heard.delete(key);
       }
-      if (served.length === 0 || hasOnlyLost) return;
+      if (served.length === 0 || hasOnlyRemovals) return;
 
       for (const pi of replica.origins()) sampleRows(pi).forEach(this.noteEntry);
     };
-    follow();
+    updateListened();
 
     this.context.timers.set(START_MS, () => (this.isStarting = false));
-    this.devices.onChange(follow);
+    this.devices.onChange(updateListened);
     mesh.onEntries((entries) => {
       for (const { origin, key } of this.listened.size > 0 ? entries : []) {
         this.noteEntry(replica.get(origin, key));
@@ -256,6 +260,7 @@ export class WirelessPublisher {
       const device = this.listened.get(id);
       const pisAhead = device ? this.countPisAhead(device, offline) : 0;
       for (const key of deviceKeys) {
+        // Forget stale readings, and the channels of sensors that this Pi no longer listens to.
         const { measuredMs = 0, reading = { everyMs: 0 } } = this.newest.get(key) ?? {};
         if (!device || nowMs - measuredMs > freshMs(reading.everyMs)) this.newest.delete(key);
         if (!device) this.waiting.delete(key);
@@ -284,11 +289,15 @@ export class WirelessPublisher {
     const waiting = this.waiting.get(key);
     const newest = this.newest.get(key);
     const waitMs = pisAhead * STEP_MS.slow;
+
+    // No Pi has published this channel, so write the waiting value once it is this Pi's turn.
     if (newest === undefined) {
       return waiting && nowMs - (waiting.differsSinceMs ?? 0) >= waitMs ? waiting : undefined;
     }
 
     const { reading, measuredMs, held, outdatedMs = Infinity } = newest;
+
+    // The value has changed. The wait starts again whenever a newer entry arrives.
     if (waiting?.differsSinceMs !== undefined) {
       const isTurn = nowMs - Math.max(waiting.differsSinceMs, held.heardMs) >= waitMs;
       return isTurn || newest.isOrphan ? waiting : undefined;
@@ -296,21 +305,24 @@ export class WirelessPublisher {
 
     // The value hasn't changed, so decide whether it has to be repeated.
     const { origin } = held.entry;
-    const isListed = this.devices.pisOf(device).includes(origin);
+    const isListener = this.devices.pisOf(device).includes(origin);
     // Other nodes hide a reading once its Pi is no longer one of the sensor's listeners. A new
     // listener can't know that value, so any remaining listener takes it over.
-    const isHidden = !isListed && !isHeardByRadio(device);
-    const inherits = isHidden || (pisAhead === 0 && (!isListed || offline.includes(origin)));
+    const isHidden = !isListener && !isHeardByRadio(device);
+    const mustTakeOver = isHidden || (pisAhead === 0 && (!isListener || offline.includes(origin)));
     const dueMs = Math.min(measuredMs + reading.everyMs - ROUND_MS, outdatedMs + REPEAT_AGE_MS);
-    const isOld = nowMs >= dueMs + waitMs;
+    const isRepeatDue = nowMs >= dueMs + waitMs;
 
     if (this.isStarting && origin !== this.context.self) return undefined;
-    if (reading.everyMs === 0 || !(isOld || inherits || newest.isOrphan)) return undefined;
+    if (reading.everyMs === 0 || !(isRepeatDue || mustTakeOver || newest.isOrphan))
+      return undefined;
     if (!this.hasKnownAge(held) || contradictsLeakState(this.context, reading)) return undefined;
+
+    // Only repeat a value that the driver still considers valid.
     if (!this.sensors.holds(reading, nowMs - takenAt(newest))) return undefined;
 
-    const same: Reading = waiting?.reading ?? { ...reading, simulated: false, isCached: true };
-    return { reading: same, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
+    const repeated: Reading = waiting?.reading ?? { ...reading, simulated: false, isCached: true };
+    return { reading: repeated, measuredMs: Math.max(measuredMs, nowMs - REPEAT_AGE_MS) };
   }
 
   /** Returns false if the entry arrived after its Pi became unreachable, as it may be hours old. */
@@ -369,11 +381,13 @@ export class WirelessPublisher {
         [...sensors].some((sensor) => dueBySensor.has(sensor));
       return { key: row.key, row, kept, sensors, isChanged };
     });
-    vacateLast(entries, dueBySensor);
+    compactLastEntry(entries, dueBySensor);
 
     // Go through the entries by number, and fill their free places with sensors that have none.
     const placed = new Set(entries.flatMap(({ sensors }) => [...sensors]));
-    const unvisited = new Map<string, Partial<SharedEntry>>(entries.map((e) => [e.key, e]));
+    const unvisited = new Map<string, Partial<SharedEntry>>(
+      entries.map((shared) => [shared.key, shared]),
+    );
     const unplaced = [...dueBySensor.keys()].filter((sensor) => !placed.has(sensor));
     for (let number = 0; unvisited.size > 0 || unplaced.length > 0; number++) {
       const key = String(number);
@@ -424,8 +438,8 @@ export class WirelessPublisher {
       // Keep a fresh reading for the Pis that take the sensor over, or for a Pi that is now its
       // only listener, because they get the value from this entry.
       const device = officeDevices(replica).get(id);
-      const isListed = device && this.devices.pisOf(device).includes(this.context.self);
-      return isFresh && restored !== 1 && (isListed || isHeardByRadio(device));
+      const isListener = device && this.devices.pisOf(device).includes(this.context.self);
+      return isFresh && restored !== 1 && (isListener || isHeardByRadio(device));
     }
     if (newest === undefined || newest.held.entry.origin === this.context.self) return true;
 
@@ -455,7 +469,7 @@ export class WirelessPublisher {
  * every Pi a signature check. If fewer entries would be enough, a sensor is therefore taken out of
  * the last entry as soon as all its readings are being replaced.
  */
-function vacateLast(
+function compactLastEntry(
   entries: readonly SharedEntry[],
   dueBySensor: ReadonlyMap<string, readonly StoredReading[]>,
 ): void {

@@ -63,6 +63,7 @@ export class TopicPreviews {
     watch.cancelEnd?.();
     watch.cancelEnd = this.deps.timers.set(WATCH_MS, () => this.end(topic));
 
+    // Move the topic to the end of the map, and stop watching the oldest ones beyond the limit.
     this.watches.delete(topic);
     this.watches.set(topic, watch);
     for (const old of [...this.watches.keys()].slice(0, -TOPICS_MAX)) this.end(old);

@@ -44,6 +44,7 @@ const FAMILIES: readonly Family[] = [
   {
     // The first generation announces only its web page.
     types: ["_shelly._tcp.local", "_http._tcp.local"],
+    // For example, `shellyplug-s-a1b2c3.local`.
     hosts: /^shelly[\w-]*-([0-9a-f]{6}|[0-9a-f]{12})\.local$/,
     port: 80,
     pauseMs: 0,
@@ -75,7 +76,10 @@ const FAMILIES: readonly Family[] = [
   },
 ];
 
-/** All web servers of the LAN answer each query, so queries are rare. */
+/**
+ * The pause between mDNS queries during a requested scan ("looking") and otherwise ("idle"). All
+ * web servers of the LAN answer each query, so queries are rare.
+ */
 const QUERY_MS = { looking: 15 * SECOND_MS, idle: 5 * MINUTE_MS };
 /** The maximum number of probes per round, because anyone can announce any number of devices. */
 const PROBES_MAX = 32;
@@ -122,8 +126,8 @@ export class WifiDiscovery {
     const due = [...servers].filter(([name, { family }]) => {
       const { discoveredDevices = [], atMs: lastMs = Number.NEGATIVE_INFINITY } =
         this.probed.get(name) ?? {};
-      const isWanted =
-        mode === "looking" && !(discoveredDevices.length > 0 && discoveredDevices.every(isUsed));
+      const isFullyUsed = discoveredDevices.length > 0 && discoveredDevices.every(isUsed);
+      const isWanted = mode === "looking" && !isFullyUsed;
       return atMs - lastMs >= (isWanted ? family.pauseMs : QUERY_MS.idle);
     });
 
@@ -153,6 +157,8 @@ export class WifiDiscovery {
         this.addresses = new Map(servers.map((server) => [digitsIn(server), server.address]));
       });
     }
+
+    // Some devices only announce the last six digits of their MAC address.
     return this.addresses.get(digitsOf(mac)) ?? this.addresses.get(digitsOf(mac).slice(-6));
   }
 
@@ -188,6 +194,7 @@ export class WifiDiscovery {
     });
   }
 
+  /** Whether this Pi is the one that queries its network, given the other Pis in that network. */
   private isFirstAmong(others: readonly NodeId[]): boolean {
     const { self, hash } = this.devices.context;
     const working = this.devices.workingPis();

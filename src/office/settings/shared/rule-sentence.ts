@@ -40,15 +40,18 @@ interface RuleReader {
  */
 export function describeRule(rule: WrittenRule, reader: RuleReader): string {
   const t = textsIn(reader.formats.language, "settings");
-  const { say, severity = "info", switch: wanted } = rule;
+  const { say, severity = "info", switch: switchTarget } = rule;
   const place = describePlace(rule, reader);
   const cause = causeText(rule, place, reader);
   const condition = [cause || place, ...describeRestrictions(rule, reader)].join(" ");
 
+  // A rule switches either one actuator, or all actuators of a kind such as "light".
   const device =
-    reader.actuator(`${wanted}`) ?? optionalText(t, "rules.all", `${wanted}`) ?? wanted;
+    reader.actuator(`${switchTarget}`) ??
+    optionalText(t, "rules.all", `${switchTarget}`) ??
+    switchTarget;
   const actions = [
-    wanted && t("rules.switchOnDevice", { device }),
+    switchTarget && t("rules.switchOnDevice", { device }),
     say && t(`rules.raise.${severity}`, { message: messageIn(reader.formats.language, say) }),
   ];
   const action = actions.filter(Boolean).join(` ${t("rules.and")} `) || t("rules.doNothing");
@@ -77,19 +80,24 @@ function describePlace({ room, sensor }: WrittenRule, reader: RuleReader): strin
  */
 function causeText(rule: WrittenRule, place: string, reader: RuleReader): string {
   const t = textsIn(reader.formats.language, "settings");
-  const span = rule.for ? ` ${t("rules.for")} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}` : "";
-  if (rule.window && rule.door) return t("rules.stateIs.contact-below", { place }) + span;
-  if (rule.door) return t("rules.doorIsOpen", { place }) + span;
-  if (rule.window) return t("rules.windowIsOpen", { place }) + span;
+
+  // Put a non-breaking space before the unit, so that "5min" becomes "5 min".
+  const duration = rule.for
+    ? ` ${t("rules.for")} ${rule.for.replace(/ ?(?=[a-z])/, "\u00a0")}`
+    : "";
+  if (rule.window && rule.door) return t("rules.stateIs.contact-below", { place }) + duration;
+  if (rule.door) return t("rules.doorIsOpen", { place }) + duration;
+  if (rule.window) return t("rules.windowIsOpen", { place }) + duration;
   if (rule.kind === undefined) return "";
 
+  // A yes-or-no kind, such as motion, has its own phrase instead of a limit.
   const state = optionalText(t, "rules.stateIs", `${rule.kind}-${findSide(rule)}`, { place });
-  if (state !== undefined) return state + span;
+  if (state !== undefined) return state + duration;
 
   const kind = kindName(rule.kind, reader.formats.language);
   const limits = limitTexts(rule, rule.kind, reader).join(` ${t("rules.or")} `) || "…";
   const checksEach = rule.each_sensor && rule.sensor === undefined;
-  return t(checksEach ? "rules.anyValueIs" : "rules.valueIs", { kind, place, limits }) + span;
+  return t(checksEach ? "rules.anyValueIs" : "rules.valueIs", { kind, place, limits }) + duration;
 }
 
 /** For a kind such as motion, "above" means that its value is yes, and "below" that it is no. */

@@ -16,23 +16,27 @@ export class SettingNames {
     private readonly degrees: Degrees,
   ) {}
 
-  /** Returns a setting's title. If it has none yet, a title is derived from its key. */
+  /** Returns a setting's title. Without a translation, `presence.away_after` gives "Away after". */
   title(path: string): string {
-    const name = (keyOf(path).split(".").at(-1) ?? "").replaceAll("_", " ");
+    const name = (withoutItemId(path).split(".").at(-1) ?? "").replaceAll("_", " ");
     return this.text("titles", path) ?? name.charAt(0).toUpperCase() + name.slice(1);
   }
 
   /**
-   * Returns the title in quotes and with its section, because several settings are called "URL".
+   * Returns the title in quotes, followed by its sections, because several settings are called
+   * "URL". For `chat.slack.channel`, those are the titles of `chat` and `chat.slack`.
    */
   fullTitle(path: string): string {
     const title = `“${this.title(path)}”`;
-    if (path.includes(".") && sectionOf(path) === path) return title;
+    // A setting such as `office.quiet_hours` has a section to itself on the dashboard.
+    const isOwnSection = path.includes(".") && sectionOf(path) === path;
+    if (isOwnSection) return title;
 
     const [section = "", ...inner] = path.split(".");
     // The ID of a destination or a rule is generated, so it would mean nothing to the reader.
-    const entries = keyOf(path) === path ? inner.slice(0, -1) : [];
-    const parents = [section, ...entries.map((entry) => `${section}.${entry}`)];
+    const hasItemId = withoutItemId(path) !== path;
+    const subsections = hasItemId ? [] : inner.slice(0, -1);
+    const parents = [section, ...subsections.map((name) => `${section}.${name}`)];
     return `${title} (${parents.map((parent) => this.title(parent)).join(", ")})`;
   }
 
@@ -43,9 +47,11 @@ export class SettingNames {
 
   private text(group: "titles" | "helps", path: string): string | undefined {
     const { formats, degrees } = this;
+
+    // Some texts mention a difference of 1 °C, which is 1.8 °F.
     const degree = `${formats.number(differenceIn(1, degrees), 1)}\u00a0°${degrees}`;
     const t = textsIn(formats.language, "settings");
-    return optionalText(t, group, keyOf(path), { degree });
+    return optionalText(t, group, withoutItemId(path), { degree });
   }
 }
 
@@ -56,7 +62,8 @@ export function kindOfSetting(path: string): "temperature" | "humidity" | "co2" 
   const limit = COMFORT_FIELDS.find((field) => path.endsWith(`comfort_range.${field}`));
   if (limit !== undefined) return COMFORT_KINDS[limit];
 
-  return /^thermostat\.|\.temperature_offset$/.test(path) ? "temperature" : undefined;
+  const isTemperature = path.startsWith("thermostat.") || path.endsWith(".temperature_offset");
+  return isTemperature ? "temperature" : undefined;
 }
 
 /** Translates a choice, such as a weekday or a kind of reading. An unknown one stays unchanged. */
@@ -69,7 +76,10 @@ export function settingWord(choice: string, formats: Formats): string {
   return optionalText(t, "words", choice) ?? choice;
 }
 
-/** Removes the ID of a rule or destination from a path, because all items share their texts. */
-function keyOf(path: string): string {
+/**
+ * Removes the ID of a rule or destination from a path, because all items share their texts. For
+ * example, `notifications.webhook-x7k2.url` becomes `notifications.url`.
+ */
+function withoutItemId(path: string): string {
   return path.replace(/^(rules|notifications)\.[^.]+/, "$1");
 }
