@@ -25,7 +25,7 @@ export interface LiveList<T = unknown, Item extends object = object> {
   /** Converts an item into the document that a reader receives. The default is the item itself. */
   documentOf?(item: Item, reader: Audience): object;
   /** Fields that change constantly. An item isn't sent again if only these fields have changed. */
-  readonly restless?: readonly string[];
+  readonly ignoredFields?: readonly string[];
   /**
    * Returns the seconds since the item was last confirmed. Define this if readers should be told
    * about every confirmation.
@@ -61,7 +61,7 @@ export interface LiveList<T = unknown, Item extends object = object> {
  *   schema: actuatorSchema,
  *   read: ({ actuators }: Control) => actuators.all().map(actuatorDocument),
  *   keyOf: ({ actuator }) => actuator,
- *   restless: ["since"],
+ *   ignoredFields: ["since"],
  * });
  */
 export function liveList<T, Item extends object>(list: LiveList<T, Item>): LiveList<T> {

@@ -66,7 +66,7 @@ class DocumentList {
     private readonly read: () => readonly object[],
     private readonly context: FeatureContext,
   ) {
-    this.ignoredFields = new Set(list.restless);
+    this.ignoredFields = new Set(list.ignoredFields);
   }
 
   get size(): number {

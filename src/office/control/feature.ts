@@ -45,7 +45,7 @@ export const controlFeature: Feature<Control> = {
       read: ({ actuators }: Control) => actuators.all().map(actuatorDocument),
       keyOf: ({ actuator }) => actuator,
       // An actuator isn't sent to clients again if only this field has changed.
-      restless: ["since"],
+      ignoredFields: ["since"],
     }),
   ],
   permissions: [

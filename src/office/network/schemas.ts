@@ -172,7 +172,7 @@ export const hostSchema = v.object({
   found: optionalField(
     foundName,
     "The name that the host uses on the network, which isn't verified. It is only included if " +
-      "the host has no `name`, `pi` or `device`. It is only returned to administrators.",
+      "the host has no `name`, `node` or `device`. It is only returned to administrators.",
   ),
   router: optionalField(v.boolean(), "Whether a Pi uses this host as its router."),
   requested_for: optionalField(

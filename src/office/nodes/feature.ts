@@ -28,14 +28,14 @@ export const nodesFeature: Feature<Nodes> = {
       read: (nodes: Nodes) => nodes.list().map(schemas.nodeDocument),
       keyOf: ({ id }) => id,
       // A change in these fields alone doesn't cause an item to be sent again.
-      restless: ["age_s"],
+      ignoredFields: ["age_s"],
       ageS: ({ state, age_s }) => (state === "online" ? undefined : age_s),
     }),
     liveList({
       name: "mesh",
       schema: schemas.meshSchema,
       read: (nodes: Nodes) => [nodes.status.view()],
-      restless: ["rtt_ms", "bytes_in", "bytes_out"],
+      ignoredFields: ["rtt_ms", "bytes_in", "bytes_out"],
       isCostly: true,
     }),
   ],

@@ -39,7 +39,7 @@ export const overviewFeature: Feature<Overview> = {
       read: ({ rooms }: Overview) => rooms.list(),
       keyOf: ({ room }) => room,
       documentOf: roomDocument,
-      restless: ["ageMs", "movedMs", "passedMs", "likelihood"],
+      ignoredFields: ["ageMs", "movedMs", "passedMs", "likelihood"],
       canWait: hasOnlySlowChanges,
     }),
   ],

@@ -53,7 +53,7 @@ export const statusFeature: Feature<NodeInfo> = {
       name: "self",
       schema: schemas.selfSchema,
       read: (node: NodeInfo) => [node.view()],
-      restless: ["uptime_s"],
+      ignoredFields: ["uptime_s"],
       changesWith: ["nodes"],
     }),
   ],
