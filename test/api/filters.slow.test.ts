@@ -95,6 +95,10 @@ test("all routes understand places and periods in the same way", async (context)
     });
   }
 
+  await context.test("a period that is too long to add up is refused", async () => {
+    await assert.rejects(get("/v1/history/out-of-range", "from=-60d"), { status: 400 });
+  });
+
   await context.test("a token that can't view a list can't probe for places in it", async () => {
     const token = await pi.createToken({ name: "Logger", role: "push", room: "lab" });
     for (const { name } of listReadsWith("floor")) {

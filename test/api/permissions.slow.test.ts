@@ -101,6 +101,7 @@ const ROWS: Readonly<Record<string, keyof typeof RESULTS>> = {
   "GET /v1/readings": "read",
   "POST /v1/readings": "push",
   "PUT /v1/targets/{room}/{kind}": "use",
+  "GET /v1/targets": "read",
   "GET /v1/targets/{room}/{kind}": "read",
   "DELETE /v1/targets/{room}/{kind}": "use",
   "GET /v1/thermostats": "read",

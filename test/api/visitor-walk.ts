@@ -182,6 +182,7 @@ export const REQUESTS: Readonly<Record<string, readonly Variant[]>> = {
   "GET /v1/settings/schema": PLAIN,
   "GET /v1/subnets": PLAIN,
   "GET /v1/subnets/{subnet}": PLAIN,
+  "GET /v1/targets": PLAIN,
   "GET /v1/targets/{room}/{kind}": PLAIN,
   "GET /v1/thermostats": PLAIN,
   "GET /v1/thermostats/{room}": PLAIN,

@@ -28,3 +28,14 @@ test("every list passes its filters on to the Pi", async (context) => {
     }
   }
 });
+
+test("a Pi is renamed with the same verb as a room", async (context) => {
+  const pi = await new MemoryOffice(context).add("lab-pi", "lab");
+  const run = await connectCommands(context, pi);
+
+  const { stdout } = await run("pis", "rename", "lab-pi", "workshop-pi");
+  await pi.office.run(5_000);
+
+  assert.equal(stdout, "Renamed lab-pi to workshop-pi.\n");
+  assert.match((await run("pis", "--room", "lab")).stdout, /workshop-pi/);
+});

@@ -2,8 +2,10 @@
 // figures for this, so that both pages agree.
 
 import type { Kind } from "#base/readings/kind";
+import { DAY_MS } from "#base/time/time";
 import type { OfficeHistoryDocument } from "#office/history/schemas";
 import type { OutOfRangeDocument } from "#office/report/schemas";
+import { ACTIVITY_DAYS_MAX } from "#office/report/shared/period";
 import { useRead } from "../connection/use-read.ts";
 
 /**
@@ -19,7 +21,8 @@ const FIGURES: Partial<Record<Kind, readonly (keyof OutOfRangeDocument & `${stri
  * are known. It is undefined if there are no figures for this measurement or period.
  */
 export function useHoursOutOfRange({ kind, from, to }: OfficeHistoryDocument) {
-  const figures = FIGURES[kind];
+  const isTooLong = Date.parse(to) - Date.parse(from) > ACTIVITY_DAYS_MAX * DAY_MS;
+  const figures = isTooLong ? undefined : FIGURES[kind];
 
   const path = `/v1/history/out-of-range?${new URLSearchParams({ from, to })}`;
   const read = useRead<readonly OutOfRangeDocument[]>(path, {

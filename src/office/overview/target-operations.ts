@@ -1,13 +1,14 @@
-// The API operations that get, set and clear a room's target, such as its temperature.
+// The API operations that list, get, set and clear the targets of rooms, such as a temperature.
 
 import * as v from "valibot";
 import { itemGone } from "#base/problems/refusals";
-import type { Kind } from "#base/readings/kind";
+import { type Kind, ROOM_KINDS } from "#base/readings/kind";
 import { nameOfRoomKey } from "#base/text/room-name";
 import type { FeatureContext } from "#feature/feature";
-import { optionalField, roomKindParameter, roomParameter } from "#feature/fields";
+import { list, optionalField, roomKindParameter, roomParameter } from "#feature/fields";
 import type { Operation } from "#feature/operation";
 import { operation, orRefuse, Refused } from "#feature/operation";
+import { placeFilter } from "#feature/place-filter";
 import { targetChange } from "../rooms/changes.ts";
 import { roomsFeature } from "../rooms/feature.ts";
 import { findOrAddRoom } from "../rooms/room-lifecycle.ts";
@@ -23,6 +24,13 @@ const targetParams = v.object({ room: roomParameter, kind: roomKindParameter });
 const NO_ROOM = "The room doesn't exist.";
 
 export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
+  operation({
+    at: "GET /v1/targets",
+    summary: "List the targets of all rooms",
+    returns: list(roomTargetSchema),
+    filters: [placeFilter],
+    run: ({ context }, { rooms }) => listTargets(context, rooms),
+  }),
   operation({
     at: "GET /v1/targets/{room}/{kind}",
     summary: "Get a room's target",
@@ -89,6 +97,15 @@ export const targetOperations: readonly Operation<{ rooms: RoomOverview }>[] = [
     },
   }),
 ];
+
+function listTargets(context: FeatureContext, rooms: RoomOverview): RoomTargetDocument[] {
+  const { targets } = context.use(roomsFeature);
+
+  return rooms.list().flatMap(({ room }) => {
+    const kinds = ROOM_KINDS.filter((kind) => targets.get(room, kind) !== undefined);
+    return kinds.map((kind) => describeTarget(room, kind, context, rooms));
+  });
+}
 
 /** Describes a target, with a warning if it has no effect. Throws `Refused` if there is none. */
 function describeTarget(

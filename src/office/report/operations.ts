@@ -67,7 +67,7 @@ export const reportOperations: readonly Operation<Reports>[] = [
     returns: list(outOfRangeSchema),
     filters: [placeFilter],
     answers: {
-      200: `The rooms. The list is empty for periods longer than ${ACTIVITY_DAYS_MAX} days.`,
+      400: `The period is invalid, or longer than ${ACTIVITY_DAYS_MAX} days.`,
     },
     run: ({ query, context }, reports) => reports.outOfRange(parseMinuteSpan(query, context)),
   }),

@@ -107,14 +107,17 @@ export class Reports implements Service {
 
   /**
    * Returns how long each room was outside its comfort range in a span of whole minutes. The result
-   * is empty if the span is too long, or begins on a day that reports don't cover. Throws
-   * `Refused`.
+   * is empty if the span begins on a day that reports don't cover. Throws `Refused`, for example
+   * if the span is too long.
    */
   async outOfRange(span: Span): Promise<readonly schemas.OutOfRangeDocument[]> {
     const [fromMs, toMs] = span;
+    if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) {
+      throw new Refused(400, `Choose a period that is shorter than ${ACTIVITY_DAYS_MAX} days.`);
+    }
+
     const agoMs = this.context.clock.wallMs() - fromMs;
     if (agoMs < 0 || agoMs > REPORT_DAYS * DAY_MS) return [];
-    if (toMs - fromMs > ACTIVITY_DAYS_MAX * DAY_MS) return [];
 
     const { rooms } = await this.complete({ period: "this-week", span });
     return rooms.map(({ room, name, bad_air_h, too_warm_h, too_cold_h }) => ({

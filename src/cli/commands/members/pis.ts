@@ -1,5 +1,5 @@
-// The `pis` command, which lists, adds, removes and replaces an office's Pis. Its subcommands for
-// updates are in `updates.ts`.
+// The `pis` command, which lists, adds, renames, removes and replaces an office's Pis. Its
+// subcommands for updates are in `updates.ts`.
 
 import { existsSync } from "node:fs";
 import * as v from "valibot";
@@ -55,6 +55,10 @@ export const commands = {
       .option("--uses <n>", "how many Pis can join with the code", wholeNumber(1, USES_MAX), 1)
       .option("--expires <duration>", "how long the code is valid", "24h")
       .action(run(add));
+    action("rename", "rename a Pi", "lab-pi workshop-pi")
+      .argument("<pi>", "the Pi's name or ID")
+      .argument("<new-name>", "the Pi's new name")
+      .action(run(rename));
     action("remove", "permanently remove a Pi", "old-pi")
       .argument("[pi]", "the Pi's name or ID")
       .option("--self", "remove the Pi that handles this command, such as your laptop")
@@ -110,6 +114,13 @@ async function list(cli: Cli, filters: Filters): Promise<void> {
     { title: "ID", cell: ({ id }) => shortId(id) },
   ]);
   cli.report(rows, rows.length > 0 ? table : explainEmpty(filters, "There are no Pis.\n"));
+}
+
+async function rename(cli: Cli, wanted: string, name: string): Promise<void> {
+  const pi = find(await fetchMembers(cli), wanted);
+  await cli.api.send("PATCH", `/v1/nodes/${pi.id}`, { name });
+
+  cli.report({ id: pi.id, name }, `Renamed ${pi.name ?? "the Pi"} to ${name}.\n`);
 }
 
 async function listCodes(cli: Cli): Promise<void> {

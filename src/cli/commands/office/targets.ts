@@ -43,11 +43,8 @@ interface TargetOptions {
 }
 
 async function listTargets(cli: Cli, filters: Filters): Promise<void> {
-  const path = await applyFilters(cli, "/v1/rooms", filters);
-  const rooms = await cli.api.get(path, v.array(roomSchema));
-  const targets = rooms.flatMap(({ room, targets: byKind }) =>
-    Object.entries(byKind).map(([kind, target]) => ({ room, kind, ...target })),
-  );
+  const path = await applyFilters(cli, "/v1/targets", filters);
+  const targets = await cli.api.get(path, v.array(roomTargetSchema));
   const [degrees, titleOf] = await Promise.all([cli.degrees(), roomNames(cli)]);
 
   const table = cli.table(targets, [
