@@ -292,9 +292,9 @@ export function valuesText(values: readonly Measured[], { t, format }: Locale): 
   };
 
   const isTemperature = ({ kind }: Measured) => kind === "temperature";
-  const shown = values.slice(0, VALUES_MAX);
-  return shown
+  return [...values]
     .sort((left, right) => trueFirst(isTemperature(left), isTemperature(right)))
+    .slice(0, VALUES_MAX)
     .map(textOf)
     .join(" · ");
 }

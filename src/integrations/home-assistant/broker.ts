@@ -75,7 +75,7 @@ export function brokerOpener(settings: MqttSettings): OpenBroker {
     client.once("close", () => {
       const reason = failure === undefined ? diagnose("broker-closed") : reasonOf(failure);
       pending.fail(new DiagnosisError(reason));
-      if (isRefusedLogin(failure)) events.closed("the broker refused the login", "refused");
+      if (isRefusedLogin(failure)) events.closed(diagnose("broker-login-refused"), "refused");
       else events.closed(reason, "lost");
     });
 
